@@ -205,6 +205,20 @@ class JbangBootstrapTest {
         at.archive();
     }
 
+    /** Java 25.0.3 makes such an archive of a package that was built with Java 17. */
+    @Test
+    void an_archive_with_which_java_aborts_is_never_used() throws Exception {
+        at.writeTrainingRun(
+                """
+                var java25 = java.lang.management.ManagementFactory.getRuntimeMXBean();
+                if (java25.getInputArguments().toString().contains("-XX:AOTCache=")) {
+                    Runtime.getRuntime().halt(134);
+                }
+                """);
+        assertEquals("first\n", at.stub().out());
+        assertTrue(at.archive().toString().endsWith("SharedArchiveFile"), at.archive().toString());
+    }
+
     @Test
     void a_cut_or_garbled_archive_does_no_harm() throws Exception {
         built();

@@ -31,7 +31,7 @@ build_commands() {
 compile() { # into $new
     cd "$root" || return
     find scripts lib tests/rehearsal -name '*.java' >"$new/sources" 2>/dev/null # A catalog brings no rehearsal.
-    { xargs grep -h '^//DEPS ' <"$new/sources" | sort -u && echo 'class Libraries { }'; } >"$new/Libraries.java"
+    { xargs grep -h '^//DEPS .*:' <"$new/sources" | sort -u && echo 'class Libraries { }'; } >"$new/Libraries.java"
     libraries=$(call_jbang info classpath --deps-only "$new/Libraries.java" </dev/null) || return
     sed -n 's/^\/\/COMPILE_OPTIONS //p' lib/*/package-info.java >"$new/options"
     # shellcheck disable=SC2086 # several words
@@ -116,18 +116,28 @@ make_archive() { # in a run of its own: Java would end the user's run with 1 whe
     part=$build/archive.part seconds=0
     rm -f "$part"*
     read_release "${java%/bin/java}"
-    if [ "$release" -ge 25 ]; then # An archive can also hold linked classes, which makes the start a quarter faster.
-        kind=AOTCache
-        watch '-XX:AOTMode=record -XX:AOTConfiguration="$part.list"' "cli.TrainingRun $main" &&
-            watch '-XX:AOTMode=create -XX:AOTConfiguration="$part.list" -XX:AOTCache="$part"'
-    else
-        kind=SharedArchiveFile
-        watch '-XX:ArchiveClassesAtExit="$part"' "cli.TrainingRun $main"
-    fi && size=$(wc -c <"$part") && mv -f "$part" "$build/$((size)).$kind"
+    { archive_linked || archive_plain; } && size=$(wc -c <"$part") && mv -f "$part" "$build/$((size)).$kind"
     rm -f "$part"*
     # After quick edits, several builds had no archive yet when they were counted.
     # shellcheck source=lib/launcher/cache.sh
     . "$root/lib/launcher/cache.sh" && forget
+}
+
+archive_linked() { # From Java 25 on an archive can hold linked classes, which makes the start a quarter faster.
+    kind=AOTCache
+    [ "$release" -ge 25 ] &&
+        watch '-XX:AOTMode=record -XX:AOTConfiguration="$part.list"' "cli.TrainingRun $main" &&
+        watch '-XX:AOTMode=create -XX:AOTConfiguration="$part.list" -XX:AOTCache="$part"' && try_archive
+}
+
+archive_plain() {
+    kind=SharedArchiveFile
+    rm -f "$part"*
+    watch '-XX:ArchiveClassesAtExit="$part"' "cli.TrainingRun $main" && try_archive
+}
+
+try_archive() { # Of the classes that Java 17 has packed, Java 25.0.3 makes an archive on which every start aborts.
+    watch '-XX:$kind="$part" -XX:ErrorFile="$part.error" -XX:-CreateCoredumpOnCrash' "cli.TrainingRun $main"
 }
 
 watch() { # options of Java, main class. Java ends within a minute of its start, since nobody would look for it later.
