@@ -155,9 +155,10 @@ class CatalogStartTest {
     }
 
     /** Else a restore would go on that somebody has killed. */
-    @Test
-    void a_command_ends_with_the_process_that_jbang_started() throws Exception {
-        String[] line = line("stub@sources", "hang");
+    @ParameterizedTest
+    @ValueSource(strings = {"stub@ops", "stub@sources"})
+    void a_command_ends_with_the_process_that_jbang_started(String stub) throws Exception {
+        String[] line = line(stub, "hang");
         Processes.Started started = Processes.start(at.temp, at.env, line);
         started.awaitErr("hanging", 1);
         ProcessHandle second = started.process().children().findFirst().orElseThrow();

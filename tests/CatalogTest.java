@@ -70,6 +70,13 @@ class CatalogTest {
         }
     }
 
+    @Test
+    void a_packed_catalog_has_the_pages_that_its_commands_name() throws Exception {
+        assertEquals(0, Processes.run(folder, OURS, "package", "site/").code());
+        runsFrom(folder.resolve("site/jbang-catalog.json").toString());
+        assertTrue(Files.exists(folder.resolve("site/runbooks/commands.sh")));
+    }
+
     /** A JBang that was installed, and not by us. */
     private String jbang() throws Exception {
         Path program = folder.resolve("jbang");
@@ -98,6 +105,9 @@ class CatalogTest {
             assertEquals("lost", report.get("outcome").asText());
             assertTrue(report.at("/next/0").asText().startsWith("jbang snapshot-all@ops "), ended.out());
             assertTrue(pages(ended.out()).contains("quorum-lost"), ended.out());
+            Processes.Ended second = Processes.run(folder, env, jbang(), "restore-volume@ops", "--help");
+            assertTrue(second.out().startsWith("Usage: restore-volume "), second.out() + second.err());
+            assertEquals("", second.err(), "the second command needs no build");
         }
     }
 

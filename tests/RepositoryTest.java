@@ -162,7 +162,7 @@ class RepositoryTest {
         JsonNode aliases = new ObjectMapper().readTree(ROOT.resolve("jbang-catalog.json").toFile()).get("aliases");
         Map<String, String> catalog = new TreeMap<>();
         aliases.properties().forEach(a -> catalog.put(
-                a.getValue().get("script-ref").asText(), a.getKey() + ": " + a.getValue().get("description").asText()));
+                scriptOf(a.getValue()), a.getKey() + ": " + a.getValue().get("description").asText()));
         Map<String, String> scripts = new TreeMap<>();
         for (Path file : scripts()) {
             String alias = kebab(file);
@@ -174,6 +174,22 @@ class RepositoryTest {
         }
         scripts.put("tests/RunTests.java", "test: The project's own tests");
         assertEquals(scripts, catalog);
+    }
+
+    /** The script that an alias names, or that its class in the source of all aliases begins. */
+    private static String scriptOf(JsonNode alias) {
+        String source = alias.get("script-ref").asText();
+        if (!alias.has("main")) {
+            return source;
+        }
+        String type = alias.get("main").asText().replace("launcher.Aliases$", "");
+        String text = read(ROOT.resolve(source));
+        String script = "scripts/" + all("interface " + type + " [^\"]*\"(\\w+)", text).get(0) + ".java";
+        assertTrue(read(ROOT.resolve("lib/launcher/Commands.java")).contains("//SOURCES ../../" + script), script);
+        for (Path file : javaFiles("lib/report", "lib/ec2", script)) {
+            all("^//RUNTIME_OPTIONS (.*)$", read(file)).forEach(line -> assertTrue((text + alias).contains(line), line + " for " + type));
+        }
+        return script;
     }
 
     private static String kebab(Path file) {
@@ -206,7 +222,7 @@ class RepositoryTest {
     @Test
     void dependencies_are_exact_and_everywhere_the_same() {
         List<String> deps = javaFiles("lib", "scripts", "tests").stream()
-                .flatMap(f -> all("^//DEPS (.*)$", read(f)).stream()).distinct().toList();
+                .flatMap(f -> all("^//DEPS (.*:.*)$", read(f)).stream()).distinct().toList();
         List<String> modules = deps.stream().map(d -> d.substring(0, d.lastIndexOf(':'))).toList();
         assertEquals(modules.stream().distinct().toList(), modules);
         deps.forEach(d -> assertTrue(d.matches("[\\w.-]+:[\\w.-]+:\\d+\\.\\d+(\\.\\d+)?(@fatjar)?"), d));
@@ -216,7 +232,7 @@ class RepositoryTest {
     void the_tests_are_compiled_with_every_library_of_what_they_test() {
         List<String> known = all("^//DEPS (.*)$", read(ROOT.resolve("tests/RunTests.java")));
         assertEquals(List.of(), javaFiles("lib", "scripts", "tests/rehearsal").stream()
-                .flatMap(f -> all("^//DEPS (.*)$", read(f)).stream()).filter(dep -> !known.contains(dep)).distinct().toList());
+                .flatMap(f -> all("^//DEPS (.*:.*)$", read(f)).stream()).filter(dep -> !known.contains(dep)).distinct().toList());
     }
 
     @Test

@@ -6,6 +6,7 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     case $1 in '') tarball=etcd-ops.tar.gz catalog=etcd-ops-catalog ;; */) tarball='' catalog=${1%/} ;; esac
     if [ -d "$1" ]; then tarball='' catalog=${1%/}; fi
     find_java
+    find_better_java
     take_sum
     build_commands
     is_built "$cache" || fail 'packing needs a cache that can be written' "$(shown) clear-cache"
@@ -30,7 +31,7 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
 write_archive() { # file, or -. Each command is a link beside the launcher.
     sed -n 's/^    "\([a-z-]*\)": {$/\1/p' "$root/jbang-catalog.json" | while IFS= read -r each; do
         find_script "$each"
-        case $script in scripts/*) ln -s jbang "$folder/$each" && touch -h -t 198001010000 "$folder/$each" ;; esac
+        case $script in scripts/* | lib/*) ln -s jbang "$folder/$each" && touch -h -t 198001010000 "$folder/$each" ;; esac
     done
     owner='--uid 0 --gid 0'
     tar --version | grep -q GNU && owner='--owner=0 --group=0 --numeric-owner'
@@ -42,7 +43,7 @@ write_archive() { # file, or -. Each command is a link beside the launcher.
 }
 
 # shellcheck disable=SC2086 # several words
-write_catalog() { # folder. Its jar unpacks itself: see EtcdOps.java.
+write_catalog() { # folder. Its jar unpacks itself: see EtcdOps.java. Printed lines name the runbooks beside the catalog.
     jar=${java%/*}/jar
     starter='EtcdOps.class report/OwnCache.class report/Relay.class'
     [ -x "$jar" ] || fail "$java has no jar program beside it" "$GET_JAVA"
@@ -57,7 +58,8 @@ write_catalog() { # folder. Its jar unpacks itself: see EtcdOps.java.
         comma=''
         each_command add_alias
         printf '\n  }\n}\n'
-    } >"$new/catalog" && mkdir -p "$1" && mv -f "$new/jar" "$1/etcd-ops.jar" && mv -f "$new/catalog" "$1/jbang-catalog.json"
+    } >"$new/catalog" && mkdir -p "$1" && cp -R "$folder/runbooks" "$folder/REPORTS.md" "$1" &&
+        mv -f "$new/jar" "$1/etcd-ops.jar" && mv -f "$new/catalog" "$1/jbang-catalog.json"
 }
 
 add_alias() { # name, description. What rehearses an incident needs a clone.

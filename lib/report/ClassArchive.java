@@ -17,22 +17,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The classes of our libraries as Java has them in memory. Without them, Java spends half of the
- * time of a run on loading them. One archive serves every command that JBang starts.
+ * The classes of a build and its libraries as Java has them in memory. Without them, Java spends
+ * half of the time of a run on loading them.
  *
  * <p>JBang itself starts Java without it. So the command is handed over to a second Java, which
  * costs less than a tenth of a second. The archive lies in the cache of {@code ./jbang}, which also
  * clears it.
  */
 final class ClassArchive {
-    /** Set for the second Java. */
-    private static final String HANDED_OVER = "etcd-ops.handed-over";
-
     /** As {@code ./jbang} calls its own. The size stands before it. */
     private static final String KIND = ".SharedArchiveFile";
 
     /** Commands that do not speak to AWS lack it, and gain little. */
     private static final String TRAINING = "/cli/TrainingRun.class";
+
+    /** Its run loads most of what all commands of a build need. */
+    private static final String VERIFY = "VerifyQuorumVolumes";
 
     private static final String FOLDER = "libraries-";
 
@@ -48,69 +48,51 @@ final class ClassArchive {
 
     private static final String JAVA = Path.of(System.getProperty("java.home"), "bin/java") + "";
 
-    private final String own;
-    private final String libraries;
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
 
-    private ClassArchive(String classPath) {
-        List<String> jars = Arrays.asList(classPath.split(File.pathSeparator));
-        own = jars.get(0);
-        // Java takes an archive only where the class path begins with that of the archive.
-        List<String> others = new ArrayList<>(jars.subList(1, jars.size()));
-        others.sort(Comparator.naturalOrder());
-        libraries = String.join(File.pathSeparator, others);
-    }
+    private ClassArchive() {}
 
     /**
      * Hands over to a Java that has an archive, and does not return then. Where there is none, it
      * is made beside this run. Whatever stands in the way only costs time.
      */
     static void handOver(String command, String[] args) throws InterruptedException {
-        if (System.getProperty(HANDED_OVER) != null) {
-            endWithFirstJava();
-            return;
-        }
-        ClassArchive archive = new ClassArchive(System.getProperty("java.class.path"));
-        boolean isFatJar = archive.libraries.isEmpty();
+        boolean isFatJar = !CLASS_PATH.contains(File.pathSeparator);
         if (isFatJar || ClassArchive.class.getResource(TRAINING) == null) {
             return;
         }
         try {
-            Path folder = archive.folder();
+            Path folder = folder();
             Path file = complete(folder);
             if (file != null) {
-                archive.start(file, args);
+                start(file, command, args);
             } else if (isTimeToTry(folder)) {
-                archive.makeLater(folder, command);
+                makeLater(folder, command);
             }
         } catch (IOException | UnsupportedOperationException noCache) {
             return;
         }
     }
 
-    /** A command that is killed must change nothing more. */
-    private static void endWithFirstJava() {
-        ProcessHandle.current()
-                .parent()
-                .ifPresent(first -> first.onExit().thenRun(() -> Runtime.getRuntime().halt(1)));
-    }
-
-    private void start(Path file, String[] args) throws IOException, InterruptedException {
+    private static void start(Path file, String command, String[] args)
+            throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of(JAVA));
         line.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         if (OF_ITS_OWN.matcher(String.join(" ", line)).find()) {
             return;
         }
         line.add("-XX:SharedArchiveFile=" + file);
-        line.add("-D" + HANDED_OVER + "=true");
-        line.addAll(List.of("-cp", libraries + File.pathSeparator + own, Start.class.getName()));
+        line.add("-D" + Start.COMMAND + "=" + command);
+        line.add("-D" + Relay.PROCESS + "=" + ProcessHandle.current().pid());
+        line.addAll(List.of("-cp", CLASS_PATH, Start.class.getName()));
         line.addAll(List.of(args));
         Relay.run(new ProcessBuilder(line), null);
     }
 
-    /** One for each Java, and for each state of the libraries. */
-    private Path folder() throws IOException {
+    /** One for each Java, and for each build. */
+    private static Path folder() throws IOException {
         StringBuilder state = new StringBuilder(JAVA + Runtime.version());
-        for (String jar : libraries.split(File.pathSeparator)) {
+        for (String jar : CLASS_PATH.split(File.pathSeparator)) {
             state.append(jar).append(new File(jar).lastModified());
         }
         Path cache = OwnCache.open();
@@ -146,10 +128,9 @@ final class ClassArchive {
         Files.writeString(folder.resolve("used"), "");
     }
 
-    private void makeLater(Path folder, String command) throws IOException {
-        String whole = libraries + File.pathSeparator + own;
+    private static void makeLater(Path folder, String command) throws IOException {
         List<String> line = new ArrayList<>(List.of("nice", "-n", "10", JAVA));
-        line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", whole));
+        line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", CLASS_PATH));
         line.addAll(List.of(ClassArchive.class.getName(), folder.toString(), command));
         unheard(line).start();
     }
@@ -167,18 +148,24 @@ final class ClassArchive {
         Path folder = Path.of(args[0]);
         Path classes = folder.resolve("part.classes");
         Path part = folder.resolve("part.archive");
-        String whole = System.getProperty("java.class.path");
-        String libraries = whole.substring(0, whole.lastIndexOf(File.pathSeparator));
         forget(folder.getParent());
         OwnCache.delete(folder.toFile()); // It may hold an archive that was cut short.
         markUsed(folder);
         try {
+            boolean hasVerify = ClassArchive.class.getResource("/" + VERIFY + ".class") != null;
             // A run that came to no verdict has loaded most of them, too.
             String list = "-XX:DumpLoadedClassList=" + classes;
-            run(end, List.of(list, "-cp", whole, "cli.TrainingRun", args[1]));
+            run(
+                    end,
+                    List.of(
+                            list,
+                            "-cp",
+                            CLASS_PATH,
+                            "cli.TrainingRun",
+                            hasVerify ? VERIFY : args[1]));
             List<String> dump = List.of("-Xshare:dump", "-XX:SharedClassListFile=" + classes);
             List<String> line = new ArrayList<>(dump);
-            line.addAll(List.of("-XX:SharedArchiveFile=" + part, "-cp", libraries));
+            line.addAll(List.of("-XX:SharedArchiveFile=" + part, "-cp", CLASS_PATH));
             if (run(end, line) == 0) {
                 Path place = folder.resolve(Files.size(part) + KIND);
                 Files.move(part, place, StandardCopyOption.ATOMIC_MOVE);

@@ -2,15 +2,21 @@ package report;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Hands the work of this process over to another. That one has the streams of this one, its signals
  * reach it, and its exit code is that of this one.
  *
- * <p>Each start through JBang waits for this class. So it has no lambda: the first one of a Java
- * takes some 30 ms.
+ * <p>Each start through JBang waits for this class. So this process meets no lambda here: the first
+ * one of a Java takes some 30 ms.
  */
 public final class Relay extends Thread {
+    /** The property that tells the other Java the id of this process. */
+    static final String PROCESS = "etcd-ops.relay";
+
+    private static final long LOOK_EVERY_NS = 20_000_000;
+
     private final Process process;
     private final File temporary;
 
@@ -29,6 +35,24 @@ public final class Relay extends Thread {
         Process process = builder.inheritIO().start();
         Runtime.getRuntime().addShutdownHook(new Relay(process, temporary));
         System.exit(process.waitFor());
+    }
+
+    /**
+     * For the other process. Nobody can pass SIGKILL on, and a command that is killed must change
+     * nothing more. {@code ProcessHandle.onExit} would tell of it up to five seconds later.
+     */
+    static void endWith(long relay) {
+        ProcessHandle first = ProcessHandle.of(relay).orElse(null);
+        Thread watch = new Thread(() -> haltAfter(first), "relay");
+        watch.setDaemon(true);
+        watch.start();
+    }
+
+    private static void haltAfter(ProcessHandle first) {
+        while (first != null && first.isAlive()) {
+            LockSupport.parkNanos(LOOK_EVERY_NS);
+        }
+        Runtime.getRuntime().halt(1);
     }
 
     /**
