@@ -200,6 +200,13 @@ start_all() { # node...
     start_etcd "$@" && wait_until 600 same_data "$@" && start_api_servers "$@"
 }
 
+# Of several members with empty volumes, etcd-manager lets none in. So each of these nodes starts when the one before has joined.
+join_in_turn() { # node...
+    stop_etcd "$@" || return
+    for joining; do start_quorum "$joining" || return; done
+    start_api_servers "$@"
+}
+
 # etcd-manager reads the tags of its volume when it starts, and keeps a wrong member name until then. So it starts anew on these nodes.
 restart_etcd() { # node...
     are_named "$@" || return
@@ -310,7 +317,7 @@ case $#:$0 in
     0:*) mkdir -p "$EVIDENCE" ;;
     *commands.sh)
         cd "$(dirname "$0")/.." || exit
-        case $1 in stop_etcd | start_quorum | start_all | restart_etcd) set -- run_on "$@" ;; esac
+        case $1 in stop_etcd | start_quorum | start_all | restart_etcd | join_in_turn) set -- run_on "$@" ;; esac
         for ETCD in ${ETCD:-main}; do "$@" || exit; done
         ;;
 esac

@@ -1,10 +1,12 @@
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import lives.Lives;
 import lives.Seen;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
@@ -66,6 +68,41 @@ class LivesTest {
             })
     void what_went_wrong_once_stays_right(long seed) {
         assertEquals(List.of(), Lives.from(seed, 1).faults());
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1021373 | home     | a restore from S3 has filled volumes whose snapshots are blank
+                    1005752 | home     | a killed restore came to its end for one etcd cluster, which has served since
+                    1027038 | home     | no reader finds the survivor, and kops has made a blank volume beside it
+                    1003021 | decision | a tag would let a node start an old volume beside other old ones
+                    1001261 | decision | a node holds an old copy, and the clone with the data
+                    1011407 | home     | a set has a member before and after it was made anew
+                    1029447 | home     | another tool saved one member after members were added
+                    1029861 | home     | a newer snapshot of another tool is in no set
+                    1024027 | decision | a quorum runs, and two volumes claim each of its members
+                    1015677 | decision | the two newest sets are both of blank volumes
+                    1022534 | home     | kops has made blank volumes beside free ones without tags
+                    1007276 | home     | two of five members come back empty at once
+                    1002093 | home     | the same, and there is no set
+                    1002100 | home     | two of five members are gone, and only their names tell their zones
+                    1000127 | home     | somebody looks into a copy on another machine
+                    1003086 | home     | a volume without tags was left in a zone without a node
+                    1012961 | decision | a member and a removed one have swapped tags
+                    1002994 | home     | tag and Name of one volume disagree, and the data tells
+                    1024100 | home     | the tag of the only survivor is mistyped
+                    1007570 | home     | nodes are stopped beside what removed members have left
+                    1029001 | home     | right tags show that the node of another member has moved
+                    1024323 | home     | the missing member once rejoined on an empty volume
+                    1003223 | home     | the tag of a removed member is mistyped
+                    """)
+    void a_rare_life_ends_as_it_should(long seed, String end, String what) {
+        Lives life = Lives.from(seed, 1);
+        assertEquals(List.of(), life.faults(), what);
+        assertTrue(life.toString().contains(end), life.toString());
     }
 
     /**

@@ -70,6 +70,20 @@ class RunbookCommandsTest {
         assertFalse(ended.err().contains("not found") || ended.err().contains("no matches"), ended.err());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"sh -c", "bash -c", "zsh -fc"})
+    void an_empty_member_starts_only_when_the_one_before_has_joined(String shell) throws Exception {
+        assumeTrue(PracticeFixture.isInstalled(shell.split(" ")[0]), shell + " is not installed");
+        program("aws", "case $2 in describe-instances) for word; do case $word in i-*) echo $word ;; esac; done ;; esac");
+        program("ssh", "echo \"$1 $(tail -n 1)\" >>\"$CALLS\"");
+        Processes.Ended ended = shell(shell, "join_in_turn i-1 i-2");
+        assertEquals(0, ended.code(), ended.err());
+        List<String> calls = Files.readAllLines(folder.resolve("calls")).stream()
+                .map(call -> call.replaceFirst(" .*(stop_here|start_here \\S+|get).*", " $1")).toList();
+        assertEquals(List.of("i-1 stop_here", "i-2 stop_here", "i-1 start_here etcd", "i-1 get", "i-2 start_here etcd", "i-2 get",
+                "i-1 start_here kube-apiserver", "i-2 start_here kube-apiserver"), calls);
+    }
+
     @Test
     void each_page_begins_with_a_folder_of_its_own_and_a_line_of_a_report_keeps_it() throws Exception {
         String[] folders = bash("EVIDENCE=; . runbooks/commands.sh; echo $EVIDENCE; . runbooks/commands.sh; echo $EVIDENCE; sleep 1;"

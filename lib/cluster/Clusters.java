@@ -189,7 +189,7 @@ public final class Clusters {
      * names another one. The data itself tells best, where somebody read it. A record repeats the tags of its time. So only one that the Name agreed with stands against a tag.
      */
     public Optional<Membership> recordedMember(Volume volume, String cluster) {
-        Optional<Membership> read = Optional.ofNullable(facts.contents().get(volume.id())).flatMap(Content::member);
+        Optional<Membership> read = facts.memberByData(volume);
         if (read.isPresent()) {
             return read.filter(of -> !Membership.claimed(volume, of.etcd()).equals(Optional.of(of.member())));
         }

@@ -1,9 +1,12 @@
 package cluster;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -115,11 +118,14 @@ public record EtcdCluster(
             return isNameAlone;
         }
 
-        /**
-         * Whether the volume has the member's data, and only hangs on a node that runs another one.
-         */
-        private boolean isHoarded() {
-            return reasons.equals(List.of(Reason.of(Reason.Code.TWO_MEMBERS_ONE_NODE)));
+        /** Whether this reason alone stands against the member, beside mere warnings. */
+        public boolean hasOnly(Reason.Code code) {
+            for (Reason reason : reasons) {
+                if (reason.code() != code && !reason.code().isHarmless()) {
+                    return false;
+                }
+            }
+            return has(code);
         }
     }
 
@@ -208,7 +214,7 @@ public record EtcdCluster(
         }
         Set<String> haveData = new HashSet<>();
         for (Member member : members) {
-            if (member.counted() || member.isHoarded()) {
+            if (member.counted() || member.hasOnly(Reason.Code.TWO_MEMBERS_ONE_NODE)) {
                 haveData.add(member.name());
             }
         }
@@ -236,7 +242,25 @@ public record EtcdCluster(
         return claims;
     }
 
-    /** The same without retired ones. */
+    /**
+     * The volumes whose data is compared, each with the member that its etcd tag names. Where as
+     * many hold data of one cluster as of another, the first one tells: that is the youngest which
+     * is no copy, since a restore from S3 leaves older volumes behind.
+     */
+    public Map<Volume, String> tagged() {
+        List<Claim> claims = new ArrayList<>(claims());
+        claims.removeIf(claim -> claim.has(Reason.Code.LEFT_OVER));
+        claims.sort(Comparator.comparing((Claim claim) -> claim.volume().createdAt()).reversed());
+        claims.sort(Comparator.comparing(claim -> !claim.volume().snapshot().isEmpty()));
+        Map<Volume, String> tagged = new LinkedHashMap<>();
+        for (Claim claim : claims) {
+            Membership.claimed(claim.volume(), etcd)
+                    .ifPresent(member -> tagged.put(claim.volume(), member));
+        }
+        return tagged;
+    }
+
+    /** The claims without those of retired volumes. */
     public List<Claim> claimsNotRetired() {
         return claims().stream().filter(claim -> !claim.has(Reason.Code.RETIRED)).toList();
     }

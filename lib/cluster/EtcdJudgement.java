@@ -185,7 +185,7 @@ final class EtcdJudgement {
         held.removeIf(claim -> !ledger.isHeldByNode(claim.volume()));
         held.removeIf(EtcdJudgement::isNoMember);
         held.sort(
-                Comparator.comparing((Claim claim) -> claim.reasons().size())
+                Comparator.comparing(EtcdJudgement::faults)
                         .thenComparing(claim -> claim.volume().id()));
         Map<String, Volume> running = new TreeMap<>();
         Set<String> nodes = new HashSet<>();
@@ -198,6 +198,10 @@ final class EtcdJudgement {
             }
         }
         return running;
+    }
+
+    private static long faults(Claim claim) {
+        return claim.reasons().stream().filter(reason -> !reason.code().isHarmless()).count();
     }
 
     private static boolean isNoMember(Claim claim) {

@@ -100,9 +100,27 @@ public record Facts(
         }
         Optional<Snapshot> older = originOf(copy);
         Optional<Snapshot> newer = originOf(other);
+        if (newer.isPresent() && copy.snapshot().equals(SnapshotRecord.sourceVolume(newer.get()))) {
+            return copy.createdAt().isBefore(newer.get().startAt()); // CopyVolumes
+        }
         return older.isPresent() && newer.isPresent()
                 && SnapshotRecord.sourceVolume(older.get()).equals(SnapshotRecord.sourceVolume(newer.get()))
                 && older.get().startAt().isBefore(newer.get().startAt());
+    }
+
+    /** The member that the data of the volume names, where it was read. */
+    public Optional<Membership> memberByData(Volume volume) {
+        return Optional.ofNullable(contents.get(volume.id())).flatMap(Content::member);
+    }
+
+    /**
+     * Whether the member went on without the volume, as the data shows: the other one was made empty later, and has been filled
+     * since. That gave the member a new id, and etcd never lets the former one in again.
+     */
+    public boolean isSuperseded(Volume volume, Volume other) {
+        boolean isMadeLater = other.snapshot().isEmpty() && other.createdAt().isAfter(volume.createdAt());
+        boolean isOfSameMember = memberByData(volume).isPresent() && memberByData(volume).equals(memberByData(other));
+        return isMadeLater && isOfSameMember && isKnown(other, Content.Kind.SOUND) && !other.state().equals("error");
     }
 
     public Optional<Snapshot> originOf(Volume volume) {

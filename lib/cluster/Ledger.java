@@ -182,33 +182,62 @@ public final class Ledger {
 
     /**
      * Whether a volume has the tags that the one with the member's data lacks, and is of no use
-     * beside it: it is blank, in error, or an old copy.
+     * beside it: it is blank, in error, of a removed member, or an old copy.
      */
     public boolean isInTheWay(Volume volume, Membership member) {
-        Optional<Volume> misnamed = misnamed(member);
-        return misnamed.isPresent()
-                && !misnamed.get().equals(volume)
-                && (!mayHaveData(volume) || facts.isOlderCopy(volume, misnamed.get()));
+        for (Volume other : volumes) {
+            if (other.id().equals(volume.id()) || !isMisnamed(other, member)) {
+                continue;
+            }
+            if (!mayHaveData(volume) || isOfRemoved(volume) || facts.isOlderCopy(volume, other)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
-     * The volume with the member's data whose etcd tag is gone or names another member. Its Name, a
-     * record or the data itself tells.
+     * Whether a machine that is no node holds a copy or a former volume of what a node runs. It
+     * needs no tags there.
      */
-    private Optional<Volume> misnamed(Membership member) {
-        Optional<String> name = Optional.of(member.member());
-        for (Volume volume : volumes) {
-            Trace trace = Trace.of(volume);
-            boolean isPutAside = trace.isParked() || trace.isInert() || trace.isRolledBack();
-            boolean isNamed = Membership.claimed(volume, member.etcd()).equals(name);
-            if (!isPutAside
-                    && !isNamed
-                    && mayHaveData(volume)
-                    && memberOf(volume, member.etcd()).equals(name)) {
-                return Optional.of(volume);
+    public boolean isOnlyLookedInto(Volume volume) {
+        if (facts.holderOf(volume).isEmpty() || nodes.holds(volume)) {
+            return false;
+        }
+        for (Volume other : volumes) {
+            boolean isOlder =
+                    facts.copiedAt(volume, other).isPresent() || facts.isSuperseded(volume, other);
+            if (isOlder && isHeldByNode(other)) {
+                return true;
             }
         }
-        return Optional.empty();
+        return false;
+    }
+
+    /** Whether its data is of a member that the etcd cluster no longer has, whatever tags say. */
+    private boolean isOfRemoved(Volume volume) {
+        Optional<Membership> read = facts.memberByData(volume);
+        if (read.isEmpty()) {
+            return false;
+        }
+        Members now = members(read.get().etcd());
+        return now.areProven() && !now.names().contains(read.get().member());
+    }
+
+    /**
+     * Whether the volume has the member's data, and no reader finds it or its etcd tag names
+     * another member. Its Name, a record or the data itself tells.
+     */
+    private boolean isMisnamed(Volume volume, Membership member) {
+        Optional<String> name = Optional.of(member.member());
+        boolean isNamed = Membership.claimed(volume, member.etcd()).equals(name);
+        if (isNamed && isFound(volume, member.etcd())
+                || !memberOf(volume, member.etcd()).equals(name)) {
+            return false;
+        }
+        Trace trace = Trace.of(volume);
+        boolean isPutAside = trace.isParked() || trace.isInert() || trace.isRolledBack();
+        return !isPutAside && mayHaveData(volume);
     }
 
     /** Whether the volume was made empty, while the other one had the member's data. */
@@ -223,9 +252,7 @@ public final class Ledger {
         if (isOfMember || !now.areProven() || isHeldByNode(volume)) {
             return false;
         }
-        boolean isTagged = volume.tag(EtcdTag.key(etcd)).isPresent();
-        boolean namesAnother =
-                isTagged ? EtcdTag.listed(volume, etcd).isPresent() : isNamed(volume, etcd);
+        boolean namesAnother = EtcdTag.listed(volume, etcd).isPresent() || isNamed(volume, etcd);
         return namesAnother && clusters.isHome(volume, cluster);
     }
 
@@ -286,7 +313,7 @@ public final class Ledger {
     }
 
     /** Whether a running control-plane node of the cluster holds the volume, in its own zone. */
-    boolean isHeldByNode(Volume volume) {
+    public boolean isHeldByNode(Volume volume) {
         return nodes.runsOn(volume);
     }
 
@@ -306,21 +333,34 @@ public final class Ledger {
                 continue;
             }
             boolean isFree = volume.attachedTo().isEmpty();
-            if (isRecorded || (isFree ? lacksVolume(etcd) : !holdsOlder(volume, etcd))) {
+            if (isRecorded || (isFree ? lacksVolume(etcd, volume) : !holdsOlder(volume, etcd))) {
                 untagged.add(volume);
             }
         }
         return untagged;
     }
 
-    /** EC2 cannot bring the data of a volume in error back. */
+    /** Whether a member may need what it holds. EC2 cannot bring a volume in error back. */
     private boolean mayHaveData(Volume volume) {
+        for (Volume other : volumes) {
+            if (facts.isSuperseded(volume, other)
+                    && (isHeldByNode(other) || !isHeldByNode(volume))) {
+                return false;
+            }
+        }
         return !volume.state().equals("error") && !facts.isKnown(volume, Content.Kind.BLANK);
     }
 
-    private boolean lacksVolume(String etcd) {
+    /** Whether a member has no volume, or one that kops may have made in the place of this one. */
+    private boolean lacksVolume(String etcd, Volume untagged) {
         List<String> lacking = new ArrayList<>(members(etcd).names());
-        tagged(etcd).forEach(volume -> lacking.remove(claimedMember(volume, etcd)));
+        for (Volume volume : tagged(etcd)) {
+            boolean isBeside =
+                    volume.zone().equals(untagged.zone()) && !OwnTags.isMadeEmpty(volume);
+            if (!isBeside || !mayBeBlank(volume, untagged)) {
+                lacking.remove(claimedMember(volume, etcd));
+            }
+        }
         return !lacking.isEmpty() || members(etcd).names().isEmpty();
     }
 
@@ -328,7 +368,8 @@ public final class Ledger {
     private boolean holdsOlder(Volume untagged, String etcd) {
         for (Volume volume : tagged(etcd)) {
             boolean isOnSameNode = volume.attachedTo().equals(untagged.attachedTo());
-            if (isOnSameNode && !volume.createdAt().isAfter(untagged.createdAt())) {
+            boolean isOlder = !volume.createdAt().isAfter(untagged.createdAt());
+            if (isOnSameNode && isOlder && !facts.isOlderCopy(volume, untagged)) {
                 return true;
             }
         }

@@ -63,7 +63,7 @@ final class MemberProof {
         }
         List<Listed> held = held();
         if (held.isEmpty()) {
-            return ofFreeVolumes();
+            return shrunk().orElseGet(this::ofFreeVolumes);
         }
         Optional<List<String>> most = majority(held);
         if (most.isEmpty()) {
@@ -114,6 +114,31 @@ final class MemberProof {
         return lists.size() == 1
                 ? proven(lists.iterator().next(), "the data of its volumes")
                 : unproven(Known.UNNAMED, List.of());
+    }
+
+    /**
+     * The volumes with tags may all be of removed members, as the data shows of one that a node
+     * holds without tags.
+     */
+    private Optional<Members> shrunk() {
+        Members read = ofData();
+        int running = ledger.nodes().running();
+        if (!read.areProven() || running != read.names().size()) {
+            return Optional.empty();
+        }
+        for (Listed each : listed) {
+            boolean isPart =
+                    each.members().containsAll(read.names()) && each.members().size() > running;
+            if (!isPart || isYoungerThanRecords(each.volume)) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(read);
+    }
+
+    /** Its member may have been added since any data was saved. */
+    private boolean isYoungerThanRecords(Volume volume) {
+        return records().stream().noneMatch(record -> record.startAt().isAfter(volume.createdAt()));
     }
 
     private Members unproven(Known why, List<List<String>> possible) {
@@ -247,8 +272,9 @@ final class MemberProof {
         possible.add(most);
         for (Volume volume : ledger.volumes()) {
             Content read = facts.contents().get(volume.id());
-            boolean isRead = read != null && possible.contains(read.members());
-            if (isRead && ledger.isHeldByNode(volume)) {
+            // The snapshot that was read may be from before members were removed.
+            boolean isRead = read != null && others.contains(read.members());
+            if (isRead && ledger.nodes().holds(volume)) {
                 return proven(read.members(), "the data of a volume that a node holds");
             }
         }

@@ -241,7 +241,7 @@ final class Origins {
         for (Volume lost : untagged) {
             boolean isOlder = lost.createdAt().isBefore(madeAt);
             boolean isWhereItRuns =
-                    o.runs
+                    o.runs && lost.attachedTo().isPresent()
                             ? lost.attachedTo().equals(o.volume.attachedTo())
                             : lost.zone().equals(o.volume.zone());
             if (isOlder && isWhereItRuns) {
@@ -327,11 +327,45 @@ final class Origins {
                 }
             }
             // A node may run the member on another volume, and nobody fills this one.
-            if (o.runs && running.contains(o.member) && full >= quorum) {
+            if (o.runs && running.contains(o.member) && full >= quorum && !waitsWithAnother(o)) {
                 empty.remove(o.member);
             }
         }
         return empty;
+    }
+
+    /**
+     * Of two members that come back empty at once, etcd-manager lets neither in (ad35ed66,
+     * pkg/controller/replacement.go).
+     */
+    private boolean waitsWithAnother(Origin o) {
+        for (Origin other : origins) {
+            if (other == o || !rejoins(o) || !rejoins(other)) {
+                continue;
+            }
+            boolean areTakenTogether =
+                    areTogether(
+                            o.volume.attachedAt().orElseThrow(),
+                            other.volume.attachedAt().orElseThrow());
+            if (areTakenTogether && areTogether(o.madeAt(), other.madeAt())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a node has taken a volume that was made empty for a member that was there before. */
+    private boolean rejoins(Origin o) {
+        boolean isOlder =
+                suspicion(o) == Suspicion.OF_AGE
+                        && o.memberSince.isBefore(o.madeAt().minus(ONE_RUN));
+        boolean isTaken = o.runs && o.volume.attachedAt().isPresent();
+        return isTaken && (isOlder || suspicion(o) == Suspicion.OF_RECORD);
+    }
+
+    /** A node looks for its volume once a minute (pkg/volumes/boot.go). */
+    private static boolean areTogether(Instant one, Instant other) {
+        return Duration.between(one, other).abs().toSeconds() <= 60;
     }
 
     /** Whether a quorum of these members has data, which then fills the members that were added. */

@@ -231,6 +231,11 @@ public record Reason(Code code, String key) implements Comparable<Reason> {
             return counts;
         }
 
+        /** Whether it speaks neither against the member nor against its data. */
+        boolean isHarmless() {
+            return counts == Counts.ALWAYS && data == Data.SOUND;
+        }
+
         public Data data() {
             return data;
         }

@@ -64,9 +64,25 @@ public record Volume(
         return attachments.stream().filter(Attachment::holds).map(Attachment::instance).findFirst();
     }
 
+    /** Since when its instance holds it; empty where it is free, or EC2 does not tell. */
+    public Optional<Instant> attachedAt() {
+        Optional<Attachment> held = attachments.stream().filter(Attachment::holds).findFirst();
+        return held.map(Attachment::since).filter(Instant.MAX::isAfter);
+    }
+
     /** Whether it was attached to its instance before this time, and still is. */
     public boolean isAttachedSince(Instant time) {
         return attachments.stream().filter(Attachment::holds).anyMatch(a -> a.since().isBefore(time));
+    }
+
+    /** Only then can a node attach it, and EC2 take a snapshot of it. */
+    public boolean isReadable() {
+        return state.equals("available") || state.equals("in-use");
+    }
+
+    /** EC2 cannot bring its data back (EC2 API reference, Volume). */
+    public boolean isInError() {
+        return state.equals("error");
     }
 
     /** A deleted volume stays in DescribeVolumes for a while; no reader can use it any more. */

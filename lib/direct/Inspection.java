@@ -56,8 +56,16 @@ public final class Inspection {
         report.with(this::fill);
     }
 
-    /** What the data of a set showed, if it was read. */
+    /**
+     * What the data of a set showed, if it was read. Once a set has proved useless, the next one is read before it is named: else
+     * two such sets would each send to the other.
+     */
     public SetProof known(SnapshotSet set) {
+        boolean isAnyRefuted = sets.keySet().stream().anyMatch(each -> shown(each).refutes(each));
+        return isAnyRefuted ? proof(set) : shown(set);
+    }
+
+    private SetProof shown(SnapshotSet set) {
         return sets.containsKey(set) ? sets.get(set).proof() : SetProof.UNREAD;
     }
 
@@ -71,7 +79,7 @@ public final class Inspection {
                 sets.get(set).proof().against().values().forEach(report::add);
             }
         }
-        return known(set);
+        return shown(set);
     }
 
     /**
@@ -90,7 +98,7 @@ public final class Inspection {
         Map<String, Content> contents = new HashMap<>();
         for (EtcdCluster etcd : judged) {
             Map<Volume, Snapshot> from = new LinkedHashMap<>();
-            for (Volume volume : volumes(etcd).keySet()) {
+            for (Volume volume : etcd.tagged().keySet()) {
                 Optional<Snapshot> snapshot = Optional.ofNullable(newest.get(volume.id())).or(() -> facts.originOf(volume));
                 if (snapshot.isPresent()) {
                     from.put(volume, snapshot.get());
@@ -104,7 +112,7 @@ public final class Inspection {
                 Inspected i = read.get(snapshot.id());
                 if (i != null) {
                     InspectionReport.problems(i).forEach(report::add);
-                    all.add(new Inspected(volume.id(), Optional.of(etcd.etcd()), Optional.of(volumes(etcd).get(volume)), i.data(),
+                    all.add(new Inspected(volume.id(), Optional.of(etcd.etcd()), Optional.of(etcd.tagged().get(volume)), i.data(),
                             i.isDeep(), i.blocks()));
                 }
             });
@@ -149,7 +157,7 @@ public final class Inspection {
     private static Map<String, Snapshot> newest(List<EtcdCluster> judged, Ec2Queries queries) {
         List<String> ids = new ArrayList<>(untagged(judged));
         for (EtcdCluster etcd : judged) {
-            volumes(etcd).keySet().forEach(volume -> ids.add(volume.id()));
+            etcd.tagged().keySet().forEach(volume -> ids.add(volume.id()));
         }
         List<Snapshot> oldestFirst = new ArrayList<>(queries.snapshotsOfVolumes(ids));
         oldestFirst.removeIf(s -> !s.isCompleted() || !s.tier().equals("standard"));
@@ -157,13 +165,6 @@ public final class Inspection {
         Map<String, Snapshot> newest = new HashMap<>();
         oldestFirst.forEach(s -> newest.put(s.volume(), s));
         return newest;
-    }
-
-    /** The volumes that claim a member, with the member. */
-    private static Map<Volume, String> volumes(EtcdCluster etcd) {
-        Map<Volume, String> volumes = new LinkedHashMap<>();
-        etcd.members().forEach(m -> m.claims().forEach(c -> volumes.put(c.volume(), m.name())));
-        return volumes;
     }
 
     /** Those of the snapshots that could be read. */

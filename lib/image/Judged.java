@@ -3,6 +3,7 @@ package image;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,13 +52,14 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
     }
 
     /**
-     * The snapshots that were taken together. Where a volume had been copied, there are two of one member, and the volume that
-     * went on has all that the other one has.
+     * The snapshots that were taken together. Where a volume had been copied or made anew, there are two of one member, and the
+     * volume that went on has all that the other one has.
      */
     public static Judged ofSet(String etcd, List<Inspected> set) {
         Map<String, Inspected> newest = new HashMap<>();
         for (Inspected i : set) {
-            String member = i.data().canStart() && !i.isMistaken() ? i.data().cluster() + i.data().id() : i.resource();
+            String member = i.data().canStart() && !i.isMistaken() ? i.data().cluster() + i.member().orElse(i.data().id())
+                    : i.resource();
             newest.merge(member, i, Judged::newer);
         }
         List<Inspected> copies = new ArrayList<>(set);
@@ -105,7 +107,7 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
      */
     public Map<String, Content> contents() {
         Map<String, Long> clusters = snapshots.stream().filter(i -> i.data().canStart() && !i.isMistaken())
-                .collect(Collectors.groupingBy(i -> i.data().cluster(), Collectors.counting()));
+                .collect(Collectors.groupingBy(i -> i.data().cluster(), LinkedHashMap::new, Collectors.counting()));
         String most = clusters.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey).orElse("");
         List<Peer> peers = peers(snapshots.stream().filter(i -> i.data().cluster().equals(most)).toList());
         Map<String, Content> contents = new HashMap<>();

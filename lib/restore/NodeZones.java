@@ -75,7 +75,11 @@ final class NodeZones {
         if (!isOnlyOneWithoutNode(member)) {
             recorded.ifPresent(zones::add); // a node that waits may be another member's
         }
-        return zones.isEmpty() ? byName(member) : zones;
+        SortedSet<String> named = byName(member);
+        // Where several members wait, the names tell which node is whose.
+        boolean isOneOfThem =
+                !named.isEmpty() && zones.containsAll(named) && !isOnlyOneWithoutNode(member);
+        return zones.isEmpty() || isOneOfThem ? named : zones;
     }
 
     /** kops names members after their zones. It did so where all others show it. */
@@ -86,12 +90,18 @@ final class NodeZones {
                 continue;
             }
             String region = other.zone().substring(0, other.zone().length() - 1);
-            if (!other.zone().equals(region + other.name()) || member.length() != 1) {
+            if (!other.zone().equals(region + letterOf(other.name()))
+                    || letterOf(member).length() != 1) {
                 return new TreeSet<>();
             }
-            zones.add(region + member);
+            zones.add(region + letterOf(member));
         }
         return zones;
+    }
+
+    /** Where a zone has several members, a number follows: a-1, a-2. */
+    private static String letterOf(String member) {
+        return member.split("-", 2)[0];
     }
 
     /**

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -140,15 +142,14 @@ final class RestoreChoice {
      */
     List<Problem> givenUp(String set) {
         List<Problem> givenUp = new ArrayList<>(lineage.givenUp(set).stream().toList());
+        givenUp.addAll(passedBy(set));
         List<String> lost = lost();
         for (SnapshotSet each : sets) {
             if (each.set().equals(set)) {
                 return givenUp; // the others are older
             }
             for (SnapshotSet.Part part : each.parts()) {
-                Optional<Volume> source = ledger.facts().volume(part.sourceVolume());
-                boolean isAlone = source.filter(v -> !v.state().equals("error")).isEmpty();
-                if (isAlone && lost.contains(each.etcd())) {
+                if (isGone(part.sourceVolume()) && lost.contains(each.etcd())) {
                     String of = each.etcd() + " member " + part.member();
                     givenUp.add(
                             Problem.warning(
@@ -163,6 +164,46 @@ final class RestoreChoice {
             }
         }
         return givenUp;
+    }
+
+    /** The newest snapshot of each lost volume that is in no set, and newer than this one. */
+    private List<Problem> passedBy(String name) {
+        Set<String> inSets = new HashSet<>();
+        Map<String, String> etcdOf = new HashMap<>();
+        Map<String, Instant> restoredTo = new HashMap<>();
+        for (SnapshotSet set : sets) {
+            for (Part part : set.parts()) {
+                inSets.add(part.snapshot().id());
+                etcdOf.put(part.sourceVolume(), set.etcd());
+            }
+            if (set.set().equals(name) && lost().contains(set.etcd())) {
+                set.newestStartAt().ifPresent(at -> restoredTo.put(set.etcd(), at));
+            }
+        }
+        Map<String, Problem> newest = new TreeMap<>();
+        List<Snapshot> others = new ArrayList<>(ledger.facts().snapshots().values());
+        others.removeIf(snapshot -> inSets.contains(snapshot.id()));
+        others.removeIf(
+                snapshot -> !SnapshotRecord.of(snapshot).cluster().orElse(cluster).equals(cluster));
+        others.sort(Comparator.comparing(Snapshot::startAt));
+        for (Snapshot snapshot : others) {
+            String volume = SnapshotRecord.sourceVolume(snapshot);
+            String etcd = SnapshotRecord.of(snapshot).etcd().orElse(etcdOf.get(volume));
+            boolean isNewer =
+                    snapshot.startAt().isAfter(restoredTo.getOrDefault(etcd, Instant.MAX));
+            if (isNewer && isGone(volume)) {
+                String what =
+                        "the snapshot may hold newer data of "
+                                + etcd
+                                + ", which this restore leaves behind";
+                newest.put(volume, Problem.warning(ProblemCode.NEWEST_SET, snapshot.id(), what));
+            }
+        }
+        return List.copyOf(newest.values());
+    }
+
+    private boolean isGone(String volume) {
+        return ledger.facts().volume(volume).filter(Volume::isReadable).isEmpty();
     }
 
     /** Why a set gives nothing to restore. */

@@ -188,7 +188,10 @@ final class RollbackGuards {
         }
         Facts after = PlannedChange.applied(rollback.plan().changes(), facts);
         List<EtcdCluster> judged = QuorumJudgement.judge(facts, cluster, Optional.empty(), etcds);
-        return new JudgedEnd(judged, after, cluster).refusals();
+        List<Problem> against = new JudgedEnd(judged, after, cluster).refusals();
+        // After a restore from S3 every old volume looks so, and only these have the data.
+        against.removeIf(problem -> problem.code().equals(Reason.Code.BLANK_SUSPECT.word()));
+        return against;
     }
 
     private static Set<String> ids(List<Trace> traces) {

@@ -86,6 +86,7 @@ final class SpareVolume {
         }
         String whose = "the volume of " + member(spare);
         facts.runningHolderOf(spare)
+                .filter(holder -> !ledger.isOnlyLookedInto(spare))
                 .map(node -> VolumeGuards.stillAttached(spare, whose, node))
                 .ifPresent(refusals::add);
         retirement(spare)
@@ -105,7 +106,7 @@ final class SpareVolume {
             return Optional.empty(); // nobody can use it any more, and kops makes none beside it
         }
         String member = member(spare).member();
-        if (ledger.isInTheWay(spare, member(spare))) {
+        if (ledger.isInTheWay(spare, member(spare)) || isOlderCopy(spare)) {
             return Optional.empty();
         }
         boolean isBlank = facts.isKnown(spare, Content.Kind.BLANK);
@@ -120,6 +121,9 @@ final class SpareVolume {
                     return Optional.of(needed("no other volume claims " + member(spare)));
                 }
                 for (Claim other : each.claims()) {
+                    if (facts.isSuperseded(spare, other.volume())) {
+                        return Optional.empty();
+                    }
                     if (!isBlank && Trace.of(spare).isInPlaceOf(other.volume())) {
                         return Optional.of(
                                 needed("a restore made it, and the member went on with it"));
@@ -136,6 +140,17 @@ final class SpareVolume {
             }
         }
         return Optional.empty();
+    }
+
+    /** Whatever member its tags name, a node goes on with the volume that it is a copy of. */
+    private boolean isOlderCopy(Volume spare) {
+        for (Volume other : facts.volumes()) {
+            boolean isRun = ledger.isHeldByNode(other) && !Trace.of(spare).isInPlaceOf(other);
+            if (isRun && facts.isOlderCopy(spare, other)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Problem needed(String why) {

@@ -67,7 +67,9 @@ final class Survivors {
         this.areKept = areKept;
         Map<String, Member> vacant = new TreeMap<>();
         for (Member member : judged.members()) {
-            if (member.claims().isEmpty()) {
+            if (member.claims().stream()
+                            .allMatch(claim -> facts.isKnown(claim.volume(), Content.Kind.BLANK))
+                    && !member.counted()) {
                 vacant.put(member.name(), member);
             }
             for (Claim claim : member.claims()) {

@@ -8,6 +8,7 @@ import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Generation;
+import cluster.Instance;
 import cluster.Ledger;
 import cluster.LiveTags;
 import cluster.Membership;
@@ -529,7 +530,9 @@ public final class TagFixes {
             if (isFixed || byHand.isEmpty()) {
                 member.claims().forEach(claim -> check(claim, member, who));
             }
-            if (!member.counted() && wasCounted(etcd.etcd(), member.name())) {
+            // The tags of others move no volume. They only show that its node is elsewhere.
+            boolean isShown = !isFixed && member.hasOnly(Code.WRONG_ZONE);
+            if (!member.counted() && !isShown && wasCounted(etcd.etcd(), member.name())) {
                 String worse = " counts now and would not count any more: " + member.reasons();
                 fixes.keySet().forEach(id -> refuse(ProblemCode.WOULD_WORSEN, id, who + worse));
             }
@@ -567,7 +570,11 @@ public final class TagFixes {
             boolean isWrong =
                     switch (reason.code().tags()) {
                         case MEND -> isFixed || byHand.isEmpty();
-                        case HARM -> isFixed && !member.counted() && !wasSo(reason, id);
+                        case HARM ->
+                                isFixed
+                                        && !member.counted()
+                                        && !wasSo(reason, id)
+                                        && !isOutOfReach(reason, claim);
                         case NO_HELP -> false;
                     };
             if (isWrong) {
@@ -593,6 +600,22 @@ public final class TagFixes {
             }
         }
         return false;
+    }
+
+    /**
+     * No node can take what was left in a zone without one. With its tags, a set can bring it to
+     * its node.
+     */
+    private boolean isOutOfReach(Reason reason, Claim claim) {
+        Volume volume = claim.volume();
+        for (Instance node : facts.instances().values()) {
+            if (node.isThere()
+                    && Clusters.isNodeOf(cluster, node)
+                    && node.zone().equals(volume.zone())) {
+                return false;
+            }
+        }
+        return reason.code() == Code.WRONG_ZONE && facts.isKnown(volume, Content.Kind.SOUND);
     }
 
     private boolean wasCounted(String etcd, String name) {

@@ -4,6 +4,7 @@ import cluster.Content;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.LiveTags;
+import cluster.Membership;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
@@ -163,6 +164,19 @@ final class VolumeGuards {
                                 + piece.member()
                                 + " needs",
                         Reason.Code.DUPLICATE_NAME.remedy());
+            }
+        }
+        for (Volume made : plan.taggedFor(piece)) {
+            String claimed = Membership.claimed(made, request.etcd()).orElse(piece.member());
+            if (!claimed.equals(piece.member()) && request.members().contains(claimed)) {
+                refuse(
+                        Reason.Code.RECORD_MISMATCH,
+                        made.id(),
+                        "the volume was made for "
+                                + piece.member()
+                                + ", and its tag names "
+                                + claimed,
+                        "correct the tags first: fix-tags --inspect");
             }
         }
         if (plan.taggedFor(piece).size() > 1) {

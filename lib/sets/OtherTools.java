@@ -197,10 +197,16 @@ final class OtherTools {
                                     newestOf(volume, last.startAt())
                                             .map(s -> of(source.part, s))
                                             .ifPresent(parts::add));
-                    sets.add(
-                            new SnapshotSet(last.id(), cluster, etcd, members(etcd, parts), parts));
+                    List<String> names = members(etcd, parts);
+                    parts.removeIf(part -> isOfFewer(part, names));
+                    sets.add(new SnapshotSet(last.id(), cluster, etcd, names, parts));
                 });
         return sets;
+    }
+
+    /** Data from before members were added elects a leader without them. */
+    private static boolean isOfFewer(Part part, List<String> members) {
+        return SnapshotRecord.of(part.snapshot()).members().orElse(members).size() < members.size();
     }
 
     /** Members may have been added since the last whole set. */

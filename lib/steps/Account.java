@@ -19,7 +19,6 @@ import sets.SnapshotSet;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -61,8 +60,7 @@ public record Account(
     boolean runsOnAnother(EtcdCluster etcd, String member) {
         Optional<Membership> its = Optional.of(new Membership(etcd.etcd(), member));
         for (EtcdCluster.Claim other : etcd.nearMisses()) {
-            Content read = facts.contents().get(other.volume().id());
-            boolean isIts = read != null && read.member().equals(its);
+            boolean isIts = facts.memberByData(other.volume()).equals(its);
             if (mayRun(etcd, other) && (isIts || other.member().equals(member))) {
                 return true;
             }
@@ -100,13 +98,26 @@ public record Account(
 
     /** Whether a quorum may have a leader now. */
     boolean isServing(EtcdCluster etcd) {
-        return mayServe(etcd) && etcd.verdict() != Verdict.LOST;
+        return etcd.verdict() != Verdict.LOST && isQuorumRun(etcd, running(etcd));
     }
 
-    /** Whether nodes run a quorum that is not known to be blank, whatever the tags say. */
+    /**
+     * Whether nodes run a quorum that is not known to be blank, whatever the tags say. A node may
+     * run a member that several volumes claim.
+     */
     boolean mayServe(EtcdCluster etcd) {
+        return isQuorumRun(etcd, etcd.members());
+    }
+
+    private boolean isQuorumRun(EtcdCluster etcd, List<Member> members) {
         List<Volume> volumes = new ArrayList<>();
-        running(etcd).forEach(member -> volumes.add(member.volume().orElseThrow()));
+        for (Member member : members) {
+            for (EtcdCluster.Claim claim : member.claims()) {
+                if (!claim.has(Reason.Code.FOREIGN_ATTACHMENT)) {
+                    volumes.add(claim.volume());
+                }
+            }
+        }
         for (EtcdCluster.Claim claim : etcd.nearMisses()) {
             if (mayRun(etcd, claim)) {
                 volumes.add(claim.volume());
@@ -119,11 +130,13 @@ public record Account(
         return nodes.size() >= (etcd.agreed() ? etcd.quorum() : 1);
     }
 
-    /** Whether nothing speaks against the member's volume but that it may be empty. */
-    private static boolean mayBeFilled(Member member) {
-        Set<Reason.Code> against = EnumSet.noneOf(Reason.Code.class);
-        member.reasons().forEach(reason -> against.add(reason.code()));
-        return against.equals(Set.of(Reason.Code.BLANK_SUSPECT));
+    /** The members that wait on empty volumes beside a quorum, where they are several. */
+    List<Member> keptOut(EtcdCluster etcd) {
+        List<Member> waiting = new ArrayList<>(running(etcd));
+        waiting.removeIf(member -> member.counted() || !member.hasOnly(Reason.Code.BLANK_SUSPECT));
+        return waiting.size() > 1 && running(etcd).size() - waiting.size() >= etcd.quorum()
+                ? waiting
+                : List.of();
     }
 
     /** How many volumes of removed members a node could still take. */
@@ -165,7 +178,10 @@ public record Account(
     private int distance(EtcdCluster etcd, Member member, Ledger ledger) {
         int distance = running(etcd).contains(member) ? 0 : 1;
         boolean isFilled = isServing(etcd) && !runsOnAnother(etcd, member.name());
-        boolean isBeingFilled = isFilled && mayBeFilled(member);
+        boolean isBeingFilled =
+                isFilled
+                        && member.hasOnly(Reason.Code.BLANK_SUSPECT)
+                        && !keptOut(etcd).contains(member);
         if (!member.counted() && !isBeingFilled) {
             distance += 3;
         }

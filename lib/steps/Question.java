@@ -48,6 +48,15 @@ enum Question {
      * @param refusals why the commands that might have helped were refused
      */
     static Step of(EtcdCluster etcd, List<Problem> refusals) {
+        for (Claim claim : etcd.claims()) {
+            if (claim.has(Reason.Code.FOREIGN_ATTACHMENT)) {
+                return WHO_WORKS_WITH_IT.asked(
+                        "whether "
+                                + ids(List.of(claim))
+                                + " may be detached from "
+                                + claim.volume().attachedTo().orElseThrow());
+            }
+        }
         for (Member member : etcd.members()) {
             if (member.claims().size() > 1) {
                 return WHICH_VOLUME.asked(
@@ -59,15 +68,6 @@ enum Question {
                                 + member.name());
             }
         }
-        for (Claim claim : etcd.claims()) {
-            if (claim.has(Reason.Code.FOREIGN_ATTACHMENT)) {
-                return WHO_WORKS_WITH_IT.asked(
-                        "whether "
-                                + ids(List.of(claim))
-                                + " may be detached from "
-                                + claim.volume().attachedTo().orElseThrow());
-            }
-        }
         Optional<Claim> untagged = etcd.nearMisses().stream().filter(Claim::isUntold).findFirst();
         if (untagged.isPresent()) {
             return WHOSE_VOLUME.asked(
@@ -76,7 +76,8 @@ enum Question {
                             + " has its data on "
                             + ids(List.of(untagged.get())));
         }
-        if (!etcd.agreed() || has(refusals, ProblemCode.MEMBERS_UNPROVEN)) {
+        boolean areUnproven = !etcd.agreed() || has(refusals, ProblemCode.MEMBERS_UNPROVEN);
+        if (areUnproven && !etcd.claimsNotRetired().isEmpty()) {
             return WHICH_MEMBERS.asked("which members " + etcd.etcd() + " has today");
         }
         if (has(refusals, ProblemCode.SURVIVOR_UNCLEAR)) {

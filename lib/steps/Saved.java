@@ -6,6 +6,7 @@ import cluster.EtcdCluster;
 import cluster.OwnTags;
 import cluster.Reason;
 import cluster.Snapshot;
+import cluster.SnapshotRecord;
 import cluster.Volume;
 
 import sets.SnapshotPlan;
@@ -90,19 +91,26 @@ final class Saved {
      * snapshots. Once these are old, nodes may have filled the volumes.
      */
     boolean isOutdated(Set<String> volumes) {
-        Set<String> fresh = new HashSet<>();
-        for (Snapshot snapshot : account.snapshots()) {
-            if (snapshot.startAt().plus(Content.HOLDS).isAfter(account.now())) {
-                fresh.add(snapshot.volume());
-            }
-        }
         for (SnapshotPlan.Source source : sources()) {
-            String id = source.volume().id();
-            if (volumes.contains(id) && isReadable(source.volume()) && !fresh.contains(id)) {
+            Volume volume = source.volume();
+            boolean isMeant = volumes.contains(volume.id()) && isReadable(volume);
+            if (isMeant && account.snapshots().stream().noneMatch(s -> isCurrent(s, volume))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether the snapshot is recent, and no node has taken the volume or let it go since. */
+    private boolean isCurrent(Snapshot snapshot, Volume volume) {
+        boolean isRecent = snapshot.startAt().plus(Content.HOLDS).isAfter(account.now());
+        if (!isRecent || !snapshot.volume().equals(volume.id())) {
+            return false;
+        }
+        if (volume.state().equals("available")) {
+            return SnapshotRecord.isOfVolumeAtRest(snapshot, volume);
+        }
+        return volume.attachedAt().filter(at -> at.isAfter(snapshot.startAt())).isEmpty();
     }
 
     /** What snapshot-all takes snapshots of. */

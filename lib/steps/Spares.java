@@ -24,8 +24,13 @@ final class Spares {
         if (claim.has(Reason.Code.RETIRED)) {
             return false;
         }
-        boolean isLeftOver = claim.has(Reason.Code.LEFT_OVER) && account.isServing(etcd);
-        if (isLeftOver || isInTheWay(etcd, claim)) {
+        boolean isWhole = etcd.members().stream().allMatch(member -> member.volume().isPresent());
+        boolean isAmongMembers =
+                etcd.members().stream()
+                        .anyMatch(member -> member.zone().equals(claim.volume().zone()));
+        boolean isNeedless = account.isServing(etcd) || isWhole && isAmongMembers;
+        boolean isLeftOver = claim.has(Reason.Code.LEFT_OVER) && isNeedless;
+        if (isLeftOver || isInTheWay(etcd, claim) || ledger.isOnlyLookedInto(claim.volume())) {
             return true;
         }
         for (Member member : etcd.members()) {
@@ -78,13 +83,16 @@ final class Spares {
         return isHeld && facts.isKnown(volume, Content.Kind.SOUND);
     }
 
-    /** Whether the volume is a copy of the other one, or blank where the other one is not. */
+    /**
+     * Whether the volume is a copy of the other one, superseded by it, or blank where the other one
+     * is not.
+     */
     private boolean isOlderThan(Volume other, Volume volume) {
         Facts facts = account.facts();
         if (facts.isKnown(volume, Content.Kind.BLANK)) {
             return !facts.isKnown(other, Content.Kind.BLANK);
         }
-        return isCopyOf(other, volume);
+        return isCopyOf(other, volume) || facts.isSuperseded(volume, other);
     }
 
     private boolean isCopyOf(Volume other, Volume volume) {

@@ -1,5 +1,6 @@
 package steps;
 
+import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
@@ -10,7 +11,6 @@ import cluster.Volume;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -103,16 +103,15 @@ final class Starts {
 
     /** A volume that may be empty starts only beside a quorum, which fills it. */
     private boolean canStart(Member member, boolean isServing) {
-        Set<Reason.Code> against = EnumSet.noneOf(Reason.Code.class);
-        member.reasons().forEach(reason -> against.add(reason.code()));
-        if (member.volume().isEmpty() || against.contains(Reason.Code.WRONG_ZONE)) {
+
+        if (member.volume().isEmpty() || member.has(Reason.Code.WRONG_ZONE)) {
             return false;
         }
-        if (against.contains(Reason.Code.BLANK_SUSPECT)) {
+        if (member.has(Reason.Code.BLANK_SUSPECT)) {
             return isServing;
         }
         boolean isOnNode = account.facts().holderOf(member.volume().get()).isPresent();
-        boolean isNodeStopped = isOnNode && against.equals(Set.of(Reason.Code.NOT_READY));
+        boolean isNodeStopped = isOnNode && member.hasOnly(Reason.Code.NOT_READY);
         return member.counted() || isNodeStopped;
     }
 
@@ -121,8 +120,11 @@ final class Starts {
         Set<String> zones = new HashSet<>();
         Set<Volume> own = new HashSet<>();
         for (Member member : starting) {
-            zones.add(member.zone());
-            own.add(member.volume().orElseThrow());
+            Volume volume = member.volume().orElseThrow();
+            own.add(volume);
+            if (volume.attachedTo().isEmpty()) {
+                zones.add(member.zone());
+            }
         }
         return isAnotherFree(etcd, zones, own);
     }
@@ -140,12 +142,15 @@ final class Starts {
     }
 
     /**
-     * Whether a quorum may as well form with this volume. Its member's node is in another zone, and
-     * no volume was restored, so that any quorum has all acknowledged writes.
+     * Whether a quorum may as well form with this volume. It is blank, or its member's node is in
+     * another zone. And no volume was restored, so that any quorum has all acknowledged writes.
      */
     private boolean isAsGood(EtcdCluster etcd, Claim claim) {
         boolean isSound = claim.reasons().equals(List.of(Reason.of(Reason.Code.WRONG_ZONE)));
-        return isSound && !etcd.hasSeveral(claim) && etcd.startFirst(account.facts()).isEmpty();
+        boolean isBlank = account.facts().isKnown(claim.volume(), Content.Kind.BLANK);
+        boolean isHarmless =
+                isSound || isBlank && etcd.nearMisses().stream().noneMatch(Claim::isUntold);
+        return isHarmless && !etcd.hasSeveral(claim) && etcd.startFirst(account.facts()).isEmpty();
     }
 
     /**

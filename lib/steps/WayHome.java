@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -71,6 +72,14 @@ public final class WayHome {
                     ProblemCode.SURVIVOR_UNCLEAR.word(),
                     ProblemCode.STILL_ATTACHED.word(),
                     Reason.Code.UNTAGGED.word());
+
+    private static final Set<String> TOLD_BY_DATA =
+            Set.of(
+                    ProblemCode.EVIDENCE_DISAGREES.word(),
+                    ProblemCode.MEMBERS_UNPROVEN.word(),
+                    ProblemCode.SURVIVOR_UNCLEAR.word(),
+                    Reason.Code.BLANK_SUSPECT.word(),
+                    Reason.Code.DUPLICATE_MEMBER.word());
 
     private final List<Step> steps = new ArrayList<>();
     private final Set<String> stopped = new HashSet<>();
@@ -174,10 +183,10 @@ public final class WayHome {
      */
     private boolean goOn() {
         mayStop = false;
-        if (isAnyTaken(this::save, this::retireCopies, this::fixTags, this::fixEach)) {
+        if (isAnyTaken(this::save, this::retireCopies, this::fixTags)) {
             return true;
         }
-        if (isAnyTaken(this::detachUnused, this::read)) {
+        if (isAnyTaken(this::detachUnused, this::read, this::fixEach, this::joinInTurn)) {
             return true;
         }
         if (isAnyTaken(this::restoreSets, this::restoreRest, this::restoreEmpty)) {
@@ -188,7 +197,11 @@ public final class WayHome {
         }
         mayStop = true;
         return isAnyTaken(
-                this::restoreSets, this::restoreRest, this::restoreEmpty, this::freeBlank);
+                this::restoreSets,
+                this::restoreRest,
+                this::restoreEmpty,
+                this::freeBlank,
+                this::readBeforeAsking);
     }
 
     /** Tries one after the other, up to the first that was possible. */
@@ -204,11 +217,19 @@ public final class WayHome {
     /** What is left may be all there is, and a snapshot only adds. */
     private boolean save() {
         boolean areHealthy = judged.stream().allMatch(etcd -> etcd.verdict() == Verdict.HEALTHY);
-        if (areHealthy || isSaved || new Saved(account, judged).isAll()) {
+        Saved saved = new Saved(account, judged);
+        if (areHealthy || isSaved || saved.isAll() && !saved.isOutdated(blank())) {
             return false;
         }
         addSave();
         return true;
+    }
+
+    /** A restore from S3 may have filled these between their snapshots and the stop of etcd. */
+    private Set<String> blank() {
+        Map<String, Content> read = new HashMap<>(account.facts().contents());
+        read.values().removeIf(content -> content.kind() != Content.Kind.BLANK);
+        return read.keySet();
     }
 
     private void addSave() {
@@ -250,7 +271,9 @@ public final class WayHome {
         Account after = account.with(proposal.after(account.now()));
         QuorumJudgement judgement = after.judgement();
         int left = after.distance(judgement.judge(after.etcds()), judgement.ledger());
-        if (left >= account.distance(judged, ledger)) {
+        // Right tags are nearer, also where they bring a worse verdict to light.
+        boolean isOfTags = proposal.words().get(0).equals("fix-tags");
+        if (!isOfTags && left >= account.distance(judged, ledger)) {
             return false;
         }
         List<String> words = new ArrayList<>(proposal.words());
@@ -265,33 +288,50 @@ public final class WayHome {
     }
 
     private boolean fixTags() {
-        if (take(proposals.ofTags(account.etcds(), Optional.empty()), SETS_TAGS, 10)) {
+        if (fixTags(account.etcds())) {
             return true;
         }
         for (EtcdCluster etcd : judged) {
-            Proposal alone = proposals.ofTags(Set.of(etcd.etcd()), Optional.empty());
-            if (judged.size() > 1 && take(alone, SETS_TAGS, 10)) {
+            if (judged.size() > 1 && fixTags(Set.of(etcd.etcd()))) {
                 return true;
             }
         }
         return false;
     }
 
-    /**
-     * One volume after the other, where something speaks against others. As long as a node has an
-     * old copy, a quorum may form with it.
-     */
+    private boolean fixTags(Set<String> etcds) {
+        TagFixes fixes = proposals.fixes(etcds, Optional.empty());
+        boolean isRisky =
+                fixes.refusals().isEmpty() && fixes.fixes().stream().anyMatch(this::mayJoinOldCopy);
+        return !isRisky && take(Proposals.ofTags(fixes), SETS_TAGS, 10);
+    }
+
+    /** One volume after the other, where something speaks against others. */
     private boolean fixEach() {
-        for (EtcdCluster etcd : judged) {
-            if (etcd.claims().stream().anyMatch(claim -> spares.isInTheWay(etcd, claim))) {
-                return false;
-            }
-        }
         for (TagFixes.Fix sound : proposals.fixes(account.etcds(), Optional.empty()).sound()) {
+            if (assumed.contains(sound.volume().id()) || mayJoinOldCopy(sound)) {
+                continue;
+            }
             ByHand named = new ByHand(sound.volume().id(), sound.etcd(), sound.member());
             Proposal alone = proposals.ofTags(Set.of(sound.etcd()), Optional.of(named));
             if (take(alone, SETS_TAGS, 10)) {
                 return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a node that finds the volume could form a quorum with an old copy of another one. */
+    private boolean mayJoinOldCopy(TagFixes.Fix fix) {
+        boolean isFree = fix.volume().attachedTo().isEmpty();
+        for (EtcdCluster etcd : judged) {
+            if (!etcd.etcd().equals(fix.etcd())) {
+                continue;
+            }
+            for (EtcdCluster.Claim claim : etcd.claims()) {
+                if (spares.isInTheWay(etcd, claim) || isFree && etcd.hasSeveral(claim)) {
+                    return true;
+                }
             }
         }
         return false;
@@ -320,7 +360,7 @@ public final class WayHome {
                         isBlank && !assumed.contains(volume.id())
                                 ? account.facts().runningHolderOf(volume).isEmpty()
                                 : volume.attachedTo().isEmpty();
-                if (isFree && which.test(etcd, claim)) {
+                if ((isFree || ledger.isOnlyLookedInto(volume)) && which.test(etcd, claim)) {
                     String does = "takes the tags off a volume that no member needs";
                     if (take(proposals.ofSpare(volume.id()), does, 10)) {
                         return true;
@@ -333,17 +373,21 @@ public final class WayHome {
 
     /**
      * A restore may have stopped half-way, and cannot go on. What it retired has the newest writes.
+     * An etcd cluster for which it came to its end may have served since, and stays.
      */
     private boolean rollBack() {
-        Set<String> begun = new TreeSet<>();
+        Map<String, Set<String>> begun = new TreeMap<>();
         for (Trace trace : ledger.restores().traces()) {
-            if (trace.isInert()) {
-                begun.add(trace.madeBy());
+            boolean isMeant =
+                    account.etcds().isEmpty() || account.etcds().contains(trace.of().etcd());
+            if (trace.isInert() && isMeant) {
+                begun.computeIfAbsent(trace.madeBy(), name -> new TreeSet<>())
+                        .add(trace.of().etcd());
             }
         }
-        for (String restore : begun) {
+        for (String restore : begun.keySet()) {
             String does = "gives back the volumes that an unfinished restore has retired";
-            if (take(proposals.ofRollback(restore, account.etcds()), does, 10)) {
+            if (take(proposals.ofRollback(restore, begun.get(restore)), does, 10)) {
                 return true;
             }
         }
@@ -360,8 +404,9 @@ public final class WayHome {
         for (EtcdCluster etcd : judged) {
             for (EtcdCluster.Claim claim : etcd.claims()) {
                 boolean isBlank = account.facts().isKnown(claim.volume(), Content.Kind.BLANK);
-                boolean isHeld = account.facts().runningHolderOf(claim.volume()).isPresent();
-                if (isHeld && isBlank && spares.isSpare(etcd, claim) && !account.mayServe(etcd)) {
+                boolean isHeld = ledger.isHeldByNode(claim.volume());
+                boolean isUseless = isBlank && spares.isSpare(etcd, claim);
+                if (isHeld && isUseless && !account.mayServe(etcd)) {
                     etcds.add(etcd.etcd());
                     nodes.add(claim.volume().attachedTo().orElseThrow());
                 }
@@ -406,6 +451,7 @@ public final class WayHome {
         words.addAll(account.nodes(judged).typed(nodes));
         Facts free = account.nodes(judged).stopped(etcds, nodes);
         take(Step.onNodes(words, List.copyOf(etcds), does, 60), free);
+        isSaved &= blank().isEmpty();
     }
 
     /** A node runs one member of an etcd cluster, and the others wait for a node of their own. */
@@ -436,6 +482,29 @@ public final class WayHome {
         take(
                 Step.onNodes(words, List.of(etcd.etcd()), does, 30),
                 account.facts().withVolumes(volumes));
+    }
+
+    /** etcd-manager lets an empty member in only while no other one waits. */
+    private boolean joinInTurn() {
+        for (EtcdCluster etcd : judged) {
+            List<String> nodes = new ArrayList<>();
+            Map<String, Content> filled = new HashMap<>(account.facts().contents());
+            for (Member member : account.keptOut(etcd)) {
+                Volume volume = member.volume().orElseThrow();
+                nodes.add(volume.attachedTo().orElseThrow());
+                filled.put(volume.id(), new Content(Content.Kind.SOUND, ""));
+            }
+            if (!nodes.isEmpty()) {
+                List<String> words = new ArrayList<>(List.of("join_in_turn"));
+                words.addAll(account.nodes(judged).typed(nodes));
+                String does = "lets the members with empty volumes join one after the other";
+                take(
+                        Step.onNodes(words, List.of(etcd.etcd()), does, 180 * nodes.size()),
+                        account.facts().withContents(filled));
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean start() {
@@ -484,14 +553,31 @@ public final class WayHome {
             if (takeOrStop(proposal, etcds, does, 30)) {
                 return true;
             }
-            if (isMixed(proposal)) {
+            if (isMixed(proposal) && isLastCopy(set, etcds)) {
                 passedBy = set;
                 return false;
             }
             // Each etcd cluster has a newest set of its own, and an older one fixes no volume.
             boolean holdsNone = isAbout(proposal, Set.of(ProblemCode.NO_SNAPSHOT.word()));
-            if (etcds.size() > 1 && !holdsNone || isAbout(proposal, OF_VOLUMES)) {
+            boolean isTooSmall = isAbout(proposal, Set.of(ProblemCode.FEWER_THAN_QUORUM.word()));
+            if (etcds.size() > 1 && !holdsNone || !isTooSmall && isAbout(proposal, OF_VOLUMES)) {
                 return false;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the set holds a volume that is gone. */
+    private boolean isLastCopy(String name, Set<String> etcds) {
+        for (SnapshotSet set : sets) {
+            if (!set.set().equals(name) || !etcds.contains(set.etcd())) {
+                continue;
+            }
+            for (SnapshotSet.Part part : set.parts()) {
+                Optional<Volume> source = account.facts().volume(part.sourceVolume());
+                if (source.filter(Volume::isReadable).isEmpty()) {
+                    return true;
+                }
             }
         }
         return false;
@@ -532,12 +618,25 @@ public final class WayHome {
             standAt(known, known.judgement());
             return false;
         }
+        take(reading(), account.facts().withContents(contents));
+        return true;
+    }
+
+    /** Nobody is asked what the data may tell. */
+    private boolean readBeforeAsking() {
+        boolean mayDataTell =
+                refusals.stream().anyMatch(refusal -> TOLD_BY_DATA.contains(refusal.code()));
+        if (account.isRead() || steps.contains(reading()) || !mayDataTell) {
+            return false;
+        }
+        steps.add(reading());
+        return true;
+    }
+
+    private Step reading() {
         List<String> words =
                 List.of("verify-quorum-volumes", "--cluster", account.cluster(), "--inspect");
-        take(
-                Step.command(words, "reads what the volumes in doubt hold", 60),
-                account.facts().withContents(contents));
-        return true;
+        return Step.command(words, "reads what the volumes in doubt hold", 60);
     }
 
     private static List<String> names(List<SnapshotSet> sets) {
@@ -552,7 +651,8 @@ public final class WayHome {
             if (etcd.members().stream().allMatch(Member::counted)) {
                 continue;
             }
-            if (mayHaveServed(etcd) && restoreEmpty(etcd)) {
+            boolean isSetTooOld = mayHaveServed(etcd) || hasRejoined(etcd);
+            if (isSetTooOld && restoreEmpty(etcd)) {
                 return true;
             }
             for (String set : restored(etcd)) {
@@ -561,6 +661,20 @@ public final class WayHome {
                 if (takeOrStop(proposal, Set.of(etcd.etcd()), does, 30)) {
                     return true;
                 }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether a missing member once got an empty volume, and so another id than older sets have.
+     */
+    private boolean hasRejoined(EtcdCluster etcd) {
+        for (Trace trace : ledger.restores().traces()) {
+            boolean isMissing =
+                    trace.of().etcd().equals(etcd.etcd()) && !etcd.hasData(trace.of().member());
+            if (isMissing && trace.retiredBy().startsWith("empty")) {
+                return true;
             }
         }
         return false;
@@ -669,9 +783,10 @@ public final class WayHome {
         if (mayServe(etcds)) {
             return false;
         }
-        List<String> nodes = toStop(proposal, etcds);
+        // All nodes: one that goes on could take a volume that becomes free.
+        List<String> nodes = account.nodes(judged).running().stream().map(Instance::id).toList();
         Facts free = account.nodes(judged).stopped(etcds, nodes);
-        if (endsQuorum(free, etcds) || free.volumes().equals(account.facts().volumes())) {
+        if (free.volumes().equals(account.facts().volumes())) {
             return false;
         }
         stopped.addAll(etcds);
@@ -690,39 +805,5 @@ public final class WayHome {
         Optional<Instance> holder =
                 account.facts().volume(volume).flatMap(account.facts()::holderOf);
         return holder.filter(node -> Clusters.isNodeOf(account.cluster(), node)).isPresent();
-    }
-
-    /** Whether a quorum serves now that would not any more. */
-    private boolean endsQuorum(Facts facts, Set<String> etcds) {
-        Account after = account.with(facts);
-        List<EtcdCluster> left = after.judgement().judge(after.etcds());
-        for (int n = 0; n < judged.size(); n++) {
-            boolean isMeant = etcds.contains(judged.get(n).etcd());
-            boolean isServing = account.isServing(judged.get(n));
-            if (isMeant && isServing && after.running(left.get(n)).size() < left.get(n).quorum()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Where no quorum serves, all nodes: one that goes on could take a volume that becomes free.
-     * Else only the node that holds the volume.
-     */
-    private List<String> toStop(Proposal proposal, Set<String> etcds) {
-        boolean isServing = false;
-        for (EtcdCluster etcd : judged) {
-            isServing |= etcds.contains(etcd.etcd()) && account.isServing(etcd);
-        }
-        if (!isServing) {
-            return account.nodes(judged).running().stream().map(Instance::id).toList();
-        }
-        Set<String> holders = new TreeSet<>();
-        for (Problem refusal : proposal.refusals()) {
-            Optional<Volume> volume = account.facts().volume(refusal.resource());
-            volume.flatMap(account.facts()::runningHolderOf).ifPresent(holders::add);
-        }
-        return List.copyOf(holders);
     }
 }

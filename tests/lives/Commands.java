@@ -13,6 +13,7 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.ReportCode;
+import cluster.Restores;
 import cluster.SnapshotRecord;
 
 import restore.Proposal;
@@ -66,6 +67,7 @@ final class Commands {
     private final Set<String> etcds = new TreeSet<>();
     private final List<Problem> problems = new ArrayList<>();
     private int left;
+    private boolean isAnyRefuted;
 
     /**
      * @param changes after how many changes the command is killed
@@ -173,14 +175,11 @@ final class Commands {
         Map<String, Content> contents = new HashMap<>();
         for (EtcdCluster etcd : QuorumJudgement.judge(facts, C, Optional.empty(), etcds)) {
             Map<cluster.Volume, Snapshot> read = new LinkedHashMap<>();
-            Map<cluster.Volume, String> members = new HashMap<>();
-            for (EtcdCluster.Member member : etcd.members()) {
-                for (EtcdCluster.Claim claim : member.claims()) {
-                    Snapshot newest = newestOf(claim.volume());
-                    if (newest != null) {
-                        read.put(claim.volume(), newest);
-                        members.put(claim.volume(), member.name());
-                    }
+            Map<cluster.Volume, String> members = etcd.tagged();
+            for (cluster.Volume volume : members.keySet()) {
+                Snapshot newest = newestOf(volume);
+                if (newest != null) {
+                    read.put(volume, newest);
                 }
             }
             String most = mostCommon(read.values());
@@ -255,7 +254,7 @@ final class Commands {
     }
 
     private static String mostCommon(Iterable<Snapshot> snapshots) {
-        Map<String, Integer> tokens = new TreeMap<>();
+        Map<String, Integer> tokens = new LinkedHashMap<>();
         for (Snapshot snapshot : snapshots) {
             if (snapshot.data() != null) {
                 tokens.merge(snapshot.data().token(), 1, Integer::sum);
@@ -296,6 +295,7 @@ final class Commands {
             able.forEach(s -> against.put(s.id(), error(ProblemCode.MEMBERS_MIXED, s.id())));
             able.clear();
         }
+        isAnyRefuted |= able.size() < set.quorum();
         able.sort(Comparator.comparing(Snapshot::data, Data.NEWEST_FIRST));
         List<String> newestFirst = able.stream().map(Snapshot::id).toList();
         return new SetProof(
@@ -311,7 +311,7 @@ final class Commands {
             Snapshot other = account.snapshots.get(part.snapshot().id());
             boolean isCopy =
                     other.data() != null
-                            && other.data().id() == snapshot.data().id()
+                            && other.data().name().equals(snapshot.data().name())
                             && other.data().token().equals(snapshot.data().token());
             if (isCopy && newestFirst.compare(other, newest) < 0) {
                 newest = other;
@@ -320,9 +320,11 @@ final class Commands {
         return newest;
     }
 
-    /** A command reads only the set that it is to restore. */
+    /** A command reads only the set that it is to restore, unless that is useless. */
     private SetProof known(SnapshotSet set) {
-        return set.set().equals(options.get("--set")) ? proof(set) : SetProof.UNREAD;
+        return isAnyRefuted || set.set().equals(options.get("--set"))
+                ? proof(set)
+                : SetProof.UNREAD;
     }
 
     private static Problem error(ReportCode code, String resource) {
@@ -403,7 +405,11 @@ final class Commands {
         String stageWord = options.getOrDefault("--stage", "quorum");
         Stage stage = Stage.valueOf(stageWord.toUpperCase(Locale.ROOT));
         if (!options.containsKey("--set")) {
-            return carryOut(proposals.ofNewest(etcds, stage));
+            Proposal newest = proposals.ofNewest(etcds, stage);
+            newest.restore()
+                    .map(restore -> proposals.givenUp(Restores.source(restore.id())))
+                    .ifPresent(problems::addAll);
+            return carryOut(newest);
         }
         String set = options.get("--set");
         problems.addAll(proposals.givenUp(set));

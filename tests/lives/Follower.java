@@ -91,7 +91,8 @@ final class Follower {
                 return;
             }
             line = answer.next().get(0);
-            if (!line.startsWith(Commands.VERIFY) && pasted.merge(line, 1, Integer::sum) > 3) {
+            if (!line.startsWith(Commands.VERIFY)
+                    && pasted.merge(line + shown(), 1, Integer::sum) > 3) {
                 stay(line);
                 return;
             }
@@ -102,6 +103,15 @@ final class Follower {
             }
         }
         life.fail("next: no end, " + general(line));
+    }
+
+    /** A line may be needed once more where volumes have changed since. */
+    private String shown() {
+        StringBuilder shown = new StringBuilder();
+        for (Volume volume : account.volumes.values()) {
+            shown.append(volume.id).append(volume.node).append(volume.tags);
+        }
+        return shown.toString();
     }
 
     /**

@@ -65,6 +65,10 @@ final class Restart {
         List<Map<String, String>> tags = new ArrayList<>();
         account.volumes.values().forEach(volume -> tags.add(volume.tags));
         account.snapshots.values().forEach(snapshot -> tags.add(snapshot.tags()));
+        tags.removeIf(
+                of ->
+                        !of.getOrDefault("KubernetesCluster", Account.CLUSTER)
+                                .equals(Account.CLUSTER));
         return tags.stream().anyMatch(of -> of.getOrDefault(key, "").startsWith(member + "/"));
     }
 

@@ -1,5 +1,6 @@
 package lives;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -53,6 +54,13 @@ final class Shell {
             case "restart_etcd" ->
                     named(arguments)
                             .forEach(node -> etcds.forEach(etcd -> account.endEtcd(node, etcd)));
+            case "join_in_turn" -> {
+                run("stop_etcd", arguments);
+                for (Node node : named(arguments)) {
+                    startEtcd(node);
+                    account.pass(Duration.ofMinutes(2));
+                }
+            }
             case "detach_unused" -> named(arguments).forEach(this::detachUnused);
             case "start_nodes" -> {
                 for (String zone : arguments) {
@@ -75,6 +83,7 @@ final class Shell {
             boolean isLost =
                     volume == null
                             || volume.data == null
+                            || !volume.data.isInCluster()
                             || !volume.node.equals(node.id)
                             || volume.state.equals("error");
             if (mount != null && isLost) {
