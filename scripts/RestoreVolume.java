@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import cluster.Restores;
 import ec2.Ec2Writer;
 import ec2.Lookout;
 import ec2.TagChanger;
@@ -44,7 +45,6 @@ import report.Outcome;
 import restore.Restore;
 import restore.Proposal;
 import restore.Proposals;
-import restore.RestoreId;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 import restore.VolumeSpec.Wish;
@@ -210,7 +210,7 @@ public final class RestoreVolume extends PlannedCommand {
 
         Proposal first = proposed(facts, sets, one);
         Restore restore = first.restore().orElseThrow(() -> refused(first.refusals().get(0)));
-        String source = RestoreId.source(restore.id());
+        String source = Restores.source(restore.id());
         report().sets(sets.stream().filter(s -> s.set().equals(source)).toList());
         checkVolumes(restore, source);
         stores.refuse(connection(), console().env(), cluster, restore.versions(), report()::add, this::refuse);

@@ -21,6 +21,8 @@ import java.util.stream.IntStream;
 
 import cluster.Content;
 import cluster.Facts;
+import cluster.Ledger;
+import cluster.Restores;
 import restore.TagFixes;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
@@ -32,7 +34,6 @@ import practice.Worlds;
 import cluster.Problem;
 import cluster.ProblemCode;
 import restore.Restore;
-import restore.RestoreId;
 import restore.Rollback;
 import sets.SetProof;
 import sets.SnapshotSet;
@@ -283,7 +284,7 @@ class HistoriesTest {
                 String begun = decision.refusals().stream().filter(p -> p.code().equals("DISCARD_BEGUN")).findFirst()
                         .orElseThrow().resource();
                 return rollBack(begun) ? restore(args)
-                        : restore("--set", RestoreId.source(begun), "--etcd", "main", "--discard-survivors");
+                        : restore("--set", Restores.source(begun), "--etcd", "main", "--discard-survivors");
             }
             if (!refusals.isEmpty()) {
                 return Optional.empty();
@@ -467,7 +468,7 @@ class HistoriesTest {
 
         private void rollBack() {
             stop();
-            List<String> standing = List.copyOf(RestoreId.standing(DecisionsTest.facts(world), C));
+            List<String> standing = List.copyOf(Ledger.of(DecisionsTest.facts(world), C).restores().standing());
             if (!standing.isEmpty()) {
                 rollBack(standing.get(random.nextInt(standing.size())));
             }

@@ -1,6 +1,7 @@
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import cluster.EtcdCluster;
+import cluster.Ledger;
 import cluster.QuorumJudgement;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,8 +10,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import practice.World;
 import practice.Worlds;
-
-import restore.RestoreId;
 
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -40,7 +39,8 @@ class ReleasedAccountsTest {
     }
 
     private static Optional<String> notRolledBack(ReleasedAccount account) {
-        for (String restore : RestoreId.standing(DecisionsTest.facts(account.world()), C)) {
+        for (String restore :
+                Ledger.of(DecisionsTest.facts(account.world()), C).restores().standing()) {
             Optional<String> wrong = ReleasedChecks.notRolledBack(account, restore);
             if (wrong.isPresent()) {
                 return wrong;

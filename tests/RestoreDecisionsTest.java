@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import cluster.Facts;
+import cluster.Ledger;
 import cluster.Snapshot;
 import cluster.Findings;
 import cluster.QuorumJudgement;
@@ -36,7 +37,6 @@ import restore.Proposal;
 import restore.Proposals;
 import restore.Restore;
 import restore.Restore.NewVolume;
-import restore.RestoreId;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 import restore.Rollback;
@@ -129,7 +129,7 @@ class RestoreDecisionsTest {
             decision(facts, snapshots, C, Asked.of(words)).restore.ifPresent(r -> lines.add((words == args ? "again: " : "rest: ")
                     + r.plan().id() + " " + r.id() + " " + inShort(r.plan().open(facts), r.refusals(Map.of()))));
         }
-        for (String restore : RestoreId.standing(facts, C)) {
+        for (String restore : Ledger.of(facts, C).restores().standing()) {
             for (Set<String> etcds : List.of(Set.<String>of(), Set.of("events"))) {
                 Rollback rollback = new Rollback(facts, C, restore, etcds);
                 lines.add("roll back " + restore + etcds + (rollback.isKnown() ? " " : " (unknown) ")

@@ -1,6 +1,7 @@
 package cluster;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,10 +22,14 @@ final class ControlPlane {
 
     private final Facts facts;
     private final String cluster;
+    private final List<Instance> all;
+    private final List<Instance> running;
 
     ControlPlane(Facts facts, String cluster) {
         this.facts = facts;
         this.cluster = cluster;
+        this.all = facts.nodes(cluster);
+        this.running = facts.runningNodes(cluster);
     }
 
     /** Whether a node holds the volume, running or not. */
@@ -44,27 +49,22 @@ final class ControlPlane {
 
     /** How many nodes run in each zone. */
     Map<String, Integer> runningByZone() {
-        Map<String, Integer> running = new TreeMap<>();
-        for (Instance instance : facts.instances().values()) {
-            if (instance.isRunning() && Clusters.isNodeOf(cluster, instance)) {
-                running.merge(instance.zone(), 1, Integer::sum);
-            }
-        }
-        return running;
+        Map<String, Integer> byZone = new TreeMap<>();
+        running.forEach(node -> byZone.merge(node.zone(), 1, Integer::sum));
+        return byZone;
     }
 
     int running() {
-        return runningByZone().values().stream().mapToInt(Integer::intValue).sum();
+        return running.size();
     }
 
     /** How many nodes run in another zone than the one that their group is named after. */
     int moved() {
         int moved = 0;
-        for (Instance instance : facts.instances().values()) {
+        for (Instance instance : running) {
             String group = instance.tags().getOrDefault(GROUP, "");
-            boolean isNode = instance.isRunning() && Clusters.isNodeOf(cluster, instance);
             boolean isThere = group.endsWith(instance.zone());
-            if (isNode && !isThere && ONLY_ONE.matcher(group).matches()) {
+            if (!isThere && ONLY_ONE.matcher(group).matches()) {
                 moved++;
             }
         }
@@ -77,10 +77,9 @@ final class ControlPlane {
      */
     Optional<String> zoneOfGroup(String member) {
         Set<String> zones = new HashSet<>();
-        for (Instance instance : facts.instances().values()) {
+        for (Instance instance : all) {
             String group = instance.tags().getOrDefault(GROUP, "");
-            boolean isNode = instance.isThere() && Clusters.isNodeOf(cluster, instance);
-            if (isNode && group.endsWith(member) && ONLY_ONE.matcher(group).matches()) {
+            if (group.endsWith(member) && ONLY_ONE.matcher(group).matches()) {
                 zones.add(instance.zone());
             }
         }

@@ -60,7 +60,7 @@ final class EtcdJudgement {
         nearMisses.sort(Comparator.comparing(claim -> claim.volume().id()));
 
         Map<String, Volume> running = running(claims, nearMisses);
-        Set<String> suspects = origins.empty(running.keySet(), quorum);
+        Set<String> suspects = origins.unfilled(running.keySet(), quorum);
         Set<String> empty = haveServed ? Set.of() : suspects;
         List<Member> members = members(claims, running, empty);
         Set<String> atRisk = without(running, empty);

@@ -2,6 +2,7 @@ package cluster;
 
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,16 @@ public record Facts(
         return volumes.stream().filter(v -> v.id().equals(id)).findFirst();
     }
 
+    /** The control-plane nodes of the cluster that run or could be started, in the order of their ids. */
+    public List<Instance> nodes(String cluster) {
+        return instances.values().stream().filter(node -> node.isThere() && Clusters.isNodeOf(cluster, node))
+                .sorted(Comparator.comparing(Instance::id)).toList();
+    }
+
+    public List<Instance> runningNodes(String cluster) {
+        return nodes(cluster).stream().filter(Instance::isRunning).toList();
+    }
+
     public Optional<Instance> holderOf(Volume volume) {
         return volume.attachedTo().map(instances::get);
     }
@@ -120,7 +131,7 @@ public record Facts(
     public boolean isSuperseded(Volume volume, Volume other) {
         boolean isMadeLater = other.snapshot().isEmpty() && other.createdAt().isAfter(volume.createdAt());
         boolean isOfSameMember = memberByData(volume).isPresent() && memberByData(volume).equals(memberByData(other));
-        return isMadeLater && isOfSameMember && isKnown(other, Content.Kind.SOUND) && !other.state().equals("error");
+        return isMadeLater && isOfSameMember && isKnown(other, Content.Kind.SOUND) && !other.isInError();
     }
 
     public Optional<Snapshot> originOf(Volume volume) {

@@ -88,11 +88,7 @@ public final class Ledger {
                 live.add(volume.tags());
             }
         }
-        for (Instance node : facts.instances().values()) {
-            if (node.isRunning() && Clusters.isNodeOf(cluster, node)) {
-                live.add(node.tags());
-            }
-        }
+        facts.runningNodes(cluster).forEach(node -> live.add(node.tags()));
         return live.isEmpty() ? Optional.empty() : Optional.of(Generation.detect(cluster, live));
     }
 
@@ -163,7 +159,7 @@ public final class Ledger {
             }
         }
         for (Volume volume : tagged(etcd)) {
-            if (volume.state().equals("error")) {
+            if (volume.isInError()) {
                 continue;
             }
             Optional<String> member = memberOf(volume, etcd);
@@ -348,7 +344,7 @@ public final class Ledger {
                 return false;
             }
         }
-        return !volume.state().equals("error") && !facts.isKnown(volume, Content.Kind.BLANK);
+        return !volume.isInError() && !facts.isKnown(volume, Content.Kind.BLANK);
     }
 
     /** Whether a member has no volume, or one that kops may have made in the place of this one. */

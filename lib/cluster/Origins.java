@@ -307,7 +307,7 @@ final class Origins {
      * @param running members whose volume a running node uses, and against whose data nothing else
      *     speaks
      */
-    Set<String> empty(Set<String> running, int quorum) {
+    Set<String> unfilled(Set<String> running, int quorum) {
         List<Origin> suspects = new ArrayList<>(origins);
         suspects.removeIf(o -> suspicion(o) == Suspicion.NONE);
         suspects.sort(Comparator.comparing(Origin::madeAt));

@@ -188,7 +188,7 @@ public final class Restores {
         List<Volume> made = new ArrayList<>();
         for (Trace trace : traces) {
             boolean isForMember = trace.isMadeBy(restore) && trace.of().equals(member);
-            boolean isInError = trace.volume().state().equals("error");
+            boolean isInError = trace.volume().isInError();
             if (isForMember && trace.isStanding() && !isInError) {
                 made.add(trace.volume());
             }

@@ -26,7 +26,7 @@ import software.amazon.awssdk.services.ec2.model.TagSpecification;
 import cluster.SnapshotRecord;
 
 /**
- * The one class that changes anything in AWS. Each method is one API call, made once: whoever repeats it must look first
+ * The one class that changes anything in EC2. Each method is one API call, made once: whoever repeats it must look first
  * whether it was done. Nothing is deleted but tags and marked snapshots of ours.
  */
 public final class Ec2Writer {

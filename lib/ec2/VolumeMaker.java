@@ -153,7 +153,7 @@ public final class VolumeMaker implements ChangeMaker {
     /** Remembers which volumes were seen alive, and how often a new one was not seen. */
     private void count(Facts now) {
         for (Volume volume : now.volumes()) {
-            if (volume.exists() && !volume.state().equals("error")) {
+            if (volume.exists() && !volume.isInError()) {
                 alive.add(volume.id());
             }
         }

@@ -10,6 +10,7 @@ import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
+import cluster.Restores;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Trace;
@@ -184,7 +185,7 @@ public final class HalfDiscarded {
     }
 
     private Set<String> snapshotsOf(String restore) {
-        Optional<String> set = Optional.of(RestoreId.source(restore));
+        Optional<String> set = Optional.of(Restores.source(restore));
         Set<String> ids = new HashSet<>();
         for (Snapshot snapshot : facts.snapshots().values()) {
             if (SnapshotRecord.of(snapshot).set().equals(set)) {

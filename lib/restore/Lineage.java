@@ -5,6 +5,7 @@ import cluster.Ledger;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
+import cluster.Restores;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Trace;
@@ -65,7 +66,7 @@ final class Lineage {
                         + " went back behind set "
                         + set
                         + ", and gave up what was written in between",
-                "to go back so far again: --set " + RestoreId.source(restore));
+                "to go back so far again: --set " + Restores.source(restore));
     }
 
     /** The restore from an older set that retired the volume, or one made from the snapshot. */
@@ -83,7 +84,7 @@ final class Lineage {
     }
 
     private boolean isFromOlderSet(String restore, SnapshotSet set, Part part) {
-        String source = RestoreId.source(restore);
+        String source = Restores.source(restore);
         for (SnapshotSet other : sets) {
             boolean isSource = other.set().equals(source) && !source.equals(set.set());
             Optional<Instant> newest = other.newestStartAt();

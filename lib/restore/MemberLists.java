@@ -1,11 +1,9 @@
 package restore;
 
-import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.Instance;
 import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.Reason.Code;
@@ -73,19 +71,11 @@ final class MemberLists {
         // kops gives each member a node. A set that was taken after volumes were lost names only
         // the
         // members that were left, and one from before members were removed names too many.
-        int nodes = nodes(facts, etcd.cluster());
+        int nodes = facts.runningNodes(etcd.cluster()).size();
         boolean fits = nodes == 0 || nodes <= list.size() && nodes > list.size() / 2;
         return fits && list.containsAll(etcd.membersExpected())
                 ? new Proof(list, "the other etcd clusters or snapshots' records", Optional.empty())
                 : Proof.missing(etcd, ProblemCode.MEMBERS_UNPROVEN);
-    }
-
-    private static int nodes(Facts facts, String cluster) {
-        int nodes = 0;
-        for (Instance node : facts.instances().values()) {
-            nodes += node.isRunning() && Clusters.isNodeOf(cluster, node) ? 1 : 0;
-        }
-        return nodes;
     }
 
     private static boolean doListsDisagree(EtcdCluster etcd) {

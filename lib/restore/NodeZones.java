@@ -154,9 +154,8 @@ final class NodeZones {
             }
         }
         SortedSet<String> zones = new TreeSet<>();
-        for (Instance node : facts.instances().values()) {
-            boolean isOurs = node.isRunning() && Clusters.isNodeOf(ledger.cluster(), node);
-            if (isOurs && !holders.contains(node.id())) {
+        for (Instance node : facts.runningNodes(ledger.cluster())) {
+            if (!holders.contains(node.id())) {
                 zones.add(node.zone());
             }
         }

@@ -195,7 +195,7 @@ public final class Proposals {
     }
 
     private Problem unknown(String restore) {
-        Set<String> known = RestoreId.standing(facts, cluster);
+        Set<String> known = judgement.ledger().restores().standing();
         return Problem.error(
                 ProblemCode.UNKNOWN_RESTORE,
                 restore,

@@ -10,6 +10,7 @@ import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import cluster.Reason;
+import cluster.Restores;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
@@ -340,7 +341,7 @@ public final class Restore {
      */
     public List<Problem> refusalsToAct(boolean isPlanNamed) {
         if (!wordsToName.isEmpty()) {
-            return List.of(RestoreGuards.unnamed(RestoreId.source(id())));
+            return List.of(RestoreGuards.unnamed(Restores.source(id())));
         }
         return isPlanNamed ? List.of() : RestoreGuards.unseen(plans.get(0)).stream().toList();
     }

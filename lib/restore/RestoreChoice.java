@@ -366,7 +366,7 @@ final class RestoreChoice {
             if (!member.name().equals(name)) {
                 continue;
             }
-            boolean isInError = member.volume().filter(v -> v.state().equals("error")).isPresent();
+            boolean isInError = member.volume().filter(Volume::isInError).isPresent();
             return member.claims().isEmpty()
                     || isInError
                     || member.has(Reason.Code.WRONG_ZONE)

@@ -9,6 +9,7 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.ReportCode;
+import cluster.Restores;
 import cluster.Trace;
 import cluster.Volume;
 
@@ -223,7 +224,7 @@ final class RestoreGuards {
     private boolean endsWhatWasBegun(String restore) {
         boolean discards =
                 request.overrides().contains(GuardOverride.DISCARD_SURVIVORS) || !request.isOfSet();
-        return discards && RestoreId.source(restore).equals(RestoreId.source(request.restore()));
+        return discards && Restores.source(restore).equals(Restores.source(request.restore()));
     }
 
     /**

@@ -134,7 +134,7 @@ final class RestorePlan {
     private boolean isLiveFrom(Piece piece, Volume volume) {
         return piece.isFrom(volume.snapshot())
                 && isLive(volume)
-                && !volume.state().equals("error")
+                && !volume.isInError()
                 && request.memberOf(volume).equals(piece.member())
                 && !isMisplaced(piece, volume);
     }

@@ -13,6 +13,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Reason;
+import cluster.Restores;
 import cluster.Trace;
 import cluster.Volume;
 
@@ -48,7 +49,7 @@ final class SpareVolume {
     private String restore() {
         String source = "spare-" + id;
         String retiredBy = volume.map(spare -> Trace.of(spare).retiredBy()).orElse("");
-        boolean isBegun = RestoreId.source(retiredBy).equals(source);
+        boolean isBegun = Restores.source(retiredBy).equals(source);
         return isBegun ? retiredBy : ledger.restores().current(source, Set.of());
     }
 
@@ -102,7 +103,7 @@ final class SpareVolume {
      * judged without the volume.
      */
     private Optional<Problem> isNeeded(Volume spare) {
-        if (!Set.of("available", "in-use").contains(spare.state())) {
+        if (!spare.isReadable()) {
             return Optional.empty(); // nobody can use it any more, and kops makes none beside it
         }
         String member = member(spare).member();

@@ -139,7 +139,7 @@ final class Survivors {
     }
 
     private Data ofState(Volume volume) {
-        if (volume.state().equals("error")) {
+        if (volume.isInError()) {
             return Data.NONE; // EC2 cannot bring it back (EC2 API reference, Volume)
         }
         return isAtRest(volume) ? Data.SOUND : Data.UNCLEAR;

@@ -452,7 +452,7 @@ public final class TagFixes {
                             + volume.id()
                             + " --etcd ETCD --member MEMBER");
         }
-        if (!Set.of("available", "in-use").contains(volume.state())) {
+        if (!volume.isReadable()) {
             refuse(Reason.of(Code.NOT_READY), volume.id(), who);
         }
         Facts fixed = PlannedChange.applied(fixes.get(volume.id()).changes, facts);
@@ -608,10 +608,8 @@ public final class TagFixes {
      */
     private boolean isOutOfReach(Reason reason, Claim claim) {
         Volume volume = claim.volume();
-        for (Instance node : facts.instances().values()) {
-            if (node.isThere()
-                    && Clusters.isNodeOf(cluster, node)
-                    && node.zone().equals(volume.zone())) {
+        for (Instance node : facts.nodes(cluster)) {
+            if (node.zone().equals(volume.zone())) {
                 return false;
             }
         }

@@ -10,7 +10,6 @@
 //SOURCES Restore.java
 //SOURCES RestoreChoice.java
 //SOURCES RestoreGuards.java
-//SOURCES RestoreId.java
 //SOURCES RestorePlan.java
 //SOURCES RestoreRequest.java
 //SOURCES Retirement.java

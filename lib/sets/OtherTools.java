@@ -128,7 +128,7 @@ final class OtherTools {
     Optional<Snapshot> newest() {
         Map<String, Volume> left = new HashMap<>(); // such a volume has newer data itself
         for (Volume volume : facts.volumes()) {
-            if (volume.exists() && !volume.state().equals("error")) {
+            if (volume.exists() && !volume.isInError()) {
                 left.put(volume.id(), volume);
             }
         }
@@ -152,11 +152,8 @@ final class OtherTools {
      * that holds all of it.
      */
     private boolean isOutOfReach(Volume volume, Snapshot snapshot) {
-        if (!Clusters.holdsAll(facts, cluster, snapshot, volume)) {
-            return false;
-        }
-        return facts.instances().values().stream()
-                .anyMatch(node -> node.isRunning() && Clusters.isNodeOf(cluster, node));
+        return Clusters.holdsAll(facts, cluster, snapshot, volume)
+                && !facts.runningNodes(cluster).isEmpty();
     }
 
     /**

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -65,7 +64,7 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
             if (standing.containsKey(source)) {
                 continue;
             }
-            if (!Set.of("available", "in-use").contains(source.volume().state())) {
+            if (!source.volume().isReadable()) {
                 impossible.add(source);
             } else if (holder.isEmpty()) {
                 calls.add(new SnapshotCall("", List.of(source), List.of()));

@@ -204,7 +204,7 @@ public record Account(
         Membership its = new Membership(etcd.etcd(), member.name());
         int useless = 0;
         for (EtcdCluster.Claim claim : member.claims()) {
-            boolean isUseless = claim.volume().state().equals("error");
+            boolean isUseless = claim.volume().isInError();
             if (!isFilled) {
                 isUseless |= facts.isKnown(claim.volume(), Content.Kind.BLANK);
                 isUseless |= ledger.isInTheWay(claim.volume(), its);

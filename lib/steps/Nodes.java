@@ -1,6 +1,5 @@
 package steps;
 
-import cluster.Clusters;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Generation;
@@ -41,20 +40,8 @@ final class Nodes {
         this.generation = generation;
     }
 
-    /** Those that are there, running or not, in the order of their ids. */
-    List<Instance> all() {
-        List<Instance> nodes = new ArrayList<>();
-        for (Instance instance : facts.instances().values()) {
-            if (instance.isThere() && Clusters.isNodeOf(cluster, instance)) {
-                nodes.add(instance);
-            }
-        }
-        nodes.sort(Comparator.comparing(Instance::id));
-        return nodes;
-    }
-
     List<Instance> running() {
-        return all().stream().filter(Instance::isRunning).toList();
+        return facts.runningNodes(cluster);
     }
 
     /** The running nodes that hold no volume of the etcd cluster. */
@@ -129,7 +116,7 @@ final class Nodes {
 
     /** Whether a node takes the volume for one of the etcd cluster. */
     boolean finds(Volume volume, String etcd) {
-        return !volume.state().equals("error")
+        return !volume.isInError()
                 && Reader.finders(generation).get(0).finds(volume, cluster, etcd);
     }
 
@@ -143,7 +130,7 @@ final class Nodes {
     Facts launched(Map<String, Integer> missing, Collection<String> etcds, Instant now) {
         Map<String, Instance> instances = new HashMap<>(facts.instances());
         Map<String, Integer> left = new HashMap<>(missing);
-        for (Instance node : all()) {
+        for (Instance node : facts.nodes(cluster)) {
             if (missing.containsKey(node.zone()) && !node.isRunning()) {
                 instances.put(node.id(), node.started());
                 left.merge(node.zone(), -1, Integer::sum);

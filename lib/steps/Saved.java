@@ -38,7 +38,7 @@ final class Saved {
      */
     boolean isAll() {
         Set<String> zones = new HashSet<>();
-        account.nodes(judged).all().forEach(node -> zones.add(node.zone()));
+        account.facts().nodes(account.cluster()).forEach(node -> zones.add(node.zone()));
         Set<Volume> leftBehind = new HashSet<>();
         for (EtcdCluster etcd : judged) {
             for (EtcdCluster.Claim claim : etcd.claims()) {
@@ -66,16 +66,11 @@ final class Saved {
         }
         for (SnapshotPlan.Source source : sources()) {
             Volume volume = source.volume();
-            if (isReadable(volume) && !isNew(volume) && !saved.contains(volume.id())) {
+            if (volume.isReadable() && !isNew(volume) && !saved.contains(volume.id())) {
                 return false;
             }
         }
         return true;
-    }
-
-    /** EC2 takes no snapshot of a volume in error. */
-    private static boolean isReadable(Volume volume) {
-        return Set.of("available", "in-use").contains(volume.state());
     }
 
     /** Whether a restore made it from a snapshot, and little or nothing was written since. */
@@ -93,7 +88,7 @@ final class Saved {
     boolean isOutdated(Set<String> volumes) {
         for (SnapshotPlan.Source source : sources()) {
             Volume volume = source.volume();
-            boolean isMeant = volumes.contains(volume.id()) && isReadable(volume);
+            boolean isMeant = volumes.contains(volume.id()) && volume.isReadable();
             if (isMeant && account.snapshots().stream().noneMatch(s -> isCurrent(s, volume))) {
                 return true;
             }

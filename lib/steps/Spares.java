@@ -36,7 +36,7 @@ final class Spares {
         for (Member member : etcd.members()) {
             for (EtcdCluster.Claim other : member.claims()) {
                 boolean isBeside = claim.member().equals(member.name()) && other != claim;
-                if (isBeside && isInError(claim.volume()) && !isInError(other.volume())) {
+                if (isBeside && claim.volume().isInError() && !other.volume().isInError()) {
                     return true;
                 }
                 if (isBeside && isOlderThan(other.volume(), claim.volume())) {
@@ -65,11 +65,6 @@ final class Spares {
             return false;
         }
         return ledger.isInTheWay(claim.volume(), new Membership(etcd.etcd(), claim.member()));
-    }
-
-    /** EC2 cannot bring its data back. */
-    private static boolean isInError(Volume volume) {
-        return volume.state().equals("error");
     }
 
     /** Whether the volume is free, and has data of an etcd cluster that was there before. */

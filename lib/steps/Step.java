@@ -43,6 +43,10 @@ public record Step(Kind kind, List<String> words, List<String> etcds, String doe
         return words.get(0).equals("snapshot-all");
     }
 
+    boolean isStopping() {
+        return words.get(0).equals("stop_etcd");
+    }
+
     /** Whether it is one of our commands that may read the state store. */
     public boolean readsStore() {
         return kind == Kind.COMMAND && !words.get(0).equals("fix-tags");

@@ -1,12 +1,17 @@
 //SOURCES Account.java
 //SOURCES Doubts.java
 //SOURCES NewTags.java
+//SOURCES NodeSteps.java
 //SOURCES Nodes.java
 //SOURCES Question.java
+//SOURCES ReadingSteps.java
+//SOURCES RestoreSteps.java
 //SOURCES Saved.java
 //SOURCES Spares.java
 //SOURCES Starts.java
 //SOURCES Step.java
+//SOURCES TagSteps.java
+//SOURCES Way.java
 //SOURCES WayHome.java
 
 /**

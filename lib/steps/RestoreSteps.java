@@ -1,0 +1,304 @@
+package steps;
+
+import cluster.EtcdCluster;
+import cluster.EtcdCluster.Member;
+import cluster.Facts;
+import cluster.Generation;
+import cluster.Instance;
+import cluster.OwnTags;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Reason;
+import cluster.Trace;
+import cluster.Verdict;
+import cluster.Volume;
+
+import restore.Proposal;
+import restore.RestoreRequest.Stage;
+
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The steps that make volumes.
+ *
+ * @param mayStop whether an etcd that stands in their way is stopped
+ */
+record RestoreSteps(Way way, boolean mayStop) {
+    /** Older sets are not tried: whoever wants to go back further decides so. */
+    private static final int MOST_SETS = 20;
+
+    /** A restore is finished within this time. */
+    private static final Duration ONE_RESTORE = Duration.ofHours(1);
+
+    /** What stands in the way of every set. */
+    private static final Set<String> OF_VOLUMES =
+            Set.of(
+                    ProblemCode.SURVIVOR_UNCLEAR.word(),
+                    ProblemCode.STILL_ATTACHED.word(),
+                    Reason.Code.UNTAGGED.word());
+
+    /** Whether it has taken one. */
+    boolean restore() {
+        return restoreSets() || restoreRest() || restoreEmpty();
+    }
+
+    /** Brings back each etcd cluster that is lost, from the newest set that can. */
+    private boolean restoreSets() {
+        Set<String> lost = new TreeSet<>();
+        for (EtcdCluster etcd : way.judged()) {
+            if (etcd.verdict() == Verdict.LOST && !way.account().isServing(etcd)) {
+                lost.add(etcd.etcd());
+            }
+        }
+        if (lost.isEmpty()) {
+            return false;
+        }
+        if (lost.size() > 1 && isNewestOfEach(lost) && restoreFromNewest(lost)) {
+            return true;
+        }
+        for (String etcd : lost) {
+            if (restoreFromNewest(Set.of(etcd))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether one set is the newest of these etcd clusters, so that no writes are left behind. */
+    private boolean isNewestOfEach(Set<String> etcds) {
+        Set<String> newest = new HashSet<>();
+        for (SnapshotSet set : SnapshotSets.newest(way.sets())) {
+            if (etcds.contains(set.etcd())) {
+                newest.add(set.set());
+            }
+        }
+        return newest.size() == 1;
+    }
+
+    private boolean restoreFromNewest(Set<String> etcds) {
+        List<String> names =
+                way.sets().stream().map(SnapshotSet::set).distinct().limit(MOST_SETS).toList();
+        for (String set : names) {
+            Proposal proposal = way.proposals().ofSet(set, etcds, Stage.QUORUM);
+            String does = "makes volumes for a quorum from set " + set;
+            if (takeOrStop(proposal, etcds, does, 30)) {
+                return true;
+            }
+            if (isMixed(proposal) && isLastCopy(set, etcds)) {
+                way.passBy(set);
+                return false;
+            }
+            // Each etcd cluster has a newest set of its own, and an older one fixes no volume.
+            boolean holdsNone = isAbout(proposal, Set.of(ProblemCode.NO_SNAPSHOT.word()));
+            boolean isTooSmall = isAbout(proposal, Set.of(ProblemCode.FEWER_THAN_QUORUM.word()));
+            if (etcds.size() > 1 && !holdsNone || !isTooSmall && isAbout(proposal, OF_VOLUMES)) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the set holds a volume that is gone. */
+    private boolean isLastCopy(String name, Set<String> etcds) {
+        for (SnapshotSet set : way.sets()) {
+            if (!set.set().equals(name) || !etcds.contains(set.etcd())) {
+                continue;
+            }
+            for (SnapshotSet.Part part : set.parts()) {
+                Optional<Volume> source = way.facts().volume(part.sourceVolume());
+                if (source.filter(Volume::isReadable).isEmpty()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether the set has newer data than all others, and its tags do not tell whose it is. */
+    private static boolean isMixed(Proposal proposal) {
+        Set<String> codes =
+                Set.of(
+                        ProblemCode.MEMBERS_MIXED.word(),
+                        Reason.Code.RECORD_MISMATCH.word(),
+                        Reason.Code.WRONG_ZONE.word());
+        return isAbout(proposal, codes);
+    }
+
+    private static boolean isAbout(Proposal proposal, Set<String> codes) {
+        return proposal.refusals().stream().anyMatch(refusal -> codes.contains(refusal.code()));
+    }
+
+    /** The other members of a set, once the quorum of a restore from it has a leader. */
+    private boolean restoreRest() {
+        for (EtcdCluster etcd : way.judged()) {
+            if (etcd.members().stream().allMatch(Member::counted)) {
+                continue;
+            }
+            boolean isSetTooOld = mayHaveServed(etcd) || hasRejoined(etcd);
+            if (isSetTooOld && restoreEmpty(etcd)) {
+                return true;
+            }
+            for (String set : restored(etcd)) {
+                Proposal proposal = way.proposals().ofSet(set, Set.of(etcd.etcd()), Stage.REST);
+                String does = "makes volumes for the other members from set " + set;
+                if (takeOrStop(proposal, Set.of(etcd.etcd()), does, 30)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether a missing member once got an empty volume, and so another id than older sets have.
+     */
+    private boolean hasRejoined(EtcdCluster etcd) {
+        for (Trace trace : way.ledger().restores().traces()) {
+            boolean isMissing =
+                    trace.of().etcd().equals(etcd.etcd()) && !etcd.hasData(trace.of().member());
+            if (isMissing && trace.retiredBy().startsWith("empty")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The sets that volumes of the etcd cluster came from. */
+    private Set<String> restored(EtcdCluster etcd) {
+        Set<String> restored = new LinkedHashSet<>();
+        for (SnapshotSet set : way.sets()) {
+            for (SnapshotSet.Part part : set.parts()) {
+                for (Member member : etcd.members()) {
+                    String origin = member.volume().map(Volume::snapshot).orElse("");
+                    if (part.snapshot().id().equals(origin)) {
+                        restored.add(set.set());
+                    }
+                }
+            }
+        }
+        return restored;
+    }
+
+    /** A living quorum fills the empty volume of a member that has lost its own. */
+    private boolean restoreEmpty() {
+        for (EtcdCluster etcd : way.judged()) {
+            if (restoreEmpty(etcd)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** One after the other: of two empty members, etcd-manager lets none in (replacement.go). */
+    private boolean restoreEmpty(EtcdCluster etcd) {
+        for (Member member : etcd.members()) {
+            Optional<Volume> empty = member.volume().filter(OwnTags::isMadeEmpty);
+            boolean isFree = empty.filter(v -> v.state().equals("available")).isPresent();
+            // The node that it was made for may be in another zone by now.
+            if (isFree && !member.has(Reason.Code.WRONG_ZONE)) {
+                return false;
+            }
+        }
+        for (Member member : etcd.members()) {
+            if (isLost(etcd, member)) {
+                Proposal proposal = way.proposals().ofNothing(etcd.etcd(), member.name());
+                String does = "makes an empty volume for member " + member.name();
+                if (takeOrStop(proposal, Set.of(etcd.etcd()), does, 30)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether a missing member may have served since the restore, and lost its volume again. Its
+     * old data never joins those that remember more. Then its node came later than those of the
+     * others, or much time has passed. Protokube lets no empty member in.
+     */
+    private boolean mayHaveServed(EtcdCluster etcd) {
+        if (!way.account().isServing(etcd) || etcd.generation() == Generation.PROTOKUBE) {
+            return false;
+        }
+        Instant restored = Instant.MIN;
+        for (Member member : way.account().running(etcd)) {
+            for (Volume.Attachment attachment : member.volume().orElseThrow().attachments()) {
+                boolean isLater = attachment.since().isAfter(restored);
+                restored = isLater ? attachment.since() : restored;
+            }
+        }
+        for (Instance node : way.nodes().waiting(etcd.etcd())) {
+            if (node.launchedAt().isAfter(restored)) {
+                return true;
+            }
+        }
+        return restored.isBefore(way.account().now().minus(ONE_RESTORE));
+    }
+
+    /**
+     * Whether a serving quorum has to do without the member. One of several volumes may be sound,
+     * one on a stopped node is, and so is one that a node runs though it has lost its tags.
+     */
+    private boolean isLost(EtcdCluster etcd, Member member) {
+        Optional<Instance> holder = member.volume().flatMap(way.facts()::holderOf);
+        boolean isStopped = holder.filter(node -> node.state().equals("stopped")).isPresent();
+        boolean isDoubtful = member.claims().size() > 1 || isStopped;
+        boolean runs = way.account().runsOnAnother(etcd, member.name());
+        return way.account().isServing(etcd) && !member.counted() && !isDoubtful && !runs;
+    }
+
+    /**
+     * Takes the step. If only an etcd that still runs stands in the way, that etcd is stopped
+     * first.
+     */
+    private boolean takeOrStop(Proposal proposal, Set<String> etcds, String does, int seconds) {
+        if (way.take(proposal, does, seconds)) {
+            return true;
+        }
+        boolean isHeld = false;
+        for (Problem refusal : proposal.refusals()) {
+            boolean isAttached = refusal.code().equals(ProblemCode.STILL_ATTACHED.word());
+            isHeld |=
+                    isAttached
+                            && way.facts()
+                                    .volume(refusal.resource())
+                                    .filter(way.ledger()::isHeldByNode)
+                                    .isPresent();
+        }
+        if (!mayStop || !isHeld || wereStopped(etcds)) {
+            return false;
+        }
+        if (mayServe(etcds)) {
+            return false;
+        }
+        // All nodes: one that goes on could take a volume that becomes free.
+        List<String> nodes = way.nodes().running().stream().map(Instance::id).toList();
+        Facts free = way.nodes().stopped(etcds, nodes);
+        if (free.volumes().equals(way.facts().volumes())) {
+            return false;
+        }
+        String what = "stops etcd " + String.join(" and ", etcds) + ", and frees the volumes";
+        way.stop(etcds, nodes, what);
+        return true;
+    }
+
+    private boolean wereStopped(Set<String> etcds) {
+        return way.steps().stream()
+                .anyMatch(step -> step.isStopping() && step.etcds().containsAll(etcds));
+    }
+
+    private boolean mayServe(Set<String> etcds) {
+        return way.judged().stream()
+                .anyMatch(etcd -> etcds.contains(etcd.etcd()) && way.account().mayServe(etcd));
+    }
+}

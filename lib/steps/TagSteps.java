@@ -1,0 +1,132 @@
+package steps;
+
+import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.Trace;
+import cluster.Volume;
+
+import restore.Proposal;
+import restore.Proposals;
+import restore.TagFixes;
+import restore.TagFixes.ByHand;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+
+/** The steps that change only tags. Each method says whether it has taken one. */
+record TagSteps(Way way) {
+    private static final String SETS_TAGS = "sets the tags by which nodes find the volumes";
+
+    boolean fixTags() {
+        if (fixTags(way.account().etcds())) {
+            return true;
+        }
+        for (EtcdCluster etcd : way.judged()) {
+            if (way.judged().size() > 1 && fixTags(Set.of(etcd.etcd()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean fixTags(Set<String> etcds) {
+        TagFixes fixes = way.proposals().fixes(etcds, Optional.empty());
+        boolean isRisky =
+                fixes.refusals().isEmpty() && fixes.fixes().stream().anyMatch(this::mayJoinOldCopy);
+        return !isRisky && way.take(Proposals.ofTags(fixes), SETS_TAGS, 10);
+    }
+
+    /** One volume after the other, where something speaks against others. */
+    boolean fixEach() {
+        for (TagFixes.Fix sound :
+                way.proposals().fixes(way.account().etcds(), Optional.empty()).sound()) {
+            if (way.isAssumed(sound.volume().id()) || mayJoinOldCopy(sound)) {
+                continue;
+            }
+            ByHand named = new ByHand(sound.volume().id(), sound.etcd(), sound.member());
+            Proposal alone = way.proposals().ofTags(Set.of(sound.etcd()), Optional.of(named));
+            if (way.take(alone, SETS_TAGS, 10)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a node that finds the volume could form a quorum with an old copy of another one. */
+    private boolean mayJoinOldCopy(TagFixes.Fix fix) {
+        boolean isFree = fix.volume().attachedTo().isEmpty();
+        for (EtcdCluster etcd : way.judged()) {
+            if (!etcd.etcd().equals(fix.etcd())) {
+                continue;
+            }
+            for (EtcdCluster.Claim claim : etcd.claims()) {
+                if (way.spares().isInTheWay(etcd, claim) || isFree && etcd.hasSeveral(claim)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * A node takes any volume that it finds in its zone. So a copy loses its live tags beside the
+     * volume that it was made of, and so does what a removed member has left.
+     */
+    boolean retire() {
+        return retire(way.spares()::isSpare);
+    }
+
+    private boolean retire(BiPredicate<EtcdCluster, EtcdCluster.Claim> which) {
+        for (EtcdCluster etcd : way.judged()) {
+            for (EtcdCluster.Claim claim : etcd.claims()) {
+                Volume volume = claim.volume();
+                // What is on a stopped node has the newest data, if it has any.
+                boolean isBlank = way.facts().isKnown(volume, Content.Kind.BLANK);
+                boolean isFree =
+                        isBlank && !way.isAssumed(volume.id())
+                                ? way.facts().runningHolderOf(volume).isEmpty()
+                                : volume.attachedTo().isEmpty();
+                if ((isFree || way.ledger().isOnlyLookedInto(volume)) && which.test(etcd, claim)) {
+                    String does = "takes the tags off a volume that no member needs";
+                    if (way.take(way.proposals().ofSpare(volume.id()), does, 10)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /** As long as an old copy has the tags of a member, a quorum may form with it. */
+    boolean retireCopies() {
+        return retire(way.spares()::isInTheWay);
+    }
+
+    /**
+     * A restore may have stopped half-way, and cannot go on. What it retired has the newest writes.
+     * An etcd cluster for which it came to its end may have served since, and stays.
+     */
+    boolean rollBack() {
+        Map<String, Set<String>> begun = new TreeMap<>();
+        for (Trace trace : way.ledger().restores().traces()) {
+            boolean isMeant =
+                    way.account().etcds().isEmpty()
+                            || way.account().etcds().contains(trace.of().etcd());
+            if (trace.isInert() && isMeant) {
+                begun.computeIfAbsent(trace.madeBy(), name -> new TreeSet<>())
+                        .add(trace.of().etcd());
+            }
+        }
+        for (String restore : begun.keySet()) {
+            String does = "gives back the volumes that an unfinished restore has retired";
+            if (way.take(way.proposals().ofRollback(restore, begun.get(restore)), does, 10)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

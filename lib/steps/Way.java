@@ -1,0 +1,194 @@
+package steps;
+
+import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Ledger;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.QuorumJudgement;
+
+import restore.Proposal;
+import restore.Proposals;
+import restore.VolumeSpec;
+
+import sets.SetProof;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The steps that were taken so far, and the cluster as they have left it. */
+final class Way {
+    private final List<Step> steps = new ArrayList<>();
+
+    /** Volumes that may be blank, though no snapshot proves it. */
+    private final Set<String> assumed = new HashSet<>();
+
+    private Account account;
+    private List<EtcdCluster> judged;
+    private List<SnapshotSet> sets;
+    private Proposals proposals;
+    private Ledger ledger;
+
+    /** Why the commands were refused that were tried since the last step. */
+    private final List<Problem> refusals = new ArrayList<>();
+
+    /** A newer set than any that could be restored. */
+    private String passedBy = "";
+
+    Way(Account account) {
+        standAt(account, account.judgement());
+    }
+
+    private void standAt(Account next, QuorumJudgement judgement) {
+        account = next;
+        judged = judgement.judge(account.etcds());
+        sets = SnapshotSets.withOtherTools(account.cluster(), account.snapshots(), account.facts());
+        Proposals.Options options =
+                new Proposals.Options(
+                        account.asked(), VolumeSpec.Wish.NONE, Set.of(), this::proofOf);
+        proposals = new Proposals(judgement, sets, options);
+        ledger = judgement.ledger();
+    }
+
+    /** No member starts from the snapshot of an empty volume. */
+    private SetProof proofOf(SnapshotSet set) {
+        Map<String, Problem> against = new HashMap<>();
+        for (SnapshotSet.Part part : set.parts()) {
+            Content content = account.facts().contents().get(part.sourceVolume());
+            if (content != null && content.kind() == Content.Kind.BLANK) {
+                String id = part.snapshot().id();
+                against.put(
+                        id, Problem.error(ProblemCode.NO_FILE_SYSTEM, id, "its volume is empty"));
+            }
+        }
+        return account.proofs().apply(set).without(against);
+    }
+
+    List<Step> steps() {
+        return steps;
+    }
+
+    Account account() {
+        return account;
+    }
+
+    Facts facts() {
+        return account.facts();
+    }
+
+    List<EtcdCluster> judged() {
+        return judged;
+    }
+
+    List<SnapshotSet> sets() {
+        return sets;
+    }
+
+    Proposals proposals() {
+        return proposals;
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    Spares spares() {
+        return new Spares(account, ledger);
+    }
+
+    Nodes nodes() {
+        return account.nodes(judged);
+    }
+
+    List<Problem> refusals() {
+        return refusals;
+    }
+
+    boolean isHome() {
+        return account.distance(judged, ledger) == 0;
+    }
+
+    /** Goes on as if the volumes had been read. */
+    void assume(Map<String, Content> contents) {
+        assumed.addAll(contents.keySet());
+        Account known = account.with(knowing(contents));
+        standAt(known, known.judgement());
+    }
+
+    boolean isAssumed(String volume) {
+        return assumed.contains(volume);
+    }
+
+    /** The facts, once it is known what these volumes hold. */
+    Facts knowing(Map<String, Content> more) {
+        Map<String, Content> contents = new HashMap<>(facts().contents());
+        contents.putAll(more);
+        return facts().withContents(contents);
+    }
+
+    void take(Step step, Facts after) {
+        Account next = account.with(after);
+        take(step, next, next.judgement());
+    }
+
+    private void take(Step step, Account next, QuorumJudgement judgement) {
+        steps.add(step);
+        refusals.clear();
+        standAt(next, judgement);
+    }
+
+    /** Takes the step if the command would do it, and if it leads nearer. */
+    boolean take(Proposal proposal, String does, int seconds) {
+        refusals.addAll(proposal.refusals());
+        if (!proposal.helps()) {
+            return false;
+        }
+        Account after = account.with(proposal.after(account.now()));
+        QuorumJudgement judgement = after.judgement();
+        int left = after.distance(judgement.judge(after.etcds()), judgement.ledger());
+        // Right tags are nearer, also where they bring a worse verdict to light.
+        boolean isOfTags = proposal.words().get(0).equals("fix-tags");
+        if (!isOfTags && left >= account.distance(judged, ledger)) {
+            return false;
+        }
+        List<String> words = new ArrayList<>(proposal.words());
+        // The data tells which members have the newest writes, and whose volume is whose.
+        boolean restsOnData = account.isRead() && !account.facts().contents().isEmpty();
+        if (words.contains("--set") || restsOnData) {
+            words.add("--inspect");
+        }
+        take(Step.command(words, does, seconds), after, judgement);
+        steps.addAll(NewTags.steps(proposal.plan().changes(), after.facts()));
+        return true;
+    }
+
+    /** A step of runbooks/commands.sh for these nodes. */
+    Step onNodes(String function, List<String> nodes, Set<String> etcds, String does, int seconds) {
+        List<String> words = new ArrayList<>(List.of(function));
+        words.addAll(nodes().typed(nodes));
+        return Step.onNodes(words, List.copyOf(etcds), does, seconds);
+    }
+
+    void stop(Set<String> etcds, List<String> nodes, String does) {
+        take(onNodes("stop_etcd", nodes, etcds, does, 60), nodes().stopped(etcds, nodes));
+    }
+
+    void passBy(String set) {
+        passedBy = set;
+    }
+
+    /** What a person must decide, where no step helps. */
+    Step question() {
+        EtcdCluster worst =
+                judged.stream().max(Comparator.comparing(EtcdCluster::verdict)).orElseThrow();
+        return passedBy.isEmpty() ? Question.of(worst, refusals) : Question.goBack(worst, passedBy);
+    }
+}
