@@ -91,13 +91,22 @@ class LivesTest {
                     1002100 | home     | two of five members are gone, and only their names tell their zones
                     1000127 | home     | somebody looks into a copy on another machine
                     1003086 | home     | a volume without tags was left in a zone without a node
-                    1012961 | decision | a member and a removed one have swapped tags
+                    1012961 | home     | a member and a removed one have swapped tags
                     1002994 | home     | tag and Name of one volume disagree, and the data tells
                     1024100 | home     | the tag of the only survivor is mistyped
                     1007570 | home     | nodes are stopped beside what removed members have left
                     1029001 | home     | right tags show that the node of another member has moved
                     1024323 | home     | the missing member once rejoined on an empty volume
                     1003223 | home     | the tag of a removed member is mistyped
+                    1101835 | home     | a node went on with a copy, and both are free now
+                    1114906 | home     | a restored volume has lost its tags, and is free
+                    1139856 | decision | the same volume is on another machine
+                    1128128 | decision | a mistyped survivor was left in another zone
+                    1119594 | home     | a copy is older than a snapshot of its original
+                    1128604 | home     | only the data shows volumes that snapshot-all does not see
+                    1127846 | home     | a volume that was made empty has lost a tag
+                    1029241 | decision | a stopped node holds newer data than the volume with the tags
+                    1121449 | decision | a restore from S3 took the volume of a removed member
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);

@@ -163,7 +163,7 @@ class UntaggedVolumesTest {
         for (String etcd : ETCDS) {
             for (String member : MEMBERS) {
                 Optional<Membership> named = Optional.of(new Membership(etcd, member));
-                Content content = new Content(Content.Kind.SOUND, etcd, named, MEMBERS);
+                Content content = new Content(Content.Kind.SOUND, etcd, named, MEMBERS, 2, 9);
                 read.put(clone(etcd, member), content);
             }
         }

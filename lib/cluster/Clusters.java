@@ -50,9 +50,11 @@ public final class Clusters {
             }
         }
         for (Volume volume : facts.volumes()) {
-            boolean isFree = volume.exists() && volume.attachedTo().isEmpty();
-            if (isFree && !isEtcd(volume) && !replaced.contains(volume.zone())) {
-                sourceOf(volume).filter(source -> !isRetired(source)).ifPresent(source -> recorded.addCopy(volume, source));
+            boolean isLookedInto = facts.holderOf(volume).filter(holder -> !hasRole(holder.tags())).isPresent();
+            boolean isOnNoNode = volume.exists() && (volume.attachedTo().isEmpty() || isLookedInto);
+            Optional<String> source = isOnNoNode && !isEtcd(volume) ? sourceOf(volume) : Optional.empty();
+            if (source.isPresent() && mayHaveReplaced(volume, source.get(), replaced)) {
+                recorded.addCopy(volume, source.get());
             }
         }
         List<Volume> etcd = new ArrayList<>();
@@ -71,9 +73,18 @@ public final class Clusters {
         etcd.forEach(volume -> index(volume, weight));
     }
 
-    /** Whoever went back in time on purpose needs no copy of what was given up. */
-    private boolean isRetired(String volume) {
-        return facts.volume(volume).filter(v -> v.tag(OwnTags.RETIRED_BY).isPresent()).isPresent();
+    /**
+     * Whether a member may have gone on with the copy. Whoever went back in time on purpose needs no copy of what was given up,
+     * but for the one that this restore made. A source that was saved once more went on itself.
+     */
+    private boolean mayHaveReplaced(Volume copy, String source, Set<String> replacedZones) {
+        Optional<Snapshot> origin = facts.originOf(copy);
+        Optional<String> retiredBy = facts.volume(source).flatMap(volume -> volume.tag(OwnTags.RETIRED_BY));
+        if (retiredBy.isPresent()) {
+            return retiredBy.map(Restores::source).equals(origin.map(SnapshotRecord::of).flatMap(SnapshotRecord::set));
+        }
+        Instant copiedAt = origin.map(Snapshot::startAt).orElse(copy.createdAt());
+        return !replacedZones.contains(copy.zone()) && !facts.isSavedAfter(source, copiedAt);
     }
 
     /**

@@ -11,15 +11,27 @@ import java.util.Optional;
  * @param cluster the id of the etcd cluster whose data it is; empty where there is none
  * @param member  the member that the data names; empty where it names none
  * @param members those of the etcd cluster, as the data lists them
+ * @param term    of the last entry of the log; 0 where none was read
+ * @param index   of that entry
  */
-public record Content(Kind kind, String cluster, Optional<Membership> member, List<String> members) {
+public record Content(Kind kind, String cluster, Optional<Membership> member, List<String> members, long term, long index) {
     /** A node formats a blank volume as soon as it holds it, and a living quorum fills it within minutes. */
     private static final Duration JOINING = Duration.ofMinutes(15);
     /** EC2 does not tell what happened to a volume since. */
     public static final Duration HOLDS = Duration.ofHours(1);
 
     public Content(Kind kind, String cluster) {
-        this(kind, cluster, Optional.empty(), List.of());
+        this(kind, cluster, Optional.empty(), List.of(), 0, 0);
+    }
+
+    /** The same data, once the tags name its member. */
+    Content fitting() {
+        return new Content(Kind.SOUND, cluster, member, members, term, index);
+    }
+
+    /** As raft compares two logs. */
+    boolean isNewerThan(Content other) {
+        return term != other.term ? term > other.term : index > other.index;
     }
 
     public enum Kind {

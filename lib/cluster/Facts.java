@@ -106,6 +106,9 @@ public record Facts(
      * later moment.
      */
     public boolean isOlderCopy(Volume copy, Volume other) {
+        if (hasNewerLog(copy, other)) {
+            return false; // a node took the copy, and went on with it
+        }
         if (copiedAt(copy, other).isPresent()) {
             return snapshots.values().stream().noneMatch(s -> SnapshotRecord.isOfVolumeOnNode(s, copy));
         }
@@ -119,6 +122,15 @@ public record Facts(
                 && older.get().startAt().isBefore(newer.get().startAt());
     }
 
+    /** Whether both were read, have data of one member, and the first one has come further. */
+    public boolean hasNewerLog(Volume volume, Volume other) {
+        return areOfOneMember(volume, other) && contents.get(volume.id()).isNewerThan(contents.get(other.id()));
+    }
+
+    private boolean areOfOneMember(Volume volume, Volume other) {
+        return memberByData(volume).isPresent() && memberByData(volume).equals(memberByData(other));
+    }
+
     /** The member that the data of the volume names, where it was read. */
     public Optional<Membership> memberByData(Volume volume) {
         return Optional.ofNullable(contents.get(volume.id())).flatMap(Content::member);
@@ -130,8 +142,18 @@ public record Facts(
      */
     public boolean isSuperseded(Volume volume, Volume other) {
         boolean isMadeLater = other.snapshot().isEmpty() && other.createdAt().isAfter(volume.createdAt());
-        boolean isOfSameMember = memberByData(volume).isPresent() && memberByData(volume).equals(memberByData(other));
-        return isMadeLater && isOfSameMember && isKnown(other, Content.Kind.SOUND) && !other.isInError();
+        return isMadeLater && areOfOneMember(volume, other) && isKnown(other, Content.Kind.SOUND) && !other.isInError();
+    }
+
+    /** Whether a snapshot of the volume is younger than this time, and was not taken at rest. */
+    public boolean isSavedAfter(String volume, Instant time) {
+        for (Snapshot snapshot : snapshots.values()) {
+            boolean isLater = snapshot.startAt().isAfter(time) && !snapshot.tags().containsKey(OwnTags.AT_REST);
+            if (isLater && SnapshotRecord.sourceVolume(snapshot).equals(volume)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public Optional<Snapshot> originOf(Volume volume) {

@@ -61,9 +61,13 @@ final class MemberProof {
         if (!specified.isEmpty() && mayBeLast(specified, listed)) {
             return proven(specified, "the spec of the cluster");
         }
+        Members read = ofData();
+        if (read.areProven() && wereOthersRemoved(read.names())) {
+            return read;
+        }
         List<Listed> held = held();
         if (held.isEmpty()) {
-            return shrunk().orElseGet(this::ofFreeVolumes);
+            return ofFreeVolumes();
         }
         Optional<List<String>> most = majority(held);
         if (most.isEmpty()) {
@@ -117,28 +121,25 @@ final class MemberProof {
     }
 
     /**
-     * The volumes with tags may all be of removed members, as the data shows of one that a node
-     * holds without tags.
+     * Whether all lists are from before members were removed: they name more than these, and the
+     * data of each other member has its own removal.
      */
-    private Optional<Members> shrunk() {
-        Members read = ofData();
-        int running = ledger.nodes().running();
-        if (!read.areProven() || running != read.names().size()) {
-            return Optional.empty();
-        }
+    private boolean wereOthersRemoved(List<String> left) {
+        boolean isAnyRemoved = false;
         for (Listed each : listed) {
-            boolean isPart =
-                    each.members().containsAll(read.names()) && each.members().size() > running;
-            if (!isPart || isYoungerThanRecords(each.volume)) {
-                return Optional.empty();
+            Optional<String> member = facts.memberByData(each.volume).map(Membership::member);
+            if (member.isEmpty() || !each.members().containsAll(left)) {
+                return false;
+            }
+            if (!left.contains(member.get())) {
+                if (facts.contents().get(each.volume.id()).members().contains(member.get())) {
+                    return false;
+                }
+                isAnyRemoved = true;
             }
         }
-        return Optional.of(read);
-    }
-
-    /** Its member may have been added since any data was saved. */
-    private boolean isYoungerThanRecords(Volume volume) {
-        return records().stream().noneMatch(record -> record.startAt().isAfter(volume.createdAt()));
+        // etcd-manager also removes a member for a moment, to add it anew.
+        return isAnyRemoved && left.size() % 2 == 1 && ledger.nodes().running() == left.size();
     }
 
     private Members unproven(Known why, List<List<String>> possible) {

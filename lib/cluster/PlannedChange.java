@@ -93,7 +93,7 @@ public record PlannedChange(
             boolean wasRight = before.volume(volume.id()).flatMap(v -> Membership.claimed(v, of.etcd()))
                     .equals(Optional.of(of.member()));
             if (isRight && !wasRight) {
-                contents.put(volume.id(), new Content(Content.Kind.SOUND, read.cluster(), read.member(), read.members()));
+                contents.put(volume.id(), read.fitting());
             }
         }
         return contents;

@@ -125,6 +125,11 @@ final class SpareVolume {
                     if (facts.isSuperseded(spare, other.volume())) {
                         return Optional.empty();
                     }
+                    boolean isCopy = facts.copiedAt(spare, other.volume()).isPresent();
+                    if (isCopy && facts.hasNewerLog(spare, other.volume())) {
+                        return Optional.of(
+                                needed("its log is newer than that of " + other.volume().id()));
+                    }
                     if (!isBlank && Trace.of(spare).isInPlaceOf(other.volume())) {
                         return Optional.of(
                                 needed("a restore made it, and the member went on with it"));

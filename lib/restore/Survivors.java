@@ -12,6 +12,8 @@ import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.Reason.Data;
 import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Trace;
 import cluster.Volume;
 
 import java.time.Duration;
@@ -86,18 +88,33 @@ final class Survivors {
         }
         for (Claim claim : judged.nearMisses()) {
             Volume volume = claim.volume();
-            Optional<String> named = Membership.claimedOrNamed(volume, judged.etcd());
-            boolean isVacant = named.isPresent() && vacant.containsKey(named.get());
+            boolean isNamed = Membership.claimedOrNamed(volume, judged.etcd()).isPresent();
             boolean isNew = pieces.contains(volume.snapshot());
-            if (isVacant && !isNew && !claim.has(Reason.Code.RETIRED)) {
-                add(judged, vacant.get(named.get()), claim);
+            if (vacant.containsKey(claim.member())
+                    && !isNew
+                    && isNamed
+                    && !claim.has(Reason.Code.RETIRED)) {
+                add(judged, vacant.get(claim.member()), claim);
             }
         }
     }
 
     private boolean holdsAll(Snapshot snapshot, Claim claim, EtcdCluster judged) {
         return claim.has(Reason.Code.WRONG_ZONE)
+                && !isStaleClone(claim.volume())
                 && Clusters.holdsAll(facts, judged.cluster(), snapshot, claim.volume());
+    }
+
+    /**
+     * Its snapshot would be the newest, and hold less than one of the volume that it was made of.
+     */
+    private boolean isStaleClone(Volume volume) {
+        Optional<Snapshot> origin = facts.originOf(volume);
+        if (origin.isEmpty() || Trace.of(volume).isOfRestore()) {
+            return false;
+        }
+        return facts.isSavedAfter(
+                SnapshotRecord.sourceVolume(origin.get()), origin.get().startAt());
     }
 
     private void add(EtcdCluster judged, Member member, Claim claim) {

@@ -6,7 +6,6 @@ import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
 import cluster.Generation;
-import cluster.Ledger;
 import cluster.Membership;
 import cluster.QuorumJudgement;
 import cluster.Reason;
@@ -160,7 +159,7 @@ public record Account(
      * How far it is from a cluster in which every member counts and runs. A step that brings
      * nothing nearer is none.
      */
-    int distance(List<EtcdCluster> judged, Ledger ledger) {
+    int distance(List<EtcdCluster> judged) {
         int distance = 0;
         for (EtcdCluster etcd : judged) {
             distance += etcd.verdict().ordinal() * 10;
@@ -169,13 +168,13 @@ public record Account(
             }
             distance += leftOver(etcd);
             for (Member member : etcd.members()) {
-                distance += distance(etcd, member, ledger);
+                distance += distance(etcd, member);
             }
         }
         return distance;
     }
 
-    private int distance(EtcdCluster etcd, Member member, Ledger ledger) {
+    private int distance(EtcdCluster etcd, Member member) {
         int distance = running(etcd).contains(member) ? 0 : 1;
         boolean isFilled = isServing(etcd) && !runsOnAnother(etcd, member.name());
         boolean isBeingFilled =
@@ -185,34 +184,12 @@ public record Account(
         if (!member.counted() && !isBeingFilled) {
             distance += 3;
         }
-        int useless = useless(etcd, member, ledger, isFilled);
-        if (useless == member.claims().size()) {
+        if (member.claims().isEmpty()) {
             distance += 2;
         }
         if (member.reasons().stream().anyMatch(r -> r.code().tags() == Reason.Tags.MEND)) {
             distance++;
         }
-        return distance + useless + Math.max(0, member.claims().size() - 1);
-    }
-
-    /**
-     * How many of the volumes that claim the member are in error, blank or old copies.
-     *
-     * @param isFilled whether a living quorum fills the member's volume
-     */
-    private int useless(EtcdCluster etcd, Member member, Ledger ledger, boolean isFilled) {
-        Membership its = new Membership(etcd.etcd(), member.name());
-        int useless = 0;
-        for (EtcdCluster.Claim claim : member.claims()) {
-            boolean isUseless = claim.volume().isInError();
-            if (!isFilled) {
-                isUseless |= facts.isKnown(claim.volume(), Content.Kind.BLANK);
-                isUseless |= ledger.isInTheWay(claim.volume(), its);
-            }
-            if (isUseless) {
-                useless++;
-            }
-        }
-        return useless;
+        return distance;
     }
 }

@@ -33,6 +33,7 @@ final class Doubts {
         if (!account.isRead()) {
             doubtful.putAll(untagged());
             doubtful.putAll(swapped());
+            doubtful.putAll(maybeUsed());
         }
         for (EtcdCluster etcd : judged) {
             for (EtcdCluster.Claim claim : etcd.claims()) {
@@ -66,7 +67,7 @@ final class Doubts {
                     if (!lacking.isEmpty()) {
                         member = Optional.of(new Membership(etcd.etcd(), lacking.remove(0)));
                     }
-                    named.put(id, new Content(Content.Kind.SOUND, "", member, List.of()));
+                    named.put(id, new Content(Content.Kind.SOUND, "", member, List.of(), 0, 0));
                 }
             }
         }
@@ -104,6 +105,39 @@ final class Doubts {
             }
         }
         return swapped;
+    }
+
+    /**
+     * Volumes that look needless, and with which a node may have gone on: a copy where no node
+     * holds the original, and what a node holds of a member that no list has.
+     */
+    private Map<String, Content> maybeUsed() {
+        Map<String, Content> used = new HashMap<>();
+        for (EtcdCluster etcd : judged) {
+            if (account.running(etcd).size() >= etcd.quorum()) {
+                continue; // the others have every write
+            }
+            for (EtcdCluster.Claim claim : etcd.claims()) {
+                boolean isHeld = claim.volume().attachedTo().isPresent();
+                boolean isStranger = isHeld && claim.hasCode(Reason.Code.MEMBER_NOT_IN_LIST);
+                if (isStranger || isCopyOfFree(etcd, claim)) {
+                    used.put(claim.volume().id(), new Content(Content.Kind.SOUND, ""));
+                }
+            }
+        }
+        return used;
+    }
+
+    private boolean isCopyOfFree(EtcdCluster etcd, EtcdCluster.Claim copy) {
+        for (EtcdCluster.Claim claim : etcd.claimsNotRetired()) {
+            Volume original = claim.volume();
+            boolean isFreeBeside =
+                    original.attachedTo().isEmpty() && original.zone().equals(copy.volume().zone());
+            if (isFreeBeside && account.facts().isOlderCopy(copy.volume(), original)) {
+                return etcd.hasSeveral(copy);
+            }
+        }
+        return false;
     }
 
     /** Whether the node that holds it has another member of another etcd cluster. */

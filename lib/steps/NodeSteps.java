@@ -4,6 +4,7 @@ import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Instance;
+import cluster.Membership;
 import cluster.Reason;
 import cluster.Volume;
 
@@ -48,7 +49,9 @@ record NodeSteps(Way way) {
         for (EtcdCluster etcd : way.judged()) {
             for (EtcdCluster.Claim claim : etcd.nearMisses()) {
                 Optional<String> node = way.facts().runningHolderOf(claim.volume());
-                boolean isOfRemoved = claim.hasCode(Reason.Code.MEMBER_NOT_IN_LIST);
+                boolean isOfRemoved =
+                        claim.hasCode(Reason.Code.MEMBER_NOT_IN_LIST)
+                                && !servesAlone(claim.volume());
                 if (node.isPresent() && isOfRemoved && waitsIn(etcd, claim.volume().zone())) {
                     String does = "frees the volume of a member that the cluster no longer has";
                     way.stop(Set.of(etcd.etcd()), List.of(node.get()), does);
@@ -57,6 +60,17 @@ record NodeSteps(Way way) {
             }
         }
         return false;
+    }
+
+    /** A restore from S3 makes a cluster of whatever volume the node has. */
+    private boolean servesAlone(Volume volume) {
+        Optional<Membership> member = way.facts().memberByData(volume);
+        return member.isPresent()
+                && way.facts()
+                        .contents()
+                        .get(volume.id())
+                        .members()
+                        .equals(List.of(member.get().member()));
     }
 
     private static boolean waitsIn(EtcdCluster etcd, String zone) {

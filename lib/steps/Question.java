@@ -49,7 +49,7 @@ enum Question {
      */
     static Step of(EtcdCluster etcd, List<Problem> refusals) {
         for (Claim claim : etcd.claims()) {
-            if (claim.has(Reason.Code.FOREIGN_ATTACHMENT)) {
+            if (isOnAnotherMachine(claim, refusals)) {
                 return WHO_WORKS_WITH_IT.asked(
                         "whether "
                                 + ids(List.of(claim))
@@ -99,6 +99,18 @@ enum Question {
                         + " of "
                         + etcd.etcd()
                         + ", whose members are mixed up");
+    }
+
+    /** Of a volume without tags, only the refusal to tag it says so. */
+    private static boolean isOnAnotherMachine(Claim claim, List<Problem> refusals) {
+        Reason.Code code = Reason.Code.FOREIGN_ATTACHMENT;
+        for (Problem refusal : refusals) {
+            if (refusal.code().equals(code.word())
+                    && refusal.resource().equals(claim.volume().id())) {
+                return true;
+            }
+        }
+        return claim.has(code);
     }
 
     private static String ids(List<Claim> claims) {

@@ -6,6 +6,7 @@ import cluster.Reason;
 import cluster.Verdict;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -81,6 +82,11 @@ record ReadingSteps(Way way) {
                 way.refusals().stream().anyMatch(refusal -> TOLD_BY_DATA.contains(refusal.code()));
         if (way.account().isRead() || way.steps().contains(reading()) || !mayDataTell) {
             return false;
+        }
+        Set<String> all = new HashSet<>();
+        way.facts().volumes().forEach(volume -> all.add(volume.id()));
+        if (!isSaved() && new Saved(way.account(), way.judged()).isOutdated(all)) {
+            addSave();
         }
         way.steps().add(reading());
         return true;

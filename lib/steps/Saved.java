@@ -4,6 +4,7 @@ import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.OwnTags;
+import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
@@ -14,6 +15,7 @@ import sets.SnapshotPlan;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Whether snapshots hold what the volumes do. */
@@ -86,6 +88,9 @@ final class Saved {
      * snapshots. Once these are old, nodes may have filled the volumes.
      */
     boolean isOutdated(Set<String> volumes) {
+        if (volumes.isEmpty()) {
+            return false;
+        }
         for (SnapshotPlan.Source source : sources()) {
             Volume volume = source.volume();
             boolean isMeant = volumes.contains(volume.id()) && volume.isReadable();
@@ -108,8 +113,13 @@ final class Saved {
         return volume.attachedAt().filter(at -> at.isAfter(snapshot.startAt())).isEmpty();
     }
 
-    /** What snapshot-all takes snapshots of. */
+    /**
+     * What snapshot-all takes snapshots of. It reads no data, and may see fewer volumes for that.
+     */
     private List<SnapshotPlan.Source> sources() {
-        return SnapshotPlan.sources(new Clusters(account.facts()), judged);
+        QuorumJudgement unread = account.with(account.facts().withContents(Map.of())).judgement();
+        boolean isRead = !account.facts().contents().isEmpty();
+        return SnapshotPlan.sources(
+                unread.clusters(), isRead ? unread.judge(account.etcds()) : judged);
     }
 }

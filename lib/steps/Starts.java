@@ -90,8 +90,9 @@ final class Starts {
         List<Member> running = account.running(etcd);
         Set<Member> waiting = new HashSet<>(etcd.members());
         running.forEach(waiting::remove);
-        waiting.removeIf(member -> !canStart(member, isServing));
+        waiting.removeIf(member -> !canStart(etcd, member, isServing));
         waiting.removeIf(member -> account.runsOnAnother(etcd, member.name()));
+        waiting.removeIf(member -> isOutdone(etcd, member.volume().orElseThrow()));
         if (isServing) {
             return waiting;
         }
@@ -101,14 +102,24 @@ final class Starts {
         return areEnough && !mayTakeAnother(etcd, waiting) ? waiting : Set.of();
     }
 
+    /** Whether a volume without tags has newer data of the same member. */
+    private boolean isOutdone(EtcdCluster etcd, Volume volume) {
+        for (Claim other : etcd.nearMisses()) {
+            if (other.isUntold() && account.facts().hasNewerLog(other.volume(), volume)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** A volume that may be empty starts only beside a quorum, which fills it. */
-    private boolean canStart(Member member, boolean isServing) {
+    private boolean canStart(EtcdCluster etcd, Member member, boolean isServing) {
 
         if (member.volume().isEmpty() || member.has(Reason.Code.WRONG_ZONE)) {
             return false;
         }
         if (member.has(Reason.Code.BLANK_SUSPECT)) {
-            return isServing;
+            return isServing && nodes.finds(member.volume().get(), etcd.etcd());
         }
         boolean isOnNode = account.facts().holderOf(member.volume().get()).isPresent();
         boolean isNodeStopped = isOnNode && member.hasOnly(Reason.Code.NOT_READY);

@@ -113,7 +113,7 @@ final class Way {
     }
 
     boolean isHome() {
-        return account.distance(judged, ledger) == 0;
+        return account.distance(judged) == 0;
     }
 
     /** Goes on as if the volumes had been read. */
@@ -153,10 +153,10 @@ final class Way {
         }
         Account after = account.with(proposal.after(account.now()));
         QuorumJudgement judgement = after.judgement();
-        int left = after.distance(judgement.judge(after.etcds()), judgement.ledger());
+        int left = after.distance(judgement.judge(after.etcds()));
         // Right tags are nearer, also where they bring a worse verdict to light.
         boolean isOfTags = proposal.words().get(0).equals("fix-tags");
-        if (!isOfTags && left >= account.distance(judged, ledger)) {
+        if (!isOfTags && left >= account.distance(judged)) {
             return false;
         }
         List<String> words = new ArrayList<>(proposal.words());

@@ -228,7 +228,8 @@ final class Commands {
         String etcd = data.token().replaceAll("-\\d+$", "");
         Membership member = new Membership(etcd, data.name());
         List<String> members = List.copyOf(new TreeMap<>(data.members()).keySet());
-        return new Content(kind, data.token(), Optional.of(member), members);
+        return new Content(
+                kind, data.token(), Optional.of(member), members, data.term(), data.log().size());
     }
 
     private Snapshot newestOf(cluster.Volume volume) {

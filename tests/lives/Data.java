@@ -24,7 +24,7 @@ record Data(
     static final Comparator<Data> NEWEST_FIRST =
             Comparator.comparingInt(Data::term).thenComparing(d -> d.log().size()).reversed();
 
-    private int term() {
+    int term() {
         return log.isEmpty() ? 0 : log.get(log.size() - 1).term();
     }
 
