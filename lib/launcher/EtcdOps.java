@@ -70,10 +70,14 @@ final class EtcdOps {
             Path folder = cache.resolve(state);
             if (!Files.exists(folder)) {
                 Path part = Files.createTempDirectory(cache, "unpack.");
-                unpack(jar, part);
-                // Another start may have been faster.
-                if (!part.toFile().renameTo(folder.toFile()) && !Files.exists(folder)) {
-                    throw new IOException(part + " cannot be renamed");
+                try {
+                    unpack(jar, part);
+                    // Another start may have been faster.
+                    if (!part.toFile().renameTo(folder.toFile()) && !Files.exists(folder)) {
+                        throw new IOException(part + " cannot be renamed");
+                    }
+                } finally {
+                    OwnCache.delete(part.toFile()); // On a full disk each start would leave one.
                 }
             }
             return folder;

@@ -39,7 +39,7 @@ public final class OwnCache {
     }
 
     /** With all that is in it. What a link leads to stays. */
-    static void delete(File file) {
+    public static void delete(File file) {
         File[] inside = Files.isSymbolicLink(file.toPath()) ? null : file.listFiles();
         for (File each : inside == null ? new File[0] : inside) {
             delete(each);
