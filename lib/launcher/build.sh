@@ -125,8 +125,10 @@ make_archive() { # in a run of its own: Java would end the user's run with 1 whe
 
 archive_linked() { # From Java 25 on an archive can hold linked classes, which makes the start a quarter faster.
     kind=AOTCache
+    # With profiles of methods in the archive, Java compiles at each start what a short run hardly needs.
+    no_profiles='-XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining'
     [ "$release" -ge 25 ] &&
-        watch '-XX:AOTMode=record -XX:AOTConfiguration="$part.list"' "cli.TrainingRun $main" &&
+        watch "$no_profiles"' -XX:AOTMode=record -XX:AOTConfiguration="$part.list"' "cli.TrainingRun $main" &&
         watch '-XX:AOTMode=create -XX:AOTConfiguration="$part.list" -XX:AOTCache="$part"' && try_archive
 }
 
