@@ -107,6 +107,8 @@ class LivesTest {
                     1127846 | home     | a volume that was made empty has lost a tag
                     1029241 | decision | a stopped node holds newer data than the volume with the tags
                     1121449 | decision | a restore from S3 took the volume of a removed member
+                    2460    | decision | a quorum serves, and its tags say that it is lost
+                    1022752 | home     | a node has read a mistyped member name
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);

@@ -1,0 +1,225 @@
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import cluster.Content;
+import cluster.EtcdTag;
+import cluster.Facts;
+import cluster.Generation;
+import cluster.Instance;
+import cluster.LiveTags;
+import cluster.Membership;
+import cluster.Snapshot;
+import cluster.Volume;
+
+import org.junit.jupiter.api.Test;
+
+import sets.SetProof;
+import sets.SnapshotPlan;
+import sets.SnapshotTags;
+
+import steps.Account;
+import steps.Step;
+import steps.WayHome;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Rules of the next step that keep writes, and that few random lives come near. */
+class WayHomeTest {
+    private static final String CLUSTER = "k8s.mycompany.tld";
+    private static final Instant NOW = Instant.parse("2026-03-01T00:00:00Z");
+    private static final List<String> MEMBERS = List.of("a", "b", "c");
+    private static final Content BLANK = new Content(Content.Kind.BLANK, "");
+
+    private final Map<String, Volume> volumes = new TreeMap<>();
+    private final Map<String, Instance> nodes = new HashMap<>();
+    private final Map<String, Snapshot> snapshots = new HashMap<>();
+    private final Map<String, Content> contents = new HashMap<>();
+
+    private boolean isOneZone;
+
+    @Test
+    void the_member_with_the_oldest_data_starts_last() {
+        restoreAll();
+        MEMBERS.forEach(this::node);
+        assertEquals(List.of("start_quorum i-b i-c", "start_all i-a i-b i-c"), way());
+    }
+
+    @Test
+    void no_node_starts_that_could_take_the_oldest_data() {
+        isOneZone = true;
+        restoreAll();
+        MEMBERS.forEach(this::node);
+        assertEquals(
+                List.of("runbooks/quorum-lost.md Steps which nodes of main start first"), way());
+    }
+
+    @Test
+    void no_node_is_launched_for_events_that_would_start_main_too_early() {
+        restoreAll();
+        MEMBERS.forEach(member -> add(volume("events", member, "", 900)));
+        assertEquals(List.of("start_nodes zone-b zone-c", "start_nodes zone-a"), way());
+    }
+
+    @Test
+    void a_blank_member_is_not_stopped_beside_a_quorum_that_may_fill_it() {
+        for (String member : List.of("a", "b")) {
+            add(held(volume("main", member, "", 900), member));
+            add(volume("main", member, "snap-unknown", 800));
+        }
+        add(volume("main", "c", "", 900));
+        contents.put(add(held(volume("main", "c", "", 50), "c")).id(), BLANK);
+        assertFalse(way().toString().contains("stop_etcd"), way()::toString);
+    }
+
+    /** A restore from S3 may have filled them between their snapshots and the stop of etcd. */
+    @Test
+    void blank_volumes_are_given_up_only_after_a_snapshot_at_rest() {
+        for (String member : MEMBERS) {
+            save(volume("main", member, "", 900), member, "night", 600);
+            Volume blank = add(volume("main", member, "", 50));
+            save(held(blank, member), member, "before-stop", 10);
+            contents.put(blank.id(), BLANK);
+        }
+        assertEquals("snapshot-all --cluster " + CLUSTER, way().get(0));
+        MEMBERS.forEach(member -> save(volume("main", member, "", 50), member, "after-stop", 1));
+        assertTrue(way().get(0).contains("--set night"), way()::toString);
+    }
+
+    @Test
+    void no_tag_gives_an_old_copy_its_quorum() {
+        Volume original = volume("main", "a", "", 900);
+        add(without(original, LiveTags.NAME, LiveTags.ROLE_CONTROL_PLANE));
+        add(held(volume("main", "a", original.id(), 800), "a"));
+        add(without(volume("main", "b", "", 900), LiveTags.ROLE_CONTROL_PLANE));
+        assertFalse(way().contains("fix-tags --cluster " + CLUSTER), way()::toString);
+    }
+
+    @Test
+    void a_copy_that_went_on_keeps_the_tags_that_its_original_has_lost() {
+        Volume original = volume("main", "a", "", 900);
+        add(without(original, LiveTags.NAME, LiveTags.ROLE_CONTROL_PLANE));
+        Volume copy = add(volume("main", "a", original.id(), 800));
+        contents.put(original.id(), logOfA(20));
+        contents.put(copy.id(), logOfA(10));
+        assertTrue(way().toString().contains(copy.id() + " --retire"), way()::toString);
+        contents.put(copy.id(), logOfA(30));
+        assertFalse(way().toString().contains(copy.id() + " --retire"), way()::toString);
+    }
+
+    private static Content logOfA(long index) {
+        Optional<Membership> member = Optional.of(new Membership("main", "a"));
+        return new Content(Content.Kind.SOUND, "1", member, MEMBERS, 2, index);
+    }
+
+    /** The snapshot of a is the oldest. */
+    private void restoreAll() {
+        int minutesAgo = 600;
+        for (String member : MEMBERS) {
+            String snapshot = save(volume("main", member, "", 900), member, "night", minutesAgo--);
+            add(volume("main", member, snapshot, 10));
+        }
+    }
+
+    private Volume volume(String etcd, String member, String origin, int minutesAgo) {
+        String id = "vol-" + etcd + "-" + member + "-" + minutesAgo;
+        return new Volume(
+                id,
+                "available",
+                zone(member),
+                ago(minutesAgo),
+                20,
+                "gp3",
+                3000,
+                125,
+                false,
+                "",
+                origin,
+                List.of(),
+                tags(etcd, member));
+    }
+
+    private static Map<String, String> tags(String etcd, String member) {
+        return LiveTags.required(
+                Generation.ETCD_MANAGER, CLUSTER, new EtcdTag(etcd, member, MEMBERS));
+    }
+
+    private static Volume without(Volume volume, String... keys) {
+        Map<String, String> tags = new HashMap<>(volume.tags());
+        tags.keySet().removeAll(List.of(keys));
+        return volume.withTags(tags);
+    }
+
+    private Volume add(Volume volume) {
+        volumes.put(volume.id(), volume);
+        return volume;
+    }
+
+    private Volume held(Volume volume, String member) {
+        return volume.heldBy(node(member), "/dev/xvdu", ago(40));
+    }
+
+    private String node(String member) {
+        String id = "i-" + member;
+        nodes.put(
+                id,
+                new Instance(id, "running", zone(member), "", "1", tags("main", member), ago(45)));
+        return id;
+    }
+
+    private String save(Volume volume, String member, String set, int minutesAgo) {
+        SnapshotPlan.Source source =
+                new SnapshotPlan.Source(volume, "main", member, MEMBERS, false);
+        Map<String, String> tags = SnapshotTags.of(set, CLUSTER, source).wanted();
+        String id = "snap-" + set + "-" + member;
+        snapshots.put(
+                id,
+                new Snapshot(
+                        id,
+                        volume.id(),
+                        "completed",
+                        100,
+                        ago(minutesAgo),
+                        20,
+                        false,
+                        "",
+                        "standard",
+                        "1",
+                        tags));
+        return id;
+    }
+
+    private String zone(String member) {
+        return "zone-" + (isOneZone ? "z" : member);
+    }
+
+    private static Instant ago(int minutes) {
+        return NOW.minusSeconds(60L * minutes);
+    }
+
+    private List<String> way() {
+        Facts facts = new Facts(List.copyOf(volumes.values()), nodes, snapshots);
+        Account account =
+                new Account(
+                        facts.withContents(contents),
+                        CLUSTER,
+                        Set.of(),
+                        List.copyOf(snapshots.values()),
+                        Optional.empty(),
+                        !contents.isEmpty(),
+                        set -> SetProof.UNREAD,
+                        NOW);
+        List<String> lines = new ArrayList<>();
+        for (Step step : WayHome.from(account, List.of(), WayHome.MOST_STEPS)) {
+            lines.add(String.join(" ", step.words()));
+        }
+        return lines;
+    }
+}
