@@ -109,6 +109,9 @@ class LivesTest {
                     1121449 | decision | a restore from S3 took the volume of a removed member
                     2460    | decision | a quorum serves, and its tags say that it is lost
                     1022752 | home     | a node has read a mistyped member name
+                    2008852 | decision | a survivor that came from the set still runs
+                    2026693 | decision | no node shows whether a left volume has served
+                    2088059 | home     | the only member has the list of a removed one
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);

@@ -142,7 +142,12 @@ public record Facts(
      */
     public boolean isSuperseded(Volume volume, Volume other) {
         boolean isMadeLater = other.snapshot().isEmpty() && other.createdAt().isAfter(volume.createdAt());
-        return isMadeLater && areOfOneMember(volume, other) && isKnown(other, Content.Kind.SOUND) && !other.isInError();
+        if (!isMadeLater || !areOfOneMember(volume, other) || !isKnown(other, Content.Kind.SOUND)) {
+            return false;
+        }
+        // Of two clusters, as after a restore from S3, nodes may have gone back to the older one.
+        boolean isOfSameCluster = contents.get(volume.id()).cluster().equals(contents.get(other.id()).cluster());
+        return !other.isInError() && (isOfSameCluster || other.attachedTo().isPresent());
     }
 
     /** Whether a snapshot of the volume is younger than this time, and was not taken at rest. */

@@ -122,10 +122,15 @@ final class MemberProof {
 
     /**
      * Whether all lists are from before members were removed: they name more than these, and the
-     * data of each other member has its own removal.
+     * data of each other member has its own removal. Where no such data is left, another etcd
+     * cluster has the new list.
      */
     private boolean wereOthersRemoved(List<String> left) {
         boolean isAnyRemoved = false;
+        for (Listed each : listedOfEveryEtcd()) {
+            boolean isOfAnother = !each.tag.etcd().equals(etcd) && ledger.isHeldByNode(each.volume);
+            isAnyRemoved |= isOfAnother && each.members().equals(left);
+        }
         for (Listed each : listed) {
             Optional<String> member = facts.memberByData(each.volume).map(Membership::member);
             if (member.isEmpty() || !each.members().containsAll(left)) {

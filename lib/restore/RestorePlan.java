@@ -135,23 +135,7 @@ final class RestorePlan {
         return piece.isFrom(volume.snapshot())
                 && isLive(volume)
                 && !volume.isInError()
-                && request.memberOf(volume).equals(piece.member())
-                && !isMisplaced(piece, volume);
-    }
-
-    /** Somebody else may have made a volume from the snapshot, where its node does not look. */
-    private boolean isMisplaced(Piece piece, Volume volume) {
-        if (piece.zone().isEmpty()
-                || piece.zone().equals(volume.zone())
-                || Trace.of(volume).isOfRestore()) {
-            return false;
-        }
-        for (Claim claim : judged.claims()) {
-            if (claim.volume().equals(volume)) {
-                return claim.has(Reason.Code.WRONG_ZONE);
-            }
-        }
-        return false;
+                && request.memberOf(volume).equals(piece.member());
     }
 
     /** When the restore made its first volume. */

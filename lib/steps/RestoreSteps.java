@@ -100,8 +100,7 @@ record RestoreSteps(Way way, boolean mayStop) {
             }
             // Each etcd cluster has a newest set of its own, and an older one fixes no volume.
             boolean holdsNone = isAbout(proposal, Set.of(ProblemCode.NO_SNAPSHOT.word()));
-            boolean isTooSmall = isAbout(proposal, Set.of(ProblemCode.FEWER_THAN_QUORUM.word()));
-            if (etcds.size() > 1 && !holdsNone || !isTooSmall && isAbout(proposal, OF_VOLUMES)) {
+            if (etcds.size() > 1 && !holdsNone || isAbout(proposal, OF_VOLUMES)) {
                 return false;
             }
         }

@@ -25,10 +25,16 @@ final class Spares {
             return false;
         }
         boolean isWhole = etcd.members().stream().allMatch(member -> member.volume().isPresent());
+        // Only a node shows that the cluster has not gone on with what a removed member left.
+        boolean isAnyHeld =
+                etcd.members().stream()
+                        .anyMatch(
+                                member -> member.volume().flatMap(Volume::attachedTo).isPresent());
         boolean isAmongMembers =
                 etcd.members().stream()
                         .anyMatch(member -> member.zone().equals(claim.volume().zone()));
-        boolean isNeedless = account.isServing(etcd) || isWhole && isAmongMembers;
+        boolean keepsFromStart = isWhole && isAnyHeld && isAmongMembers;
+        boolean isNeedless = account.isServing(etcd) || keepsFromStart;
         boolean isLeftOver = claim.has(Reason.Code.LEFT_OVER) && isNeedless;
         if (isLeftOver || isInTheWay(etcd, claim) || ledger.isOnlyLookedInto(claim.volume())) {
             return true;
