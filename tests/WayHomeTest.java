@@ -83,14 +83,14 @@ class WayHomeTest {
     @Test
     void blank_volumes_are_given_up_only_after_a_snapshot_at_rest() {
         for (String member : MEMBERS) {
-            save(volume("main", member, "", 900), member, "night", 600);
+            save(volume("main", member, "", 900), member, "daily", 600);
             Volume blank = add(volume("main", member, "", 50));
             save(held(blank, member), member, "before-stop", 10);
             contents.put(blank.id(), BLANK);
         }
         assertEquals("snapshot-all --cluster " + CLUSTER, way().get(0));
         MEMBERS.forEach(member -> save(volume("main", member, "", 50), member, "after-stop", 1));
-        assertTrue(way().get(0).contains("--set night"), way()::toString);
+        assertTrue(way().get(0).contains("--set daily"), way()::toString);
     }
 
     @Test
@@ -123,7 +123,7 @@ class WayHomeTest {
     private void restoreAll() {
         int minutesAgo = 600;
         for (String member : MEMBERS) {
-            String snapshot = save(volume("main", member, "", 900), member, "night", minutesAgo--);
+            String snapshot = save(volume("main", member, "", 900), member, "daily", minutesAgo--);
             add(volume("main", member, snapshot, 10));
         }
     }
