@@ -116,7 +116,7 @@ make_archive() { # in a run of its own: Java would end the user's run with 1 whe
     part=$build/archive.part seconds=0
     rm -f "$part"*
     read_release "${java%/bin/java}"
-    { archive_linked || archive_plain; } && size=$(wc -c <"$part") && mv -f "$part" "$build/$((size)).$kind"
+    { archive_linked || archive_plain; } && rm -f "$part".* && size=$(wc -c <"$part") && mv -f "$part" "$build/$((size)).$kind"
     rm -f "$part"*
     # After quick edits, several builds had no archive yet when they were counted.
     # shellcheck source=lib/launcher/cache.sh
