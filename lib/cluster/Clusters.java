@@ -231,13 +231,15 @@ public final class Clusters {
      * them too, but comes from an image.
      */
     public static boolean isUntagged(Volume v) {
+        for (String key : v.tags().keySet()) {
+            if (key.contains("etcd")) {
+                return false;
+            }
+        }
         boolean isLeft = v.attachments().isEmpty() && v.snapshot().isEmpty() && hasRole(v.tags());
         boolean isInPlace = isLeft || v.attachments().stream().anyMatch(a -> a.holds() && DEVICES.contains(a.device()));
         boolean isNamed = v.tag(LiveTags.NAME).isPresent() && !hasRole(v.tags());
-        if (!isInPlace || isNamed || VolumeName.of(v).isPresent()) {
-            return false;
-        }
-        return v.tags().keySet().stream().noneMatch(key -> key.contains("etcd"));
+        return isInPlace && !isNamed && VolumeName.of(v).isEmpty();
     }
 
     private static boolean hasRole(Map<String, String> tags) {

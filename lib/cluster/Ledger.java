@@ -40,6 +40,7 @@ public final class Ledger {
     private final ControlPlane nodes;
     private final Optional<Generation> generation;
     private final Map<String, Members> members = new HashMap<>();
+    private final Map<String, List<Volume>> tagged = new HashMap<>();
     private Optional<Restores> restores = Optional.empty();
 
     /**
@@ -254,7 +255,11 @@ public final class Ledger {
 
     /** The volumes with a tag of this etcd cluster, whatever its value. */
     List<Volume> tagged(String etcd) {
-        return volumes.stream().filter(v -> v.tag(EtcdTag.key(etcd)).isPresent()).toList();
+        if (!tagged.containsKey(etcd)) {
+            String key = EtcdTag.key(etcd);
+            tagged.put(etcd, volumes.stream().filter(v -> v.tag(key).isPresent()).toList());
+        }
+        return tagged.get(etcd);
     }
 
     /** The member by the etcd tag alone; empty if it names none. */

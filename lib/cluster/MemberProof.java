@@ -54,16 +54,16 @@ final class MemberProof {
 
     Members members() {
         if (listed.isEmpty()) {
-            return ofData();
+            return ofData().orElseGet(() -> unproven(Known.UNNAMED, List.of()));
         }
         List<String> specified = new ArrayList<>(facts.specified().getOrDefault(etcd, List.of()));
         specified.sort(Comparator.naturalOrder());
         if (!specified.isEmpty() && mayBeLast(specified, listed)) {
             return proven(specified, "the spec of the cluster");
         }
-        Members read = ofData();
-        if (read.areProven() && wereOthersRemoved(read.names())) {
-            return read;
+        Optional<Members> read = ofData();
+        if (read.isPresent() && wereOthersRemoved(read.get().names())) {
+            return read.get();
         }
         List<Listed> held = held();
         if (held.isEmpty()) {
@@ -100,7 +100,7 @@ final class MemberProof {
      * No tag lists the members. The data of a volume does, where it was read. What a removed member
      * has left may list others than the volumes that nodes hold.
      */
-    private Members ofData() {
+    private Optional<Members> ofData() {
         Set<List<String>> held = new HashSet<>();
         Set<List<String>> all = new HashSet<>();
         for (Volume volume : ledger.volumes()) {
@@ -116,8 +116,8 @@ final class MemberProof {
         }
         Set<List<String>> lists = held.isEmpty() ? all : held;
         return lists.size() == 1
-                ? proven(lists.iterator().next(), "the data of its volumes")
-                : unproven(Known.UNNAMED, List.of());
+                ? Optional.of(proven(lists.iterator().next(), "the data of its volumes"))
+                : Optional.empty();
     }
 
     /**

@@ -61,13 +61,21 @@ public record Volume(
 
     /** The instance that holds it, also while attaching or detaching. */
     public Optional<String> attachedTo() {
-        return attachments.stream().filter(Attachment::holds).map(Attachment::instance).findFirst();
+        return held().map(Attachment::instance);
     }
 
     /** Since when its instance holds it; empty where it is free, or EC2 does not tell. */
     public Optional<Instant> attachedAt() {
-        Optional<Attachment> held = attachments.stream().filter(Attachment::holds).findFirst();
-        return held.map(Attachment::since).filter(Instant.MAX::isAfter);
+        return held().map(Attachment::since).filter(Instant.MAX::isAfter);
+    }
+
+    private Optional<Attachment> held() {
+        for (Attachment attachment : attachments) {
+            if (attachment.holds()) {
+                return Optional.of(attachment);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether it was attached to its instance before this time, and still is. */

@@ -1,24 +1,26 @@
 package cluster;
 
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Set;
 
 /** The `Name` tag that kops gives an etcd volume and finds it by: {@code <member>.etcd-<etcd>.<cluster>}. */
 public record VolumeName(String member, String etcd, String cluster) {
-    private static final Pattern FORM = Pattern.compile("([^.]+)\\.etcd-([^.]+)\\.(.+)");
+    private static final String ETCD = "etcd-";
 
     /** What restores put before the Name. In retired.etcd-1.etcd-main.CLUSTER the member is etcd-1. */
-    private static final Pattern PUT_ASIDE = Pattern.compile("(?:retired|inert)\\.(.+)");
+    private static final Set<String> PUT_ASIDE = Set.of("retired", "inert");
 
     public static Optional<VolumeName> parse(String name) {
-        Matcher form = FORM.matcher(name);
-        if (!form.matches()) {
+        String[] parts = name.split("\\.", 3);
+        if (parts.length < 3 || parts[0].isEmpty() || parts[2].isEmpty()) {
             return Optional.empty();
         }
-        Matcher aside = PUT_ASIDE.matcher(name);
-        boolean isAside = aside.matches() && FORM.matcher(aside.group(1)).matches();
-        return isAside ? Optional.empty() : Optional.of(new VolumeName(form.group(1), form.group(2), form.group(3)));
+        boolean namesEtcd = parts[1].startsWith(ETCD) && parts[1].length() > ETCD.length();
+        boolean isAside = PUT_ASIDE.contains(parts[0]) && parse(parts[1] + "." + parts[2]).isPresent();
+        if (!namesEtcd || isAside) {
+            return Optional.empty();
+        }
+        return Optional.of(new VolumeName(parts[0], parts[1].substring(ETCD.length()), parts[2]));
     }
 
     public static Optional<VolumeName> of(Volume volume) {

@@ -47,6 +47,12 @@ final class Way {
         standAt(account, account.judgement());
     }
 
+    /** Goes on from what comes about without a step. */
+    void standAt(Facts facts) {
+        Account next = account.with(facts);
+        standAt(next, next.judgement());
+    }
+
     private void standAt(Account next, QuorumJudgement judgement) {
         account = next;
         judged = judgement.judge(account.etcds());
@@ -119,8 +125,7 @@ final class Way {
     /** Goes on as if the volumes had been read. */
     void assume(Map<String, Content> contents) {
         assumed.addAll(contents.keySet());
-        Account known = account.with(knowing(contents));
-        standAt(known, known.judgement());
+        standAt(knowing(contents));
     }
 
     boolean isAssumed(String volume) {

@@ -1,6 +1,7 @@
 package steps;
 
 import cluster.EtcdCluster;
+import cluster.Facts;
 import cluster.Instance;
 import cluster.PlannedChange;
 import cluster.Verdict;
@@ -33,7 +34,8 @@ public final class WayHome {
      * @param most how many steps somebody wants to know, at most {@link #MOST_STEPS}
      */
     public static List<Step> from(Account account, List<PlannedChange> done, int most) {
-        Way way = new Way(arrived(account));
+        Way way = new Way(account);
+        letArrive(way);
         way.steps().addAll(NewTags.steps(done, account.facts()));
         while (!way.isHome() && way.steps().size() < most) {
             if (!goOn(way)) {
@@ -81,29 +83,24 @@ public final class WayHome {
      * A node that was launched a moment ago takes its volumes by itself. Nobody has to start it,
      * where nothing was restored.
      */
-    private static Account arrived(Account account) {
-        List<Instance> young = new ArrayList<>();
-        for (Instance node : account.facts().instances().values()) {
-            Instant launched = node.launchedAt();
-            boolean isKnown = !launched.equals(Instant.MAX);
-            if (isKnown && launched.isAfter(account.now().minus(ARRIVING))) {
-                young.add(node);
-            }
-        }
-        List<EtcdCluster> judged = account.judgement().judge(account.etcds());
-        Account after = account;
-        for (EtcdCluster etcd : judged) {
+    private static void letArrive(Way way) {
+        Instant now = way.account().now();
+        List<Instance> young = new ArrayList<>(way.nodes().running());
+        young.removeIf(node -> node.launchedAt().equals(Instant.MAX));
+        young.removeIf(node -> !node.launchedAt().isAfter(now.minus(ARRIVING)));
+        List<String> sound = new ArrayList<>();
+        for (EtcdCluster etcd : way.judged()) {
             boolean isSound = etcd.verdict() == Verdict.HEALTHY;
             for (EtcdCluster.Claim claim : etcd.claims()) {
                 isSound &= claim.volume().snapshot().isEmpty();
             }
             if (isSound) {
-                Nodes nodes = after.nodes(judged);
-                List<Instance> running = new ArrayList<>(nodes.running());
-                running.retainAll(young);
-                after = after.with(nodes.started(List.of(etcd.etcd()), running, account.now()));
+                sound.add(etcd.etcd());
             }
         }
-        return after;
+        Facts after = way.nodes().started(sound, young, now);
+        if (!way.facts().volumes().containsAll(after.volumes())) {
+            way.standAt(after);
+        }
     }
 }

@@ -173,7 +173,8 @@ final class Commands {
 
     private Map<String, Content> contents(Facts facts) {
         Map<String, Content> contents = new HashMap<>();
-        for (EtcdCluster etcd : QuorumJudgement.judge(facts, C, Optional.empty(), etcds)) {
+        List<EtcdCluster> judged = QuorumJudgement.judge(facts, C, Optional.empty(), etcds);
+        for (EtcdCluster etcd : judged) {
             Map<cluster.Volume, Snapshot> read = new LinkedHashMap<>();
             Map<cluster.Volume, String> members = etcd.tagged();
             for (cluster.Volume volume : members.keySet()) {
@@ -203,7 +204,7 @@ final class Commands {
                         }
                     });
         }
-        for (EtcdCluster etcd : QuorumJudgement.judge(facts, C, Optional.empty(), etcds)) {
+        for (EtcdCluster etcd : judged) {
             for (EtcdCluster.Claim claim : etcd.nearMisses()) {
                 Snapshot newest = newestOf(claim.volume());
                 if (!claim.isUntold() || newest == null) {
@@ -344,7 +345,7 @@ final class Commands {
             boolean isUntold = etcd.anew() == EtcdCluster.Anew.UNTOLD;
             verdicts.put(etcd.etcd(), isUntold ? "made anew" : etcd.verdict().word());
         }
-        return new Answer(verdicts, wayHome(), said(), "");
+        return new Answer(verdicts, wayHome(facts, List.of()), said(), "");
     }
 
     private Answer snapshotAll() {
@@ -432,7 +433,7 @@ final class Commands {
 
     private Answer carryOut(Proposal proposal) {
         if (!proposal.refusals().isEmpty()) {
-            return refused(proposal.refusals());
+            return refused(proposal);
         }
         Map<String, NewVolume> news = Map.of();
         if (proposal.restore().isPresent()) {
@@ -474,17 +475,12 @@ final class Commands {
                 throw new Wrong("a command makes two volumes match one member");
             }
         }
-        List<String> way = wayHome(changes);
+        List<String> way = wayHome(facts(), changes);
         return way.isEmpty() ? done() : new Answer(Map.of(), way, said(), "");
     }
 
     /** What is printed as the next line, also after a command that was a step or was refused. */
-    private List<String> wayHome() {
-        return wayHome(List.of());
-    }
-
-    private List<String> wayHome(List<PlannedChange> done) {
-        Facts facts = facts();
+    private List<String> wayHome(Facts facts, List<PlannedChange> done) {
         List<cluster.Snapshot> snapshots = List.copyOf(facts.snapshots().values());
         List<String> lines = new ArrayList<>();
         for (Step step :
@@ -523,11 +519,10 @@ final class Commands {
         return new Answer(Map.of(), List.of(VERIFY), said(), "killed");
     }
 
-    private Answer refused(List<Problem> refusals) {
-        List<Problem> all = List.copyOf(refusals);
-        problems.addAll(all);
-        String code = all.get(0).code();
-        return new Answer(Map.of(), wayHome(), said(), code);
+    private Answer refused(Proposal proposal) {
+        problems.addAll(proposal.refusals());
+        String code = proposal.refusals().get(0).code();
+        return new Answer(Map.of(), wayHome(proposal.facts(), List.of()), said(), code);
     }
 
     private Set<String> said() {
