@@ -124,10 +124,16 @@ class FollowedStepsTest {
             world = world.withVolume(id, v -> v.fromSnapshot(snapshot).createdAt(made));
         }
         try (Cloud cloud = Cloud.start(world)) {
-            List<String> next = Harness.in(cloud).verify("--etcd", "main").next();
+            List<String> way =
+                    Harness.in(cloud)
+                            .verify("--etcd", "main")
+                            .json()
+                            .get("way")
+                            .findValuesAsText("line");
             String question =
                     "# Read runbooks/quorum-lost.md, Steps: which nodes of main start first";
-            assertEquals(List.of(question), next);
+            assertEquals(question, way.get(way.size() - 1));
+            assertFalse(way.toString().contains("start_"), way::toString);
         }
     }
 

@@ -1,5 +1,6 @@
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import cluster.Content;
 import cluster.Problem;
+import cluster.Snapshot;
+import sets.SetProof;
+import sets.SnapshotSet;
 
 /** What snapshots of different health, of different members and of different etcd clusters can do together. */
 class JudgedTest {
@@ -60,6 +64,21 @@ class JudgedTest {
         Map<String, Content> contents = Judged.of("main", List.of(left, newer)).contents();
         assertEquals(Content.Kind.UNFIT, contents.get("a@5").kind());
         assertEquals(Content.Kind.SOUND, contents.get("b@9").kind());
+    }
+
+    /** As where tags were lost when the set was taken, or where members were added since. */
+    @ParameterizedTest
+    @CsvSource({"a b c,a b c,false", "a b c,a b,false", "a,a b c,true"})
+    void a_set_is_of_no_use_where_data_lists_more_members(String recorded, String listed, boolean isRefuted) {
+        List<Peer> peers = Stream.of(listed.split(" ")).map(m -> new Peer(m, "etcd-" + m, false, "")).toList();
+        Snapshot saved = new Snapshot("a@5", "vol-1", "completed", 100, Instant.EPOCH, 20, false, "", "standard", "1", Map.of());
+        SnapshotSet set = new SnapshotSet("s1", "c", "main", List.of(recorded.split(" ")), List.of(new SnapshotSet.Part("a", "", saved)));
+        SetProof ofSet = Judged.ofSet("main", List.of(snapshot("a@5", peers))).proof();
+        assertEquals(isRefuted, ofSet.of(set).against().containsKey("a@5"), "by the data in the set");
+
+        SetProof silent = Judged.ofSet("main", List.of(snapshot("a@5", List.of()))).proof();
+        Content survivor = Judged.of("main", List.of(snapshot("b@9", peers))).contents().get("b@9");
+        assertEquals(isRefuted, silent.beside(List.of(survivor), set).against().containsKey("a@5"), "by a volume that is left");
     }
 
     /** It may be the last copy there is. */

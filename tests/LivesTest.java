@@ -79,7 +79,7 @@ class LivesTest {
                     1005752 | home     | a killed restore came to its end for one etcd cluster, which has served since
                     1027038 | home     | no reader finds the survivor, and kops has made a blank volume beside it
                     1003021 | decision | a tag would let a node start an old volume beside other old ones
-                    1001261 | decision | a node holds an old copy, and the clone with the data
+                    1001261 | home     | a node holds an old copy, and the clone with the data
                     1011407 | home     | a set has a member before and after it was made anew
                     1029447 | home     | another tool saved one member after members were added
                     1029861 | home     | a newer snapshot of another tool is in no set
@@ -109,9 +109,40 @@ class LivesTest {
                     1121449 | decision | a restore from S3 took the volume of a removed member
                     2460    | decision | a quorum serves, and its tags say that it is lost
                     1022752 | home     | a node has read a mistyped member name
-                    2008852 | decision | a survivor that came from the set still runs
+                    2008852 | home     | a survivor that came from the set still runs
                     2026693 | decision | no node shows whether a left volume has served
                     2088059 | home     | the only member has the list of a removed one
+                    3009463 | home     | a member has rejoined on an empty volume since the set
+                    3006644 | home     | a node for main would start a copy of events
+                    3002789 | home     | a command for main ends, and events is not ready for a node
+                    3009271 | home     | groups are scaled to zero beside what removed members have left
+                    3008687 | home     | a stopped node holds the volume of a removed member
+                    3003762 | home     | the data of a quorum tells who the members are
+                    3003233 | home     | restored members have served, and all their nodes are gone
+                    3013195 | home     | nodes take their volumes as soon as these have tags
+                    3018554 | home     | one node was stopped, and another one has read a wrong name
+                    3019750 | home     | nodes hold former volumes beside clones without tags
+                    3006668 | home     | the originals of restored volumes come back from the Recycle Bin
+                    3006044 | decision | a restored volume has a shorter log than the one that was given up
+                    3025967 | home     | a node takes an old volume beside the clone with the data
+                    3016452 | home     | a node has gone on with an old clone, and lost it again
+                    3004637 | home     | Terraform gives tags back to volumes that were given up
+                    3004228 | zone     | the same, and a zone is lost
+                    3001259 | home     | nodes have only just taken blank volumes without tags
+                    3002384 | home     | a blank volume with the tags of a member is on another machine
+                    3017012 | home     | a clone with tags is in another zone than its member
+                    3011915 | home     | a copy is left, and the set has newer data of its original
+                    5029950 | home     | a copy is left, and its original is in error
+                    3050860 | home     | a copy without tags is newer than every set
+                    3018137 | home     | a node moves away from a volume that was just restored
+                    3005427 | zone     | an empty volume is made beside an old one without tags
+                    5008880 | decision | a volume has been blank for weeks
+                    3011453 | home     | a node runs a volume of the cluster that was there before
+                    3002909 | home     | one of two running members is blank
+                    3005953 | home     | what a removed member has left is in error
+                    5023271 | home     | a member of events has moved to a node that main lacks
+                    5028069 | decision | blank volumes on nodes have lost their etcd tags
+                    3008454 | home     | the etcd tag is lost, and the Name ends with a blank
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);

@@ -52,6 +52,21 @@ class RemovedMembersTest {
         }
     }
 
+    /** A node of that zone may have gone on with it, which only its data tells. */
+    @Test
+    void what_is_left_in_the_zone_of_a_member_is_saved_apart_from_the_set_while_no_member_runs() {
+        String left = TruthTable.vol("main", "a");
+        World gone = RestoreFixture.nodesGone(ONE).withVolume(left, v -> v.zone("eu-central-1b"));
+        try (Cloud cloud = start(gone)) {
+            Harness.in(cloud).snapshotAll("--cluster", C, "--set", "s1");
+            assertEquals(
+                    1, cloud.snapshots().stream().filter(s -> s.volumeId().equals(left)).count());
+            Harness.Ran sets =
+                    Harness.in(cloud).verifySnapshots("--cluster", C).mustEnd("fresh", 0);
+            assertEquals(List.of("restorable", "restorable"), sets.texts("sets", "verdict"));
+        }
+    }
+
     @Test
     void the_lost_volume_comes_back_from_the_set_and_the_others_never_start() {
         World lost = RestoreFixture.nodesGone(snapshotted()).without(MAIN_B);

@@ -83,6 +83,38 @@ class SurvivorsTest {
         }
     }
 
+    /** The survivor knows member a by a new id. The old a and the old b would elect a leader without the survivor. */
+    @Test
+    void a_member_that_has_rejoined_since_the_set_is_not_restored_from_it() throws Exception {
+        try (Incident incident = incident(Worlds.named("three-masters"))) {
+            Harness tool = new Harness(incident.cluster.cloud().endpoint());
+            String[] main = {"--cluster", Worlds.CLUSTER, "--etcd", "main", "--yes"};
+            write(incident, THREE, 50).close();
+            tool.snapshotAll("--set", "old").mustEnd("done", 0);
+            incident.terminate("a");
+            incident.deleteVolume(Worlds.volumeId(Worlds.CLUSTER, "main", "a"));
+            Harness.Ran empty = tool.restoreVolume(RestoreFixture.with(main, "--member", "a", "--empty")).mustEnd("done", 0);
+            incident.node("a");
+            incident.mustServe(Incident.MAIN);
+            Writer since = Writer.start("/since/", incident.mainUrls(), 4);
+            acked(since, 50);
+            since.close();
+            incident.mustServe(Incident.MAIN);
+            incident.destroy(List.of("b"));
+            incident.deleteVolume(empty.texts("changes", "resource").get(0));
+            tool.snapshotAll("--set", "left");
+
+            String[] restore = RestoreFixture.with(main, "--set", "old", "--inspect");
+            assertEquals(List.of("b"), made(tool.restoreVolume(restore).mustEnd("done", 0)));
+            List.of("b", "c").forEach(incident::node);
+            incident.mustServe(names(List.of("b", "c")));
+            assertTrue(incident.etcd("etcd-b").keys("/since/").containsAll(since.ackedBefore(Instant.MAX)));
+            Harness.Ran rest = tool.restoreVolume(RestoreFixture.with(restore, "--stage", "rest")).mustEnd("refused", 20);
+            assertTrue(rest.errors().contains("MEMBER_REPLACED"), rest.shown());
+            assertTrue(rest.json().get("way").toString().contains("--member a --empty"), rest.shown());
+        }
+    }
+
     /** Etcd starts with both, and never serves. */
     @Test
     void a_set_that_a_restore_went_back_behind_joins_no_volume_of_that_restore() throws Exception {

@@ -322,8 +322,8 @@ class TagsAndSetsTablesTest {
     void a_blank_volume_may_have_been_filled_since(int minutes, int later, boolean isStillBlank) {
         Volume volume = new Volume("vol-1", "in-use", "z", Instant.EPOCH, 20, "gp3", 0, 0, true, "", "", List.of(
                 new Volume.Attachment("i-1", "/dev/xvdu", "attached", Instant.EPOCH.minusSeconds(60L * minutes))), Map.of());
-        assertEquals(isStillBlank, Content.isStillBlank(new Facts(List.of(volume), Map.of(), Map.of()), volume, snapshot(Map.of()),
-                Instant.EPOCH.plusSeconds(60L * later)));
+        assertEquals(isStillBlank, new Content(Content.Kind.BLANK, "").of(volume, snapshot(Map.of()),
+                new Facts(List.of(volume), Map.of(), Map.of()), Instant.EPOCH.plusSeconds(60L * later)).isPresent());
         assertFalse(new Volume.Attachment("i-1", "", "detached", Instant.EPOCH).holds());
     }
 

@@ -13,6 +13,8 @@ import cluster.Snapshot;
 import cluster.Volume;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import sets.SetProof;
 import sets.SnapshotPlan;
@@ -58,7 +60,29 @@ class WayHomeTest {
         restoreAll();
         MEMBERS.forEach(this::node);
         assertEquals(
-                List.of("runbooks/quorum-lost.md Steps which nodes of main start first"), way());
+                List.of(
+                        "snapshot-all --cluster " + CLUSTER,
+                        "verify-quorum-volumes --cluster " + CLUSTER + " --inspect",
+                        "runbooks/quorum-lost.md Steps which nodes of main start first"),
+                way());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,20,20,0,true", "10,19,20,0,false", "10,20,20,61,false"})
+    void all_start_together_where_current_logs_show_that_every_quorum_has_every_write(
+            long a, long b, long c, int minutesOld, boolean startTogether) {
+        restoreAll();
+        MEMBERS.forEach(this::node);
+        Map<String, Long> logs = Map.of("a", a, "b", b, "c", c);
+        for (Volume volume : volumes.values()) {
+            String member = Membership.claimed(volume, "main").orElseThrow();
+            Snapshot read = snapshots.get(save(volume, member, "now", minutesOld));
+            Facts none = new Facts(List.of(), Map.of(), Map.of());
+            contents.put(
+                    volume.id(),
+                    log(member, logs.get(member)).of(volume, read, none, NOW).orElseThrow());
+        }
+        assertEquals(startTogether, way().get(0).equals("start_all i-a i-b i-c"), way()::toString);
     }
 
     @Test
@@ -107,16 +131,16 @@ class WayHomeTest {
         Volume original = volume("main", "a", "", 900);
         add(without(original, LiveTags.NAME, LiveTags.ROLE_CONTROL_PLANE));
         Volume copy = add(volume("main", "a", original.id(), 800));
-        contents.put(original.id(), logOfA(20));
-        contents.put(copy.id(), logOfA(10));
+        contents.put(original.id(), log("a", 20));
+        contents.put(copy.id(), log("a", 10));
         assertTrue(way().toString().contains(copy.id() + " --retire"), way()::toString);
-        contents.put(copy.id(), logOfA(30));
+        contents.put(copy.id(), log("a", 30));
         assertFalse(way().toString().contains(copy.id() + " --retire"), way()::toString);
     }
 
-    private static Content logOfA(long index) {
-        Optional<Membership> member = Optional.of(new Membership("main", "a"));
-        return new Content(Content.Kind.SOUND, "1", member, MEMBERS, 2, index);
+    private static Content log(String member, long index) {
+        Optional<Membership> its = Optional.of(new Membership("main", member));
+        return new Content(Content.Kind.SOUND, "1", its, MEMBERS, 2, index);
     }
 
     /** The snapshot of a is the oldest. */

@@ -242,7 +242,7 @@ public final class Clusters {
         return isInPlace && !isNamed && VolumeName.of(v).isEmpty();
     }
 
-    private static boolean hasRole(Map<String, String> tags) {
+    static boolean hasRole(Map<String, String> tags) {
         return tags.containsKey(LiveTags.ROLE_MASTER) || tags.containsKey(LiveTags.ROLE_CONTROL_PLANE);
     }
 

@@ -13,12 +13,22 @@ import java.util.Optional;
  * @param members those of the etcd cluster, as the data lists them
  * @param term    of the last entry of the log; 0 where none was read
  * @param index   of that entry
+ * @param id      of the member. One that rejoins on an empty volume gets another
+ * @param ids     of all members, as the data lists them
+ * @param age     of the snapshot, when it was read
  */
-public record Content(Kind kind, String cluster, Optional<Membership> member, List<String> members, long term, long index) {
+public record Content(Kind kind, String cluster, Optional<Membership> member, List<String> members, long term, long index,
+                      String id, List<String> ids, Duration age) {
     /** A node formats a blank volume as soon as it holds it, and a living quorum fills it within minutes. */
-    private static final Duration JOINING = Duration.ofMinutes(15);
+    public static final Duration JOINING = Duration.ofMinutes(15);
     /** EC2 does not tell what happened to a volume since. */
     public static final Duration HOLDS = Duration.ofHours(1);
+    /** snapshot-all makes its calls side by side. */
+    private static final Duration ONE_SET = Duration.ofMinutes(1);
+
+    public Content(Kind kind, String cluster, Optional<Membership> member, List<String> members, long term, long index) {
+        this(kind, cluster, member, members, term, index, "", List.of(), Duration.ZERO);
+    }
 
     public Content(Kind kind, String cluster) {
         this(kind, cluster, Optional.empty(), List.of(), 0, 0);
@@ -26,12 +36,34 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
 
     /** The same data, once the tags name its member. */
     Content fitting() {
-        return new Content(Kind.SOUND, cluster, member, members, term, index);
+        return new Content(Kind.SOUND, cluster, member, members, term, index, id, ids, age);
     }
 
     /** As raft compares two logs. */
-    boolean isNewerThan(Content other) {
+    public boolean isNewerThan(Content other) {
         return term != other.term ? term > other.term : index > other.index;
+    }
+
+    /** Whether its log was behind that of the same etcd cluster, when the other one was saved or later. */
+    boolean isBehind(Content other) {
+        boolean isSeenSince = age.compareTo(other.age.plus(ONE_SET)) <= 0;
+        return isSeenSince && isOfSameCluster(other) && other.isNewerThan(this);
+    }
+
+    /** Whether the member of this data lets the one of the older data in no more. It was removed, or made anew under its name. */
+    public boolean hasDropped(Content older) {
+        boolean knowsBest = isOfSameCluster(older) && !older.isNewerThan(this) && !ids.isEmpty();
+        return knowsBest && !older.id.isEmpty() && !ids.contains(older.id);
+    }
+
+    /** Logs of two etcd clusters, as before and after a restore from S3, cannot be compared. */
+    public boolean isOfSameCluster(Content other) {
+        return !cluster.isEmpty() && cluster.equals(other.cluster);
+    }
+
+    /** Whether the volume can be taken to hold this now. */
+    public boolean isCurrent() {
+        return age.compareTo(HOLDS) < 0;
     }
 
     public enum Kind {
@@ -43,10 +75,24 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
         UNFIT
     }
 
-    /** Whether a volume is blank still, whose snapshot was blank: that is not long ago, and no node had just begun to fill it. */
-    public static boolean isStillBlank(Facts facts, Volume volume, Snapshot snapshot, Instant now) {
+    /**
+     * What this data of a snapshot tells of the volume. A blank snapshot tells nothing if it is old, or if a node had just begun to
+     * fill the volume.
+     */
+    public Optional<Content> of(Volume volume, Snapshot snapshot, Facts facts, Instant now) {
         Instant seen = snapshot.startAt().isAfter(volume.createdAt()) ? snapshot.startAt() : volume.createdAt();
-        return seen.plus(HOLDS).isAfter(now)
-                && (facts.runningHolderOf(volume).isEmpty() || volume.isAttachedSince(snapshot.startAt().minus(JOINING)));
+        boolean isStillBlank = seen.plus(HOLDS).isAfter(now) && !isTooEarly(snapshot, volume, facts);
+        if (kind == Kind.BLANK && !isStillBlank) {
+            return Optional.empty();
+        }
+        Duration since = Duration.between(snapshot.startAt(), now);
+        return Optional.of(new Content(kind, cluster, member, members, term, index, id, ids, since));
+    }
+
+    /** Whether a node had taken the volume just before the snapshot, so that a quorum may have filled it since. */
+    public static boolean isTooEarly(Snapshot snapshot, Volume volume, Facts facts) {
+        boolean isOnOtherMachine = facts.holderOf(volume).filter(holder -> !Clusters.hasRole(holder.tags())).isPresent();
+        boolean isOnNode = facts.runningHolderOf(volume).isPresent() && !isOnOtherMachine;
+        return isOnNode && !volume.isAttachedSince(snapshot.startAt().minus(JOINING));
     }
 }

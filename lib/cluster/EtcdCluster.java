@@ -73,6 +73,11 @@ public record EtcdCluster(
             return reasons.contains(Reason.of(code));
         }
 
+        /** Whether this reason alone stands against the volume, beside mere warnings. */
+        public boolean hasOnly(Reason.Code code) {
+            return isOnly(code, reasons);
+        }
+
         /** Whether the reason stands against the volume, whichever tag it names. */
         public boolean hasCode(Reason.Code code) {
             return reasons.stream().anyMatch(reason -> reason.code() == code);
@@ -120,13 +125,17 @@ public record EtcdCluster(
 
         /** Whether this reason alone stands against the member, beside mere warnings. */
         public boolean hasOnly(Reason.Code code) {
-            for (Reason reason : reasons) {
-                if (reason.code() != code && !reason.code().isHarmless()) {
-                    return false;
-                }
-            }
-            return has(code);
+            return isOnly(code, reasons);
         }
+    }
+
+    private static boolean isOnly(Reason.Code code, List<Reason> reasons) {
+        for (Reason reason : reasons) {
+            if (reason.code() != code && !reason.code().isHarmless()) {
+                return false;
+            }
+        }
+        return reasons.contains(Reason.of(code));
     }
 
     /**
@@ -186,17 +195,51 @@ public record EtcdCluster(
 
     /**
      * Whether a running node holds the volume beside a quorum of other members. That quorum fills
-     * it, whatever it was before.
+     * it, if it is blank or behind.
      */
     public boolean isFilled(Claim claim, Facts facts) {
+        boolean isHeld = facts.runningHolderOf(claim.volume()).isPresent();
+        return isHeld && isBesideQuorum(claim, facts) && !cannotJoin(claim, facts);
+    }
+
+    /** Whether the volume has data of its member that the others have left behind for good. */
+    public boolean cannotJoin(Claim claim, Facts facts) {
+        Volume volume = claim.volume();
+        Optional<String> member = facts.memberByData(volume).map(Membership::member);
+        boolean isItsOwn = member.isPresent() && member.equals(Membership.claimed(volume, etcd));
+        if (isItsOwn && claim.has(Reason.Code.DATA_UNFIT)) {
+            return facts.contents().get(volume.id()).isCurrent();
+        }
+        return claim.has(Reason.Code.BEHIND_QUORUM);
+    }
+
+    /** Whether the other members run, and are a quorum. */
+    public boolean isBesideQuorum(Claim claim, Facts facts) {
         List<Member> others = running(facts);
         others.removeIf(other -> !other.counted() || other.name().equals(claim.member()));
-        return facts.runningHolderOf(claim.volume()).isPresent() && others.size() >= quorum();
+        return others.size() >= quorum();
     }
 
     /** Whether more volumes than this one claim its member. */
     public boolean hasSeveral(Claim claim) {
         return members.stream().anyMatch(m -> m.claims().contains(claim) && m.claims().size() > 1);
+    }
+
+    /**
+     * The other volumes that a reader finds with the same member in their tag. Unlike the claims of
+     * a member, also where that is no member any more, or the data is another one's.
+     */
+    public List<Volume> twins(Claim claim) {
+        Optional<String> member = Membership.claimed(claim.volume(), etcd);
+        List<Volume> twins = new ArrayList<>();
+        for (Claim other : claims()) {
+            Volume volume = other.volume();
+            boolean isSame = member.isPresent() && member.equals(Membership.claimed(volume, etcd));
+            if (isSame && other != claim && Reader.isFound(volume, generation, cluster, etcd)) {
+                twins.add(volume);
+            }
+        }
+        return twins;
     }
 
     /** Whether the member counts, so that its volume has data or is being filled. */
@@ -258,6 +301,17 @@ public record EtcdCluster(
                     .ifPresent(member -> tagged.put(claim.volume(), member));
         }
         return tagged;
+    }
+
+    /** The volumes whose data is read by itself, since no tag names a member of today. */
+    public List<Volume> strays() {
+        List<Volume> strays = new ArrayList<>();
+        for (Claim claim : nearMisses) {
+            if (claim.isUntold() || claim.has(Reason.Code.LEFT_OVER)) {
+                strays.add(claim.volume());
+            }
+        }
+        return strays;
     }
 
     /** The claims without those of retired volumes. */

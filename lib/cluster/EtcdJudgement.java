@@ -283,7 +283,11 @@ final class EtcdJudgement {
         for (Claim claim : nearMisses) {
             boolean isOfRemoved =
                     claim.has(Code.LEFT_OVER) || claim.hasCode(Code.MEMBER_NOT_IN_LIST);
-            if (isOfRemoved && ledger.isFoundByNodes(claim.volume(), etcd)) {
+            Volume volume = claim.volume();
+            boolean isOnOtherMachine =
+                    facts.holderOf(volume).isPresent() && !ledger.nodes().holds(volume);
+            boolean mayBeTaken = !volume.isInError() && !isOnOtherMachine;
+            if (isOfRemoved && mayBeTaken && ledger.isFoundByNodes(volume, etcd)) {
                 left.merge(claim.volume().zone(), 1, Integer::sum);
             }
         }

@@ -68,6 +68,12 @@ public record Facts(
         return volumes.stream().filter(v -> v.id().equals(id)).findFirst();
     }
 
+    /** The volume, and all others of the same Name. */
+    public List<Volume> withNameOf(Volume volume) {
+        Optional<String> name = volume.tag(LiveTags.NAME);
+        return volumes.stream().filter(v -> v.exists() && v.tag(LiveTags.NAME).equals(name)).toList();
+    }
+
     /** The control-plane nodes of the cluster that run or could be started, in the order of their ids. */
     public List<Instance> nodes(String cluster) {
         return instances.values().stream().filter(node -> node.isThere() && Clusters.isNodeOf(cluster, node))
@@ -102,15 +108,18 @@ public record Facts(
     }
 
     /**
-     * Whether the volume is a copy of the other one that was never used, or both are copies of one volume and the other is of a
-     * later moment.
+     * Whether the volume holds an older state of the other one. Their logs tell. Else it is a copy of the other one that was never
+     * used, or both are copies of one volume and the other is of a later moment.
      */
     public boolean isOlderCopy(Volume copy, Volume other) {
         if (hasNewerLog(copy, other)) {
             return false; // a node took the copy, and went on with it
         }
+        if (isBehind(copy, other)) {
+            return true;
+        }
         if (copiedAt(copy, other).isPresent()) {
-            return snapshots.values().stream().noneMatch(s -> SnapshotRecord.isOfVolumeOnNode(s, copy));
+            return !wasOnNode(copy);
         }
         Optional<Snapshot> older = originOf(copy);
         Optional<Snapshot> newer = originOf(other);
@@ -125,6 +134,38 @@ public record Facts(
     /** Whether both were read, have data of one member, and the first one has come further. */
     public boolean hasNewerLog(Volume volume, Volume other) {
         return areOfOneMember(volume, other) && contents.get(volume.id()).isNewerThan(contents.get(other.id()));
+    }
+
+    /**
+     * Whether the member has gone on with the other volume, as their logs show. A younger volume that a node has used may have a
+     * shorter log and still be the one: whoever goes back in time counts terms and entries anew.
+     */
+    public boolean isBehind(Volume volume, Volume other) {
+        if (!areOfOneMember(volume, other) || other.isInError()) {
+            return false;
+        }
+        boolean mayHaveGoneBack = volume.createdAt().isAfter(other.createdAt()) && wasOnNode(volume);
+        return !mayHaveGoneBack && contents.get(volume.id()).isBehind(contents.get(other.id()));
+    }
+
+    private boolean wasOnNode(Volume volume) {
+        return snapshots.values().stream().anyMatch(s -> SnapshotRecord.isOfVolumeOnNode(s, volume));
+    }
+
+    /** Whether data of its etcd cluster, its own or newer, no longer lists the member whose data the volume holds. */
+    public boolean isRemoved(Volume volume) {
+        Optional<Membership> member = memberByData(volume);
+        if (member.isEmpty()) {
+            return false;
+        }
+        Content own = contents.get(volume.id());
+        for (Content other : contents.values()) {
+            boolean knowsBest = own.isOfSameCluster(other) && !own.isNewerThan(other) && !other.members().isEmpty();
+            if (knowsBest && !other.members().contains(member.get().member())) {
+                return own.isCurrent();
+            }
+        }
+        return false;
     }
 
     private boolean areOfOneMember(Volume volume, Volume other) {

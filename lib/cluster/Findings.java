@@ -1,6 +1,7 @@
 package cluster;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class Findings {
             undecided(etcd);
             startOrder(etcd);
             madeAnew(etcd);
+            outlived(etcd);
             oddities(etcd);
         }
         List<String> etcds = judged.stream().map(EtcdCluster::etcd).toList();
@@ -77,16 +79,11 @@ public final class Findings {
         String value = volume.tag(reason.key()).map(v -> ". It is " + Characters.shown(v))
                 .orElseGet(() -> almost(volume.tags().keySet(), reason.key()));
         if (reason.code() == Code.DUPLICATE_NAME) {
-            value = copies(withNameOf(volume));
+            value = copies(facts.withNameOf(volume));
         } else if (!claim.member().isEmpty() && volume.tag(LiveTags.NAME).isEmpty() && !EtcdTag.isOn(volume)) {
             value += ". Snapshots of the volume recorded it as that of member " + claim.member();
         }
         add(reason, severity, volume.id(), who, value, wanted);
-    }
-
-    private List<Volume> withNameOf(Volume volume) {
-        Optional<String> name = volume.tag(LiveTags.NAME);
-        return facts.volumes().stream().filter(v -> v.exists() && v.tag(LiveTags.NAME).equals(name)).toList();
     }
 
     /** Which of the volumes is a copy of which. Who takes the tags off the wrong one loses what was written since. */
@@ -157,6 +154,35 @@ public final class Findings {
                     + "volumes at " + facts.served().get(etcd.etcd()) + ", as a backup shows. They were made empty before",
                     "see that the data is yours: kubectl get namespaces"));
         }
+    }
+
+    /** A free volume may have been left behind long ago. Its member then went on with another one, which is gone. */
+    private void outlived(EtcdCluster etcd) {
+        if (etcd.running(facts).size() >= etcd.quorum()) {
+            return;
+        }
+        for (Claim claim : etcd.claimsNotRetired()) {
+            Volume volume = claim.volume();
+            if (volume.attachedTo().isPresent() || !volume.isReadable()) {
+                continue;
+            }
+            Optional<Snapshot> newest = facts.snapshots().values().stream().filter(snapshot -> isOfSuccessor(snapshot, etcd, claim))
+                    .max(Comparator.comparing(Snapshot::startAt));
+            String who = etcd.etcd() + "/" + claim.member() + " of " + etcd.cluster();
+            newest.ifPresent(snapshot -> problems.add(new Problem(ProblemCode.NEWEST_SET.word(), Severity.WARNING, snapshot.id(),
+                    who + ": the snapshot is of a volume that is gone, and may hold newer data than " + volume.id(),
+                    "before a node starts on the volume, compare a snapshot of it with this one: inspect-snapshot " + snapshot.id())));
+        }
+    }
+
+    private boolean isOfSuccessor(Snapshot snapshot, EtcdCluster etcd, Claim claim) {
+        SnapshotRecord record = SnapshotRecord.of(snapshot);
+        boolean isOfEtcd = record.cluster().equals(Optional.of(etcd.cluster())) && record.etcd().equals(Optional.of(etcd.etcd()));
+        boolean isGone = facts.volume(SnapshotRecord.sourceVolume(snapshot)).filter(Volume::isReadable).isEmpty();
+        boolean isLater = snapshot.startAt().isAfter(claim.volume().createdAt())
+                && !facts.isSavedAfter(claim.volume().id(), snapshot.startAt());
+        boolean isOfMember = isOfEtcd && record.member().equals(Optional.of(claim.member()));
+        return isOfMember && isGone && isLater;
     }
 
     private void oddities(EtcdCluster etcd) {

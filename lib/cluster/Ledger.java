@@ -186,6 +186,9 @@ public final class Ledger {
             if (other.id().equals(volume.id()) || !isMisnamed(other, member)) {
                 continue;
             }
+            if (OwnTags.isMadeEmpty(volume) && other.attachedTo().isEmpty()) {
+                continue; // it was made since that one cannot join any more
+            }
             if (!mayHaveData(volume) || isOfRemoved(volume) || facts.isOlderCopy(volume, other)) {
                 return true;
             }
@@ -194,12 +197,15 @@ public final class Ledger {
     }
 
     /**
-     * Whether a machine that is no node holds a copy or a former volume of what a node runs. It
-     * needs no tags there.
+     * Whether a machine that is no node holds a blank volume, that of a removed member, or a copy
+     * or a former volume of what a node runs. It needs no tags there.
      */
     public boolean isOnlyLookedInto(Volume volume) {
         if (facts.holderOf(volume).isEmpty() || nodes.holds(volume)) {
             return false;
+        }
+        if (facts.isKnown(volume, Content.Kind.BLANK) || facts.isRemoved(volume)) {
+            return true;
         }
         for (Volume other : volumes) {
             boolean isOlder =
@@ -273,12 +279,7 @@ public final class Ledger {
     }
 
     boolean isFound(Volume volume, String etcd) {
-        for (Reader reader : Reader.finders(generation())) {
-            if (reader.finds(volume, cluster, etcd)) {
-                return true;
-            }
-        }
-        return false;
+        return Reader.isFound(volume, generation(), cluster, etcd);
     }
 
     /** Whether a node takes the volume for one of the etcd cluster. */
@@ -310,7 +311,9 @@ public final class Ledger {
     /** Whether the volume has the Name of a volume of this etcd cluster. */
     boolean isNamed(Volume volume, String etcd) {
         Optional<VolumeName> name = VolumeName.of(volume);
-        return name.isPresent() && name.get().isOf(etcd, cluster);
+        // A Name that was pasted may end with a blank.
+        return name.filter(n -> n.etcd().equals(etcd) && n.cluster().strip().equals(cluster))
+                .isPresent();
     }
 
     /** Whether a running control-plane node of the cluster holds the volume, in its own zone. */
@@ -365,11 +368,13 @@ public final class Ledger {
         return !lacking.isEmpty() || members(etcd).names().isEmpty();
     }
 
-    /** Whether the volume's node held one of the etcd cluster before this one was made. */
+    /** Whether the volume's node held one of the etcd cluster before this one. */
     private boolean holdsOlder(Volume untagged, String etcd) {
         for (Volume volume : tagged(etcd)) {
             boolean isOnSameNode = volume.attachedTo().equals(untagged.attachedTo());
-            boolean isOlder = !volume.createdAt().isAfter(untagged.createdAt());
+            boolean isOlder =
+                    !volume.createdAt().isAfter(untagged.createdAt())
+                            && !volume.isAttachedAfter(untagged);
             if (isOnSameNode && isOlder && !facts.isOlderCopy(volume, untagged)) {
                 return true;
             }

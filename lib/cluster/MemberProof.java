@@ -71,7 +71,8 @@ final class MemberProof {
         }
         Optional<List<String>> most = majority(held);
         if (most.isEmpty()) {
-            return unproven(Known.DISPUTED, List.of());
+            return read.filter(members -> isListedByQuorum(members.names()))
+                    .orElseGet(() -> unproven(Known.DISPUTED, List.of()));
         }
         Set<List<String>> later = writtenLater(most.get());
         boolean isQuorum = held.size() > most.get().size() / 2;
@@ -105,9 +106,7 @@ final class MemberProof {
         Set<List<String>> all = new HashSet<>();
         for (Volume volume : ledger.volumes()) {
             Content read = facts.contents().get(volume.id());
-            boolean isOfEtcd =
-                    read != null && read.member().filter(of -> of.etcd().equals(etcd)).isPresent();
-            if (isOfEtcd && !read.members().isEmpty()) {
+            if (isOfEtcd(volume) && !read.members().isEmpty() && !facts.isRemoved(volume)) {
                 all.add(read.members());
                 if (ledger.isHeldByNode(volume)) {
                     held.add(read.members());
@@ -132,6 +131,9 @@ final class MemberProof {
             isAnyRemoved |= isOfAnother && each.members().equals(left);
         }
         for (Listed each : listed) {
+            if (each.volume.isInError()) {
+                continue; // nobody can read it any more
+            }
             Optional<String> member = facts.memberByData(each.volume).map(Membership::member);
             if (member.isEmpty() || !each.members().containsAll(left)) {
                 return false;
@@ -144,7 +146,9 @@ final class MemberProof {
             }
         }
         // etcd-manager also removes a member for a moment, to add it anew.
-        return isAnyRemoved && left.size() % 2 == 1 && ledger.nodes().running() == left.size();
+        boolean isWritten = listed.stream().anyMatch(each -> each.members().equals(left));
+        boolean isForGood = isWritten || ledger.nodes().running() == left.size();
+        return isAnyRemoved && left.size() % 2 == 1 && isForGood;
     }
 
     private Members unproven(Known why, List<List<String>> possible) {
@@ -274,19 +278,46 @@ final class MemberProof {
     }
 
     private Members undecided(List<String> most, Set<List<String>> others) {
+        if (isListedByQuorum(most)) {
+            return proven(most, "the data of a quorum");
+        }
         List<List<String>> possible = new ArrayList<>(others);
         possible.add(most);
         for (Volume volume : ledger.volumes()) {
             Content read = facts.contents().get(volume.id());
             // The snapshot that was read may be from before members were removed.
             boolean isRead = read != null && others.contains(read.members());
-            if (isRead && ledger.nodes().holds(volume)) {
+            if (isRead && isOfEtcd(volume) && ledger.nodes().holds(volume)) {
                 return proven(read.members(), "the data of a volume that a node holds");
             }
         }
         Comparator<List<String>> longestFirst = Comparator.comparing(list -> -list.size());
         possible.sort(longestFirst.thenComparing(List::toString));
         return unproven(Known.UNDECIDED, possible);
+    }
+
+    /** By its data. A command that names one etcd cluster reads no other, and must judge alike. */
+    private boolean isOfEtcd(Volume volume) {
+        return facts.memberByData(volume).filter(of -> of.etcd().equals(etcd)).isPresent();
+    }
+
+    /**
+     * Whether a quorum of these members list them in their data today. Raft removes nobody without
+     * a quorum, so one of them would know.
+     */
+    private boolean isListedByQuorum(List<String> members) {
+        Set<Membership> listing = new HashSet<>();
+        for (Volume volume : ledger.volumes()) {
+            if (!isOfEtcd(volume)) {
+                continue;
+            }
+            Content read = facts.contents().get(volume.id());
+            if (!read.isCurrent() || !read.members().equals(members)) {
+                return false;
+            }
+            read.member().ifPresent(listing::add);
+        }
+        return listing.size() > members.size() / 2;
     }
 
     /** How many of these members have a volume that is left. */

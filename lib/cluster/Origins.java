@@ -133,7 +133,7 @@ final class Origins {
             if (!haveServed && suspicion(o) != Suspicion.NONE) {
                 found.add(Reason.of(Reason.Code.BLANK_SUSPECT));
             }
-            if (isBehind(o, quorum)) {
+            if (isBehind(o, quorum) || wasGivenUp(o)) {
                 found.add(Reason.of(Reason.Code.BEHIND_QUORUM));
             } else if (isOffMoment(o, quorum)) {
                 found.add(Reason.of(Reason.Code.SKEWED_SET));
@@ -412,11 +412,51 @@ final class Origins {
         for (Origin s : origins) {
             boolean wasThere =
                     s.wasMadeEmpty() ? s.madeAt().isBefore(latest) : s.wentOnAt(until.get());
-            if (s.runs && wasThere && !isReplaced(s)) {
+            boolean hasData = !facts.isKnown(s.volume, Content.Kind.BLANK) && !isReplaced(s);
+            if (s.runs && wasThere && hasData) {
                 wentOn++;
             }
         }
         return wentOn >= quorum;
+    }
+
+    /**
+     * Whether a restore went back in time, and the volume is on the wrong side of it. Terraform
+     * gives the old volumes their tags back, since its state still names them. Each side has writes
+     * that the other one lacks, and never follows it. The old side is the wrong one, unless its
+     * quorum runs.
+     */
+    private boolean wasGivenUp(Origin o) {
+        List<Origin> wentBack = new ArrayList<>(origins);
+        wentBack.removeIf(s -> !Trace.of(s.volume).isOfDiscard());
+        if (wentBack.stream().noneMatch(this::wasFormerTaggedAgain)) {
+            return false;
+        }
+        List<Origin> older = new ArrayList<>(origins);
+        for (Origin restored : wentBack) {
+            older.removeIf(s -> !s.madeAt().isBefore(restored.madeAt()));
+        }
+        long running = older.stream().filter(Origin::runs).count();
+        boolean doesOldSideRun = running > (wentBack.size() + older.size()) / 2;
+        return (doesOldSideRun ? wentBack : older).contains(o);
+    }
+
+    /**
+     * Whether the member's former volume got its tags back, and lost them once more. The tag of a
+     * discard alone proves nothing: a restore that keeps the survivors may have finished the work.
+     */
+    private boolean wasFormerTaggedAgain(Origin o) {
+        for (Volume volume : facts.volumes()) {
+            boolean isFormer = volume.isReadable() && volume.createdAt().isBefore(o.madeAt());
+            if (!isFormer || !Clusters.evidence(volume).contains(cluster)) {
+                continue;
+            }
+            Trace trace = Trace.of(volume);
+            if (trace.isSpare() && trace.of().equals(new Membership(etcd, o.member))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** When the data of the volume ends, where that was before its member's end. */

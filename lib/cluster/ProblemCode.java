@@ -52,7 +52,7 @@ public enum ProblemCode implements ReportCode {
             "correct what speaks against it, often with fix-tags; to give its writes up: restore-volume --discard-survivors"),
     DISCARD_BEGUN("a restore with --discard-survivors was stopped after it had retired some of the volumes that were left",
             "roll it back, or end it with the same command to give up what was written since its set"),
-    MEMBER_REPLACED("a member has a volume that is younger than the restore: etcd-manager may have replaced the member",
+    MEMBER_REPLACED("etcd-manager may have replaced the member: its volume is younger than the restore, or others know it by a new id",
             "start the member's node; if the member does not join: restore-volume --etcd ETCD --member MEMBER --empty"),
     QUORUM_NOT_STARTED("fewer than a quorum of the members that must have a leader first are held by running nodes",
             "start etcd on the nodes of the quorum, and see that they have a leader: . runbooks/commands.sh; "

@@ -58,6 +58,11 @@ public enum Reader {
     /** Whether the reader's own filter lets this volume through, whatever the member's name. */
     public abstract boolean finds(Volume volume, String cluster, String etcd);
 
+    /** Whether a node or kops finds the volume. */
+    static boolean isFound(Volume volume, Generation generation, String cluster, String etcd) {
+        return finders(generation).stream().anyMatch(reader -> reader.finds(volume, cluster, etcd));
+    }
+
     /** The readers by which a generation's nodes and its kops find a volume. NODE_IAM only permits, so it is none of them. */
     public static List<Reader> finders(Generation generation) {
         return switch (generation) {

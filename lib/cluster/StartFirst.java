@@ -32,10 +32,10 @@ final class StartFirst {
         this.etcd = etcd;
     }
 
-    /** A quorum, sorted by name. Empty when nothing was restored, or when too few have data. */
+    /** A quorum, sorted by name. Empty where any order is safe, or when too few have data. */
     List<String> members() {
         Optional<Instant> newest = newestSnapshot();
-        if (newest.isEmpty()) {
+        if (newest.isEmpty() || doesEveryQuorumHaveAll()) {
             return List.of();
         }
         List<String> running = etcd.running(facts).stream().map(Member::name).toList();
@@ -53,6 +53,31 @@ final class StartFirst {
         }
         starts.sort(NEWEST_DATA_FIRST);
         return starts.subList(0, etcd.quorum()).stream().map(Start::member).sorted().toList();
+    }
+
+    /** Whether the logs were just read, and too few of them are behind to elect a leader. */
+    private boolean doesEveryQuorumHaveAll() {
+        List<Content> logs = new ArrayList<>();
+        for (Member member : etcd.members()) {
+            for (EtcdCluster.Claim claim : member.claims()) {
+                if (!claim.volume().isInError()) {
+                    logs.add(facts.contents().get(claim.volume().id()));
+                }
+            }
+        }
+        int behind = 0;
+        for (Content log : logs) {
+            if (log == null
+                    || log.kind() != Content.Kind.SOUND
+                    || log.index() == 0
+                    || !log.isCurrent()) {
+                return false;
+            }
+            if (logs.stream().anyMatch(other -> other != null && other.isNewerThan(log))) {
+                behind++;
+            }
+        }
+        return behind < etcd.quorum();
     }
 
     private Optional<Instant> newestSnapshot() {

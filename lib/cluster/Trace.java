@@ -12,6 +12,9 @@ import java.util.Optional;
  * @param retiredBy the restore that parked its live tags on it; empty if none did
  */
 public record Trace(Volume volume, Membership of, String madeBy, Step step, String retiredBy) {
+    /** Before a volume's id, the source of the restore by which fix-tags retires it. */
+    public static final String SPARE = "spare-";
+
     /** How far a restore came with a volume that it made. */
     public enum Step {
         /** No restore made it, or kops has deleted the tag since. */
@@ -59,6 +62,11 @@ public record Trace(Volume volume, Membership of, String madeBy, Step step, Stri
 
     public boolean isRetired() {
         return !retiredBy.isEmpty();
+    }
+
+    /** Whether it was retired by itself, since no member needs it. */
+    public boolean isSpare() {
+        return Restores.source(retiredBy).equals(SPARE + volume.id());
     }
 
     /** Whether live tags are parked on it, by whatever restore or rollback. */

@@ -83,6 +83,11 @@ public record Volume(
         return attachments.stream().filter(Attachment::holds).anyMatch(a -> a.since().isBefore(time));
     }
 
+    /** Whether EC2 tells that it was attached later than the other one. */
+    public boolean isAttachedAfter(Volume other) {
+        return attachedAt().isPresent() && other.attachedAt().filter(attachedAt().get()::isAfter).isPresent();
+    }
+
     /** Only then can a node attach it, and EC2 take a snapshot of it. */
     public boolean isReadable() {
         return state.equals("available") || state.equals("in-use");

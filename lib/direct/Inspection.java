@@ -66,7 +66,7 @@ public final class Inspection {
     }
 
     private SetProof shown(SnapshotSet set) {
-        return sets.containsKey(set) ? sets.get(set).proof() : SetProof.UNREAD;
+        return sets.containsKey(set) ? sets.get(set).proof().of(set) : SetProof.UNREAD;
     }
 
     /** What the data of a set shows; nothing where the option is not set. */
@@ -76,7 +76,7 @@ public final class Inspection {
             all.forEach(i -> InspectionReport.problems(i).forEach(report::add));
             if (isAsked) {
                 sets.put(set, Judged.ofSet(set.etcd(), all));
-                sets.get(set).proof().against().values().forEach(report::add);
+                shown(set).against().values().forEach(report::add);
             }
         }
         return shown(set);
@@ -119,14 +119,13 @@ public final class Inspection {
             contents.putAll(Judged.of(etcd.etcd(), all).contents());
         }
         contents.putAll(untagged(judged, newest));
-        contents.entrySet().removeIf(read -> read.getValue().kind() == Content.Kind.BLANK
-                && !isStillBlank(facts.volume(read.getKey()).orElseThrow(), facts, newest));
-        return facts.withContents(contents);
-    }
-
-    private boolean isStillBlank(Volume volume, Facts facts, Map<String, Snapshot> newest) {
-        Optional<Snapshot> seen = Optional.ofNullable(newest.get(volume.id())).or(() -> facts.originOf(volume));
-        return Content.isStillBlank(facts, volume, seen.orElseThrow(), report.startedAt());
+        Map<String, Content> ofVolumes = new HashMap<>();
+        contents.forEach((id, content) -> {
+            Volume volume = facts.volume(id).orElseThrow();
+            Snapshot seen = Optional.ofNullable(newest.get(id)).or(() -> facts.originOf(volume)).orElseThrow();
+            content.of(volume, seen, facts, report.startedAt()).ifPresent(told -> ofVolumes.put(id, told));
+        });
+        return facts.withContents(ofVolumes);
     }
 
     /** Of volumes that no tag names, the data may tell which member they are of. */
@@ -143,13 +142,7 @@ public final class Inspection {
 
     private static Set<String> untagged(List<EtcdCluster> judged) {
         Set<String> ids = new TreeSet<>();
-        for (EtcdCluster etcd : judged) {
-            for (EtcdCluster.Claim claim : etcd.nearMisses()) {
-                if (claim.isUntold()) {
-                    ids.add(claim.volume().id());
-                }
-            }
-        }
+        judged.forEach(etcd -> etcd.strays().forEach(volume -> ids.add(volume.id())));
         return ids;
     }
 

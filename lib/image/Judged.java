@@ -1,5 +1,6 @@
 package image;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -98,7 +99,7 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
                 i.resource(), isMixed ? Problem.error(ProblemCode.MEMBERS_MIXED, i.resource(), order.because())
                         : InspectionReport.problems(i).get(0)));
         return new SetProof(true, StartOrder.newestFirst(able.stream().map(i -> log(i, i.resource())).toList()), against,
-                able.stream().map(i -> i.data().cluster()).findFirst().orElse(""));
+                able.stream().map(i -> i.data().cluster()).findFirst().orElse(""), contents());
     }
 
     /**
@@ -120,7 +121,7 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
             boolean isSound = data.canStart() && isOfCluster && !isReplaced(data, peers);
             Content.Kind kind = data.isBlank() ? Content.Kind.BLANK : isSound ? Content.Kind.SOUND : Content.Kind.UNFIT;
             contents.put(i.resource(), new Content(kind, data.cluster(), i.membership(), i.members(), data.lastTerm(),
-                    data.lastIndex()));
+                    data.lastIndex(), data.id(), data.peers().stream().map(Peer::id).toList(), Duration.ZERO));
         }
         return contents;
     }

@@ -16,6 +16,8 @@ import cluster.SnapshotRecord;
 import cluster.Trace;
 import cluster.Volume;
 
+import sets.SetProof;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -179,7 +181,8 @@ public final class HalfDiscarded {
         EtcdCluster was =
                 QuorumJudgement.judge(before, ledger.cluster(), Optional.empty(), etcd).get(0);
         Set<String> withWrites =
-                new Survivors(before, was, snapshotsOf(restore), true).withWrites();
+                new Survivors(before, was, snapshotsOf(restore), SetProof.UNREAD, true)
+                        .withWrites();
         return ledger.restores().retiredBy(restore).stream()
                 .anyMatch(old -> withWrites.contains(old.volume().id()));
     }

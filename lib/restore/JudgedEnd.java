@@ -15,6 +15,8 @@ import cluster.Volume;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import java.util.Set;
  */
 final class JudgedEnd {
     private final String cluster;
+    private final Facts facts;
     private final List<EtcdCluster> after;
 
     /** By etcd cluster and member. */
@@ -50,6 +53,7 @@ final class JudgedEnd {
             }
         }
         this.cluster = cluster;
+        this.facts = after;
         this.after = QuorumJudgement.judge(after, cluster, Optional.empty(), etcds);
     }
 
@@ -68,7 +72,7 @@ final class JudgedEnd {
                     boolean isNew = !known.contains(claim.volume().id());
                     boolean isWorse = was.isPresent() && was.get().counted() && !member.counted();
                     if (isNew || isWorse) {
-                        refusals.addAll(against(etcd, member, claim));
+                        refusals.addAll(against(etcd, claim));
                     }
                 }
             }
@@ -76,25 +80,58 @@ final class JudgedEnd {
         return refusals;
     }
 
-    private List<Problem> against(EtcdCluster etcd, Member member, Claim claim) {
-        String named = "--etcd " + etcd.etcd() + " --member " + member.name();
+    /**
+     * The volumes that a program would find beside the changed ones: a node by the member in the
+     * etcd tag, or kops by the Name.
+     *
+     * @param changed the ids of the volumes that get live tags
+     * @param ofSameName the code under which the command refuses another volume of the same Name
+     */
+    List<Problem> duplicates(Set<String> changed, Reason.Code ofSameName) {
+        Set<Problem> refusals = new LinkedHashSet<>();
+        for (EtcdCluster etcd : after) {
+            for (Claim claim : etcd.claims()) {
+                if (changed.contains(claim.volume().id())) {
+                    refusals.addAll(duplicates(etcd, claim, ofSameName));
+                }
+            }
+        }
+        return List.copyOf(refusals);
+    }
+
+    private List<Problem> duplicates(EtcdCluster etcd, Claim claim, Reason.Code ofSameName) {
+        Map<Volume, Reason.Code> others = new LinkedHashMap<>();
+        etcd.twins(claim).forEach(twin -> others.put(twin, Reason.Code.DUPLICATE_MEMBER));
+        if (claim.has(Reason.Code.DUPLICATE_NAME)) {
+            facts.withNameOf(claim.volume()).forEach(other -> others.put(other, ofSameName));
+        }
+        others.remove(claim.volume());
+        List<Problem> refusals = new ArrayList<>();
+        others.forEach(
+                (other, code) ->
+                        refusals.add(refusal(etcd, claim.member(), other, Reason.of(code))));
+        return refusals;
+    }
+
+    private List<Problem> against(EtcdCluster etcd, Claim claim) {
         List<Problem> against = new ArrayList<>();
         for (Reason reason : claim.reasons()) {
             if (reason.code().data() != Data.SOUND && !isMeant(reason.code(), claim.volume())) {
-                against.add(
-                        new Problem(
-                                reason.toString(),
-                                Severity.ERROR,
-                                claim.volume().id(),
-                                nameOf(etcd, member)
-                                        + " of "
-                                        + cluster
-                                        + " would not be right: "
-                                        + reason.sentence(),
-                                reason.code().remedy().replace("--member MEMBER", named)));
+                against.add(refusal(etcd, claim.member(), claim.volume(), reason));
             }
         }
         return against;
+    }
+
+    private Problem refusal(EtcdCluster etcd, String member, Volume volume, Reason reason) {
+        String who = etcd.etcd() + "/" + member + " of " + cluster;
+        String named = "--etcd " + etcd.etcd() + " --member " + member;
+        return new Problem(
+                reason.toString(),
+                Severity.ERROR,
+                volume.id(),
+                who + " would not be right: " + reason.sentence(),
+                reason.code().remedy().replace("--member MEMBER", named));
     }
 
     /**

@@ -9,6 +9,7 @@ import cluster.Membership;
 import cluster.OwnTags;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Trace;
 import cluster.Volume;
 
 import java.util.ArrayList;
@@ -45,7 +46,20 @@ final class NodeZones {
     /** The zone in which the member's node runs, also where its group left the volumes behind. */
     Optional<String> ofNode(String member) {
         SortedSet<String> zones = ledger.zonesOfNode(judged.etcd(), member);
+        if (zones.isEmpty()) {
+            zones = ofHeldVolumes(member);
+            zones.removeIf(zone -> !waitsIn(zone));
+        }
         return zones.size() == 1 ? Optional.of(zones.first()) : Optional.empty();
+    }
+
+    /** Whether a node runs in the zone that holds no volume of the etcd cluster. It takes any. */
+    boolean waitsIn(String zone) {
+        List<Instance> waiting = new ArrayList<>(facts.runningNodes(ledger.cluster()));
+        for (EtcdCluster.Claim claim : judged.claims()) {
+            waiting.removeIf(node -> claim.volume().attachedTo().equals(Optional.of(node.id())));
+        }
+        return waiting.stream().anyMatch(node -> node.zone().equals(zone));
     }
 
     /**
@@ -79,7 +93,19 @@ final class NodeZones {
         // Where several members wait, the names tell which node is whose.
         boolean isOneOfThem =
                 !named.isEmpty() && zones.containsAll(named) && !isOnlyOneWithoutNode(member);
+        if (zones.isEmpty() && named.isEmpty()) {
+            return ofAllOthers();
+        }
         return zones.isEmpty() || isOneOfThem ? named : zones;
+    }
+
+    /** The zone of a cluster that has only one, as several members show. */
+    private SortedSet<String> ofAllOthers() {
+        List<String> zones = new ArrayList<>();
+        judged.members().forEach(other -> zones.add(other.zone()));
+        zones.removeIf(String::isEmpty);
+        boolean isOne = zones.size() >= judged.quorum() && Set.copyOf(zones).size() == 1;
+        return new TreeSet<>(isOne ? zones : List.of());
     }
 
     /** kops names members after their zones. It did so where all others show it. */
@@ -104,23 +130,45 @@ final class NodeZones {
         return member.split("-", 2)[0];
     }
 
-    /**
-     * The zones of the member's volumes of any etcd cluster, retired ones included. The member's
-     * node is where a running node holds one of them, or where a restore made one for it.
-     */
+    /** The zones of the member's volumes of any etcd cluster, retired ones included. */
     SortedSet<String> ofVolumes(String member) {
+        SortedSet<String> held = ofHeldVolumes(member);
+        if (held.size() == 1) {
+            return held;
+        }
         SortedSet<String> zones = new TreeSet<>();
-        SortedSet<String> held = new TreeSet<>();
-        for (Volume volume : facts.volumes()) {
-            if (isOfCluster(volume) && Membership.isOfMember(volume, member)) {
+        for (Volume volume : volumesOf(member)) {
+            if (!isStrayClone(volume)) {
                 zones.add(volume.zone());
-                boolean runs = facts.holderOf(volume).filter(Instance::isRunning).isPresent();
-                if (runs || OwnTags.isMadeEmpty(volume)) {
-                    held.add(volume.zone());
-                }
             }
         }
-        return held.size() == 1 ? held : zones;
+        return zones;
+    }
+
+    /** Where a running node holds a volume of the member, or where a restore made one for it. */
+    private SortedSet<String> ofHeldVolumes(String member) {
+        SortedSet<String> zones = new TreeSet<>();
+        for (Volume volume : volumesOf(member)) {
+            boolean runs = facts.holderOf(volume).filter(Instance::isRunning).isPresent();
+            if (runs || OwnTags.isMadeEmpty(volume)) {
+                zones.add(volume.zone());
+            }
+        }
+        return zones;
+    }
+
+    private List<Volume> volumesOf(String member) {
+        List<Volume> volumes = new ArrayList<>(facts.volumes());
+        volumes.removeIf(volume -> !isOfCluster(volume) || !Membership.isOfMember(volume, member));
+        return volumes;
+    }
+
+    /** Whether somebody else made it from a snapshot, in another zone than that of its source. */
+    private boolean isStrayClone(Volume volume) {
+        Optional<String> recorded =
+                facts.originOf(volume).flatMap(snapshot -> SnapshotRecord.of(snapshot).zone());
+        boolean isElsewhere = recorded.isPresent() && !recorded.get().equals(volume.zone());
+        return isElsewhere && volume.attachedTo().isEmpty() && Trace.of(volume).madeBy().isEmpty();
     }
 
     private boolean isOfCluster(Volume volume) {

@@ -1,6 +1,7 @@
 package restore;
 
 import cluster.EtcdCluster;
+import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Ledger;
 import cluster.Plan;
@@ -120,11 +121,10 @@ public final class Restore {
         List<Volume> volumes = new ArrayList<>(facts.volumes());
         List<PlannedChange> ofTags = new ArrayList<>();
         for (PlannedChange change : plan().changes()) {
-            boolean isMade = !change.resource().isEmpty();
-            String id = isMade ? change.resource() : change.target() + " of " + id();
+            String id = idOf(change);
             if (change.action() != Action.CREATE_VOLUME) {
                 ofTags.add(change.on(id));
-            } else if (!isMade) {
+            } else if (change.resource().isEmpty()) {
                 NewVolume made = news.get(change.target());
                 volumes.add(made.spec().volume(id, madeAt, made.tags()));
             }
@@ -299,23 +299,43 @@ public final class Restore {
     public List<Problem> refusals(Map<String, String> unusableKeys) {
         List<Problem> refusals = new ArrayList<>();
         plans.forEach(p -> refusals.addAll(RestoreGuards.check(p, unusableKeys)));
-        if (refusals.isEmpty()) {
-            refusals.addAll(atItsEnd());
-        }
+        refusals.addAll(atItsEnd(refusals.isEmpty()));
         return refusals;
     }
 
-    /** What the judge says against the volumes once every change is made. */
-    private List<Problem> atItsEnd() {
+    /**
+     * What the judge says against the volumes once every change is made.
+     *
+     * @param isPossible whether no guard has refused. Else the end is not worth more than a look
+     *     for duplicates
+     */
+    private List<Problem> atItsEnd(boolean isPossible) {
         Ledger ledger = plans.get(0).ledger();
         Facts before = ledger.facts();
         Facts after = after(before, lastSeen(before).plusSeconds(1));
         List<EtcdCluster> judged = plans.stream().map(RestorePlan::judged).toList();
-        List<Problem> refusals = new JudgedEnd(judged, after, ledger.cluster()).refusals();
+        JudgedEnd end = new JudgedEnd(judged, after, ledger.cluster());
+        Set<String> published = new TreeSet<>();
+        for (PlannedChange change : plan().changes()) {
+            if (change.after().containsKey(EtcdTag.key(change.etcd()))) {
+                published.add(idOf(change));
+            }
+        }
+        List<Problem> refusals = new ArrayList<>();
+        if (!plan().open(before).isEmpty()) {
+            refusals.addAll(end.duplicates(published, Reason.Code.DUPLICATE_NAME));
+        }
+        if (isPossible && refusals.isEmpty()) {
+            refusals.addAll(end.refusals());
+        }
         if (requests().get(0).overrides().contains(GuardOverride.INTO_LIVE_QUORUM)) {
             refusals.removeIf(p -> p.code().equals(Reason.Code.BEHIND_QUORUM.word()));
         }
         return refusals;
+    }
+
+    private String idOf(PlannedChange change) {
+        return change.resource().isEmpty() ? change.target() + " of " + id() : change.resource();
     }
 
     private static Instant lastSeen(Facts facts) {

@@ -1,5 +1,6 @@
 package restore;
 
+import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
@@ -143,6 +144,7 @@ final class RestoreChoice {
     List<Problem> givenUp(String set) {
         List<Problem> givenUp = new ArrayList<>(lineage.givenUp(set).stream().toList());
         givenUp.addAll(passedBy(set));
+        givenUp.addAll(laterCopies(set));
         List<String> lost = lost();
         for (SnapshotSet each : sets) {
             if (each.set().equals(set)) {
@@ -200,6 +202,32 @@ final class RestoreChoice {
             }
         }
         return List.copyOf(newest.values());
+    }
+
+    /** Copies that somebody made of the lost volumes since the set, and that no tag names. */
+    private List<Problem> laterCopies(String name) {
+        List<Problem> copies = new ArrayList<>();
+        List<Volume> unnamed = new ArrayList<>(ledger.facts().volumes());
+        unnamed.removeIf(volume -> Clusters.isEtcd(volume) || !volume.isReadable());
+        for (SnapshotSet set : sets) {
+            for (Part part : set.set().equals(name) ? set.parts() : List.<Part>of()) {
+                for (Volume copy : unnamed) {
+                    boolean isLater = copy.createdAt().isAfter(part.snapshot().startAt());
+                    if (isLater
+                            && copy.snapshot().equals(part.sourceVolume())
+                            && isGone(part.sourceVolume())) {
+                        String what =
+                                "the volume is a copy of "
+                                        + set.etcd()
+                                        + " member "
+                                        + part.member()
+                                        + " with newer data, which this restore leaves behind";
+                        copies.add(Problem.warning(ProblemCode.NEWEST_SET, copy.id(), what));
+                    }
+                }
+            }
+        }
+        return copies;
     }
 
     private boolean isGone(String volume) {
@@ -306,7 +334,7 @@ final class RestoreChoice {
         Survivors survivors =
                 members.size() > 1 || isBegun
                         ? Survivors.NONE
-                        : survivors(etcd, Set.of(snapshot.id()));
+                        : survivors(etcd, Set.of(snapshot.id()), proof);
         List<Problem> against = List.copyOf(proof.against().values());
         return new Restore(
                 List.of(ofOne(etcd, members, piece, against, survivors, restore)), List.of());
@@ -429,7 +457,7 @@ final class RestoreChoice {
         SetProof read = options.proofs().apply(set);
         Survivors survivors = survivors(set, read);
         Map<String, Problem> against = lineage.against(set, survivors.kept());
-        SetProof proof = read.beside(survivors.clusters(), set).without(against);
+        SetProof proof = read.beside(survivors.contents(), set).without(against);
 
         List<Piece> pieces = new ArrayList<>();
         List<Snapshot> snapshots = new ArrayList<>();
@@ -462,15 +490,15 @@ final class RestoreChoice {
     private Survivors survivors(SnapshotSet set, SetProof read) {
         Set<String> pieces = new HashSet<>();
         usable(set, read).forEach(part -> pieces.add(part.snapshot().id()));
-        return survivors(set.etcd(), pieces);
+        return survivors(set.etcd(), pieces, read);
     }
 
     /**
      * @param pieces the snapshots that volumes can be made from
      */
-    private Survivors survivors(String etcd, Set<String> pieces) {
+    private Survivors survivors(String etcd, Set<String> pieces, SetProof read) {
         boolean areKept = !options.overrides().contains(GuardOverride.DISCARD_SURVIVORS);
-        return new Survivors(ledger.facts(), of(etcd).orElseThrow(), pieces, areKept);
+        return new Survivors(ledger.facts(), of(etcd).orElseThrow(), pieces, read, areKept);
     }
 
     /**

@@ -5,7 +5,6 @@ import cluster.EtcdCluster.Claim;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.LiveTags;
-import cluster.Membership;
 import cluster.OwnTags;
 import cluster.PlannedChange;
 import cluster.Problem;
@@ -14,7 +13,6 @@ import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.Trace;
 import cluster.Volume;
-import cluster.VolumeName;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,10 +43,7 @@ final class RollbackGuards {
         madeSince();
         rollback.made().forEach(this::newVolume);
         membersRemoved();
-        rollback.retired().forEach(this::oldVolume);
-        if (refusals.isEmpty()) {
-            refusals.addAll(atItsEnd());
-        }
+        atItsEnd();
         return refusals;
     }
 
@@ -179,74 +174,27 @@ final class RollbackGuards {
     }
 
     /** What the judge says against the old volumes once they have their tags back. */
-    private List<Problem> atItsEnd() {
+    private void atItsEnd() {
         Set<String> etcds = new TreeSet<>();
         rollback.retired().forEach(old -> etcds.add(old.of().etcd()));
         etcds.remove("");
         if (etcds.isEmpty()) {
-            return List.of();
+            return;
         }
         Facts after = PlannedChange.applied(rollback.plan().changes(), facts);
         List<EtcdCluster> judged = QuorumJudgement.judge(facts, cluster, Optional.empty(), etcds);
-        List<Problem> against = new JudgedEnd(judged, after, cluster).refusals();
-        // After a restore from S3 every old volume looks so, and only these have the data.
-        against.removeIf(problem -> problem.code().equals(Reason.Code.BLANK_SUSPECT.word()));
-        return against;
+        JudgedEnd end = new JudgedEnd(judged, after, cluster);
+        refusals.addAll(end.duplicates(ids(rollback.retired()), Reason.Code.DUPLICATE_MEMBER));
+        if (refusals.isEmpty()) {
+            refusals.addAll(end.refusals());
+            // After a restore from S3 every old volume looks so, and only these have the data.
+            refusals.removeIf(problem -> problem.code().equals(Reason.Code.BLANK_SUSPECT.word()));
+        }
     }
 
     private static Set<String> ids(List<Trace> traces) {
         Set<String> ids = new TreeSet<>();
         traces.forEach(trace -> ids.add(trace.volume().id()));
         return ids;
-    }
-
-    /** Once it has its tags back, no other volume may match its member. */
-    private void oldVolume(Trace old) {
-        String id = old.volume().id();
-        if (rollback.retired().stream().filter(o -> o.of().equals(old.of())).count() > 1) {
-            refusals.add(
-                    Problem.error(
-                            Reason.Code.DUPLICATE_MEMBER,
-                            id,
-                            id
-                                    + " was one of several volumes of "
-                                    + old.of()
-                                    + "; with all their tags back, two volumes would match the"
-                                    + " member again",
-                            "find out which volume holds the data and give back the tags parked"
-                                    + " on it: aws ec2 describe-tags --filters"
-                                    + " Name=resource-id,Values="
-                                    + id));
-        }
-        for (Trace other : rollback.ledger().restores().traces()) {
-            if (!isOfRestore(other) && claims(other, old.of())) {
-                refusals.add(
-                        Problem.error(
-                                Reason.Code.DUPLICATE_MEMBER,
-                                other.volume().id(),
-                                other.volume().id()
-                                        + " claims "
-                                        + old.of()
-                                        + " as well; with the tags of "
-                                        + id
-                                        + " back, two volumes would match the member",
-                                rollBackFirst(other)
-                                        .orElse(
-                                                "find out which volume holds the data:"
-                                                        + " verify-quorum-volumes")));
-            }
-        }
-    }
-
-    /** By Name and KubernetesCluster, kops update finds a volume without an etcd tag. */
-    private boolean claims(Trace other, Membership member) {
-        Volume volume = other.volume();
-        boolean isOfCluster = volume.hasTag(LiveTags.KUBERNETES_CLUSTER, cluster);
-        String name = new VolumeName(member.member(), member.etcd(), cluster).toString();
-        if (isOfCluster && volume.hasTag(LiveTags.NAME, name)) {
-            return true;
-        }
-        Optional<String> claimed = Membership.claimed(volume, member.etcd());
-        return claimed.equals(Optional.of(member.member()));
     }
 }

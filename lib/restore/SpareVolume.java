@@ -13,7 +13,6 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Reason;
-import cluster.Restores;
 import cluster.Trace;
 import cluster.Volume;
 
@@ -47,10 +46,9 @@ final class SpareVolume {
 
     /** By this name the volume gets its tags back. */
     private String restore() {
-        String source = "spare-" + id;
-        String retiredBy = volume.map(spare -> Trace.of(spare).retiredBy()).orElse("");
-        boolean isBegun = Restores.source(retiredBy).equals(source);
-        return isBegun ? retiredBy : ledger.restores().current(source, Set.of());
+        Optional<Trace> begun = volume.map(Trace::of).filter(Trace::isSpare);
+        return begun.map(Trace::retiredBy)
+                .orElseGet(() -> ledger.restores().current(Trace.SPARE + id, Set.of()));
     }
 
     Plan plan() {
@@ -122,7 +120,8 @@ final class SpareVolume {
                     return Optional.of(needed("no other volume claims " + member(spare)));
                 }
                 for (Claim other : each.claims()) {
-                    if (facts.isSuperseded(spare, other.volume())) {
+                    if (facts.isSuperseded(spare, other.volume())
+                            || facts.isBehind(spare, other.volume())) {
                         return Optional.empty();
                     }
                     boolean isCopy = facts.copiedAt(spare, other.volume()).isPresent();

@@ -16,6 +16,8 @@ import cluster.SnapshotRecord;
 import cluster.Trace;
 import cluster.Volume;
 
+import sets.SetProof;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,6 +53,9 @@ final class Survivors {
 
     private final List<Problem> unclear = new ArrayList<>();
 
+    /** Those that came from the same snapshots earlier. They stay too, and may have gone on. */
+    private final List<Volume> restoredBefore = new ArrayList<>();
+
     /** The sound and the unclear ones, each with its member. */
     private final Map<Volume, String> withWrites = new LinkedHashMap<>();
 
@@ -62,9 +67,10 @@ final class Survivors {
     /**
      * @param pieces the snapshots that volumes can be made from; a volume that was made from one is
      *     a part of the restore
+     * @param read what these snapshots hold
      * @param areKept false to go back in time on purpose
      */
-    Survivors(Facts facts, EtcdCluster judged, Set<String> pieces, boolean areKept) {
+    Survivors(Facts facts, EtcdCluster judged, Set<String> pieces, SetProof read, boolean areKept) {
         this.facts = facts;
         this.areKept = areKept;
         Map<String, Member> vacant = new TreeMap<>();
@@ -80,8 +86,11 @@ final class Survivors {
                 for (String id : pieces) {
                     Optional<Snapshot> snapshot = Optional.ofNullable(facts.snapshots().get(id));
                     isSaved |= snapshot.filter(s -> holdsAll(s, claim, judged)).isPresent();
+                    isSaved |= snapshot.filter(s -> holdsMore(s, read, volume)).isPresent();
                 }
-                if (!pieces.contains(volume.snapshot()) && !isSaved) {
+                if (pieces.contains(volume.snapshot())) {
+                    restoredBefore.add(volume);
+                } else if (!isSaved) {
                     add(judged, member, claim);
                 }
             }
@@ -99,10 +108,42 @@ final class Survivors {
         }
     }
 
+    /** Whether the snapshot holds all that a volume does which cannot stay in its zone. */
     private boolean holdsAll(Snapshot snapshot, Claim claim, EtcdCluster judged) {
-        return claim.has(Reason.Code.WRONG_ZONE)
-                && !isStaleClone(claim.volume())
-                && Clusters.holdsAll(facts, judged.cluster(), snapshot, claim.volume());
+        Volume volume = claim.volume();
+        if (!claim.has(Reason.Code.WRONG_ZONE) || isStaleClone(volume)) {
+            return false;
+        }
+        return wasJustRead(snapshot, volume)
+                || Clusters.holdsAll(facts, judged.cluster(), snapshot, volume);
+    }
+
+    /** Whether it is the newest snapshot of a free volume, and recent. */
+    private boolean wasJustRead(Snapshot snapshot, Volume volume) {
+        Content read = facts.contents().get(volume.id());
+        boolean isCurrent = read != null && read.isCurrent() && volume.attachedTo().isEmpty();
+        for (Snapshot other : facts.snapshots().values()) {
+            boolean isOfVolume = SnapshotRecord.sourceVolume(other).equals(volume.id());
+            isCurrent &= !isOfVolume || !other.startAt().isAfter(snapshot.startAt());
+        }
+        return isCurrent && SnapshotRecord.isOfVolumeAtRest(snapshot, volume);
+    }
+
+    /**
+     * Whether the member had gone on with another volume beside this one, when the snapshot was
+     * taken. Then this one has outlived nothing.
+     */
+    private boolean holdsMore(Snapshot snapshot, SetProof read, Volume volume) {
+        Content own = facts.contents().get(volume.id());
+        Content saved = read.contents().get(snapshot.id());
+        if (own == null || saved == null || volume.createdAt().isAfter(snapshot.startAt())) {
+            return false;
+        }
+        boolean isOfMember = own.member().isPresent() && own.member().equals(saved.member());
+        return isOfMember
+                && own.isCurrent()
+                && own.isOfSameCluster(saved)
+                && saved.isNewerThan(own);
     }
 
     /**
@@ -182,15 +223,17 @@ final class Survivors {
         return kept().containsValue(volume);
     }
 
-    /** The etcd clusters whose data they hold, as far as it was read. */
-    Set<String> clusters() {
-        Set<String> clusters = new TreeSet<>();
-        for (Volume volume : kept().values()) {
+    /** What the volumes hold that stay, as far as it was read. */
+    List<Content> contents() {
+        List<Volume> staying = new ArrayList<>(kept().values());
+        staying.addAll(restoredBefore);
+        List<Content> contents = new ArrayList<>();
+        for (Volume volume : staying) {
             if (facts.isKnown(volume, Content.Kind.SOUND)) {
-                clusters.add(facts.contents().get(volume.id()).cluster());
+                contents.add(facts.contents().get(volume.id()));
             }
         }
-        return clusters;
+        return contents;
     }
 
     /** The ids of the volumes that may hold the newest writes, whether they are kept or not. */

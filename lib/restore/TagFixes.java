@@ -92,7 +92,7 @@ public final class TagFixes {
         refuseBesideHalfARestore(judgement.ledger());
         this.after = judgement.at(PlannedChange.applied(changes(), facts)).judge(Set.of());
         after.forEach(this::check);
-        after.forEach(etcd -> etcd.claimsNotRetired().forEach(this::refuseBeside));
+        after.forEach(this::refuseTwins);
     }
 
     /**
@@ -539,20 +539,13 @@ public final class TagFixes {
         }
     }
 
-    /** Nodes go by the tag, also where data shows that the volume is of another member. */
-    private void refuseBeside(Claim found) {
-        if (fixes.containsKey(found.volume().id()) || found.satisfied().isEmpty()) {
-            return;
-        }
-        for (Fix fix : fixes()) {
-            Optional<String> taken = Membership.claimed(found.volume(), fix.etcd);
-            boolean isNew = !Membership.claimed(fix.volume, fix.etcd).equals(taken);
-            boolean isRefused = refusals.containsKey(fix.volume.id());
-            if (isNew && !isRefused && taken.equals(Optional.of(fix.member))) {
-                refuse(
-                        Reason.of(Code.DUPLICATE_MEMBER),
-                        fix.volume.id(),
-                        fix.etcd + "/" + fix.member);
+    /** Nodes go by the tag, also where data shows that the other volume is of another member. */
+    private void refuseTwins(EtcdCluster etcd) {
+        for (Claim claim : etcd.claims()) {
+            String id = claim.volume().id();
+            boolean isAccepted = fixes.containsKey(id) && !refusals.containsKey(id);
+            if (isAccepted && !etcd.twins(claim).isEmpty()) {
+                refuse(Reason.of(Code.DUPLICATE_MEMBER), id, etcd.etcd() + "/" + claim.member());
             }
         }
     }

@@ -3,7 +3,6 @@ package restore;
 import cluster.Content;
 import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.LiveTags;
 import cluster.Membership;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -11,9 +10,7 @@ import cluster.Reason;
 import cluster.ReportCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
-import cluster.Trace;
 import cluster.Volume;
-import cluster.VolumeName;
 
 import restore.RestorePlan.Old;
 import restore.RestoreRequest.Piece;
@@ -45,7 +42,7 @@ final class VolumeGuards {
         for (Piece piece : plan.made().keySet()) {
             member(piece);
             piece.snapshot().ifPresent(snapshot -> snapshot(piece, snapshot));
-            names(piece);
+            madeBefore(piece);
         }
         plan.olds().forEach(this::old);
         plan.olds().forEach(this::replaced);
@@ -148,24 +145,8 @@ final class VolumeGuards {
         return Optional.empty();
     }
 
-    /** No other volume may have the Name or the place of the new one. */
-    private void names(Piece piece) {
-        String name = new VolumeName(piece.member(), request.etcd(), request.cluster()).toString();
-        for (Trace trace : plan.ledger().restores().traces()) {
-            Volume volume = trace.volume();
-            boolean isFound =
-                    volume.hasTag(LiveTags.NAME, name)
-                            && volume.hasTag(LiveTags.KUBERNETES_CLUSTER, request.cluster());
-            if (isFound && !isPlanned(volume)) {
-                refuse(
-                        Reason.Code.DUPLICATE_NAME,
-                        volume.id(),
-                        "the volume has the Name that the new volume of "
-                                + piece.member()
-                                + " needs",
-                        Reason.Code.DUPLICATE_NAME.remedy());
-            }
-        }
+    /** What an earlier run made for the member must be one volume, and still the member's. */
+    private void madeBefore(Piece piece) {
         for (Volume made : plan.taggedFor(piece)) {
             String claimed = Membership.claimed(made, request.etcd()).orElse(piece.member());
             if (!claimed.equals(piece.member()) && request.members().contains(claimed)) {
@@ -186,11 +167,6 @@ final class VolumeGuards {
                     "this restore made more than one volume for the member",
                     "delete all but one");
         }
-    }
-
-    private boolean isPlanned(Volume volume) {
-        return plan.made().containsValue(Optional.of(volume))
-                || plan.olds().stream().anyMatch(old -> old.volume().equals(volume));
     }
 
     /**
@@ -284,7 +260,9 @@ final class VolumeGuards {
             return;
         }
         SortedSet<String> known = plan.zones().ofVolumes(piece.member());
-        if (known.size() == 1 && !known.contains(piece.zone())) {
+        if (known.size() == 1
+                && !known.contains(piece.zone())
+                && !plan.zones().waitsIn(piece.zone())) {
             refuse(
                     Reason.Code.WRONG_ZONE,
                     piece.member(),

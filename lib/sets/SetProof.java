@@ -1,10 +1,13 @@
 package sets;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
+import cluster.Content;
 import cluster.Snapshot;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -16,9 +19,34 @@ import cluster.ProblemCode;
  * @param newestFirst the snapshots with which a member can start, the newest log first
  * @param against     by snapshot, why no member can start with it
  * @param cluster     the id of the etcd cluster whose data it is; empty where nothing was read
+ * @param contents    by snapshot, what it holds
  */
-public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Problem> against, String cluster) {
+public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Problem> against, String cluster,
+                       Map<String, Content> contents) {
     public static final SetProof UNREAD = new SetProof(false, List.of(), Map.of(), "");
+
+    public SetProof(boolean isRead, List<String> newestFirst, Map<String, Problem> against, String cluster) {
+        this(isRead, newestFirst, against, cluster, Map.of());
+    }
+
+    /**
+     * The same, for what was recorded of the set. Its members were told by tags, which may have been lost. And a snapshot of another
+     * tool may be from after members were added.
+     */
+    public SetProof of(SnapshotSet set) {
+        return ofMoreMembers(contents.values(), set).orElse(this);
+    }
+
+    /** Data that lists more members than a set has never starts with it, and the others would elect a leader without this data. */
+    private Optional<SetProof> ofMoreMembers(Collection<Content> read, SnapshotSet set) {
+        List<String> expected = set.membersExpected();
+        for (Content content : read) {
+            if (!expected.isEmpty() && !expected.containsAll(content.members())) {
+                return Optional.of(mixed(set, "the set is of the members " + expected + ", and data lists " + content.members()));
+            }
+        }
+        return Optional.empty();
+    }
 
     /** Whether too few members can start, whatever the snapshots hold that could not be read. */
     public boolean refutes(SnapshotSet set) {
@@ -32,19 +60,32 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
 
     /**
      * The same beside volumes that stay. After a restore from S3 these hold the data of another etcd cluster than older sets, and
-     * no quorum forms of both.
+     * no quorum forms of both. Neither does one with a member that has rejoined on an empty volume since the set: those who stay
+     * know it by another id, and the old members would elect a leader without them.
      *
-     * @param clusters whose data the volumes hold
+     * @param survivors what the volumes hold
      */
-    public SetProof beside(Set<String> clusters, SnapshotSet set) {
-        if (cluster.isEmpty() || clusters.stream().allMatch(cluster::equals)) {
-            return this;
+    public SetProof beside(List<Content> survivors, SnapshotSet set) {
+        if (!cluster.isEmpty() && !survivors.stream().map(Content::cluster).allMatch(cluster::equals)) {
+            return mixed(set, "the snapshot has data of the etcd cluster " + cluster
+                    + ", and a volume that is left has data of another one");
         }
+        Map<String, Problem> dropped = new HashMap<>();
+        contents.forEach((id, saved) -> {
+            if (survivors.stream().anyMatch(survivor -> survivor.hasDropped(saved))) {
+                dropped.put(id, Problem.error(ProblemCode.MEMBER_REPLACED, id,
+                        "the member was made anew since the snapshot, as a volume that is left shows",
+                        "let the member rejoin on an empty volume, once a quorum lives"));
+            }
+        });
+        return ofMoreMembers(survivors, set).orElseGet(() -> without(dropped));
+    }
+
+    private SetProof mixed(SnapshotSet set, String why) {
         Map<String, Problem> all = new HashMap<>();
         for (SnapshotSet.Part part : set.parts()) {
             String id = part.snapshot().id();
-            all.put(id, Problem.error(ProblemCode.MEMBERS_MIXED, id, "the snapshot has data of the etcd cluster " + cluster
-                    + ", and a volume that is left has data of another one"));
+            all.put(id, Problem.error(ProblemCode.MEMBERS_MIXED, id, why));
         }
         return new SetProof(true, List.of(), all, cluster);
     }
@@ -53,7 +94,7 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
     public SetProof without(Map<String, Problem> more) {
         Map<String, Problem> all = new HashMap<>(against);
         all.putAll(more);
-        return new SetProof(isRead, newestFirst, all, cluster);
+        return new SetProof(isRead, newestFirst, all, cluster, contents);
     }
 
     /** The place of a snapshot among the newest logs. One that was not read comes last. */

@@ -97,10 +97,11 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
         for (EtcdCluster etcd : judged) {
             for (Claim claim : etcd.claimsNotRetired()) {
                 Volume volume = claim.volume();
-                if (claim.has(Reason.Code.LEFT_OVER)) {
+                boolean isLeftOver = claim.has(Reason.Code.LEFT_OVER);
+                if (isLeftOver && !mayHaveServed(volume, etcd, index.facts())) {
                     continue;
                 }
-                if (claim.has(Reason.Code.UNTAGGED)) {
+                if (isLeftOver || claim.has(Reason.Code.UNTAGGED)) {
                     sources.putIfAbsent(volume.id(), new Source(volume, "", "", List.of(), false));
                 } else if (index.isHome(volume, etcd.cluster())) {
                     sources.putIfAbsent(volume.id(), new Source(volume, etcd.etcd(), claim.member(), etcd.membersExpected(),
@@ -109,6 +110,12 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
             }
         }
         return List.copyOf(sources.values());
+    }
+
+    /** Whether nodes may have gone on with what a removed member left. Only the data tells, which is read in snapshots. */
+    private static boolean mayHaveServed(Volume left, EtcdCluster etcd, Facts facts) {
+        boolean isAmongMembers = etcd.members().stream().anyMatch(member -> member.zone().equals(left.zone()));
+        return isAmongMembers && etcd.running(facts).isEmpty() ;
     }
 
     /** The snapshot that stands for each source: of several snapshots of one volume, the earliest that did not fail. */

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
+import cluster.EtcdTag;
 import cluster.LiveTags;
 import cluster.OwnTags;
 import cluster.Volume;
@@ -22,7 +23,8 @@ public record SnapshotTags(Map<String, String> wanted, int dropped) {
         Map<String, String> rest = new TreeMap<>();
         for (Map.Entry<String, String> tag : source.volume().tags().entrySet()) {
             String key = tag.getKey();
-            boolean isCopied = !key.startsWith("aws:") && !key.startsWith(OwnTags.PREFIX);
+            boolean makesPartOfSet = source.etcd().isEmpty() && EtcdTag.isKey(key);
+            boolean isCopied = !key.startsWith("aws:") && !key.startsWith(OwnTags.PREFIX) && !makesPartOfSet;
             if (isCopied) {
                 (LiveTags.isLive(key) ? live : rest).put(key, tag.getValue());
             }

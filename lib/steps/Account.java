@@ -55,12 +55,38 @@ public record Account(
         return new Nodes(facts, cluster, judged.get(0).generation());
     }
 
-    /** Whether a node runs the member on a volume that no tag names any more. */
+    /** Whether a node runs the member on a volume whose tags do not name it. */
     boolean runsOnAnother(EtcdCluster etcd, String member) {
-        Optional<Membership> its = Optional.of(new Membership(etcd.etcd(), member));
         for (EtcdCluster.Claim other : etcd.nearMisses()) {
-            boolean isIts = facts.memberByData(other.volume()).equals(its);
-            if (mayRun(etcd, other) && (isIts || other.member().equals(member))) {
+            if (mayRun(etcd, other)
+                    && (holds(other, etcd, member) || other.member().equals(member))) {
+                return true;
+            }
+        }
+        for (Member other : etcd.members()) {
+            for (EtcdCluster.Claim claim : other.claims()) {
+                boolean isRun = facts.runningHolderOf(claim.volume()).isPresent();
+                if (isRun && !other.name().equals(member) && holds(claim, etcd, member)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean holds(EtcdCluster.Claim claim, EtcdCluster etcd, String member) {
+        Membership its = new Membership(etcd.etcd(), member);
+        return facts.memberByData(claim.volume()).equals(Optional.of(its));
+    }
+
+    /** Whether the node that holds the volume may run a member on another one, without tags. */
+    boolean mayRunAnother(EtcdCluster etcd, Volume held) {
+        for (EtcdCluster.Claim other : etcd.nearMisses()) {
+            boolean isBeside = other.volume().attachedTo().equals(held.attachedTo());
+            if (isBeside
+                    && !other.volume().equals(held)
+                    && !held.isAttachedAfter(other.volume())
+                    && mayRun(etcd, other)) {
                 return true;
             }
         }
@@ -79,16 +105,11 @@ public record Account(
         for (Member member : running(etcd)) {
             Volume taken = member.volume().orElseThrow();
             boolean isOnSameNode = taken.attachedTo().equals(volume.attachedTo());
-            if (isOnSameNode && isAttachedAfter(taken, volume)) {
+            if (isOnSameNode && taken.isAttachedAfter(volume)) {
                 return false;
             }
         }
         return true;
-    }
-
-    private static boolean isAttachedAfter(Volume one, Volume other) {
-        Instant since = one.attachments().get(0).since();
-        return !since.equals(Instant.MAX) && since.isAfter(other.attachments().get(0).since());
     }
 
     List<Member> running(EtcdCluster etcd) {

@@ -3,8 +3,12 @@ package steps;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
+import cluster.Facts;
 import cluster.Membership;
 import cluster.Reason;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Verdict;
 import cluster.Volume;
 import cluster.VolumeName;
 
@@ -107,20 +111,12 @@ final class Doubts {
         return swapped;
     }
 
-    /**
-     * Volumes that look needless, and with which a node may have gone on: a copy where no node
-     * holds the original, and what a node holds of a member that no list has.
-     */
-    private Map<String, Content> maybeUsed() {
+    /** Volumes that look needless, and with which a node may have gone on. */
+    Map<String, Content> maybeUsed() {
         Map<String, Content> used = new HashMap<>();
         for (EtcdCluster etcd : judged) {
-            if (account.running(etcd).size() >= etcd.quorum()) {
-                continue; // the others have every write
-            }
             for (EtcdCluster.Claim claim : etcd.claims()) {
-                boolean isHeld = claim.volume().attachedTo().isPresent();
-                boolean isStranger = isHeld && claim.hasCode(Reason.Code.MEMBER_NOT_IN_LIST);
-                if (isStranger || isCopyOfFree(etcd, claim)) {
+                if (mayBeOfOtherMembers(etcd, claim) || isCopyOfFree(etcd, claim)) {
                     used.put(claim.volume().id(), new Content(Content.Kind.SOUND, ""));
                 }
             }
@@ -128,13 +124,33 @@ final class Doubts {
         return used;
     }
 
+    /** Whether the data may list other members than the tags, so that it has a quorum after all. */
+    private boolean mayBeOfOtherMembers(EtcdCluster etcd, EtcdCluster.Claim claim) {
+        if (account.running(etcd).size() >= etcd.quorum()) {
+            return false; // these have every write
+        }
+        if (claim.volume().attachedTo().isEmpty()) {
+            boolean canBeRead = !snapshotsOf(claim.volume()).isEmpty();
+            return claim.has(Reason.Code.LEFT_OVER) && etcd.verdict() == Verdict.LOST && canBeRead;
+        }
+        boolean hasOtherFewer = false;
+        for (EtcdCluster other : judged) {
+            hasOtherFewer |= other.agreed() && other.members().size() < etcd.members().size();
+        }
+        return hasOtherFewer || claim.hasCode(Reason.Code.MEMBER_NOT_IN_LIST);
+    }
+
     private boolean isCopyOfFree(EtcdCluster etcd, EtcdCluster.Claim copy) {
         for (EtcdCluster.Claim claim : etcd.claimsNotRetired()) {
             Volume original = claim.volume();
             boolean isFreeBeside =
                     original.attachedTo().isEmpty() && original.zone().equals(copy.volume().zone());
-            if (isFreeBeside && account.facts().isOlderCopy(copy.volume(), original)) {
-                return etcd.hasSeveral(copy);
+            Facts facts = account.facts();
+            boolean isCopy =
+                    facts.copiedAt(copy.volume(), original).isPresent()
+                            || facts.isOlderCopy(copy.volume(), original);
+            if (isFreeBeside && isCopy) {
+                return etcd.hasSeveral(copy) || claim.isUntold() && !copy.isUntold();
             }
         }
         return false;
@@ -176,6 +192,9 @@ final class Doubts {
         if (account.isServing(etcd) && volume.attachedTo().isPresent()) {
             return false;
         }
+        if (volume.attachedTo().isEmpty() && !account.isServing(etcd) && wasSuspect(volume)) {
+            return true;
+        }
         for (Member member : etcd.members()) {
             for (EtcdCluster.Claim other : member.claims()) {
                 boolean isOlder = other.volume().createdAt().isBefore(volume.createdAt());
@@ -185,5 +204,14 @@ final class Doubts {
             }
         }
         return false;
+    }
+
+    /** Whether a set once called the volume maybe empty. Only its age has spoken for it since. */
+    private boolean wasSuspect(Volume volume) {
+        return snapshotsOf(volume).stream().anyMatch(SnapshotRecord::isMaybeEmpty);
+    }
+
+    private List<Snapshot> snapshotsOf(Volume volume) {
+        return account.snapshots().stream().filter(s -> s.volume().equals(volume.id())).toList();
     }
 }

@@ -1,8 +1,7 @@
 package steps;
 
 import cluster.EtcdTag;
-import cluster.Facts;
-import cluster.Membership;
+import cluster.Ledger;
 import cluster.PlannedChange;
 import cluster.Trace;
 import cluster.Volume;
@@ -20,7 +19,7 @@ import java.util.TreeSet;
  * Nothing in EC2 shows what etcd-manager has read, or whether somebody has stopped it.
  */
 final class NewTags {
-    private final Facts facts;
+    private final Ledger ledger;
 
     /** By volume and key, what a tag said before. It may be removed first, and set later. */
     private final Map<List<String>, String> former = new HashMap<>();
@@ -29,16 +28,16 @@ final class NewTags {
     private final SortedSet<String> stopped = new TreeSet<>();
     private final SortedSet<String> etcds = new TreeSet<>();
 
-    private NewTags(Facts facts) {
-        this.facts = facts;
+    private NewTags(Ledger ledger) {
+        this.ledger = ledger;
     }
 
     /**
      * @param done the changes that a command has just made
-     * @param facts what EC2 shows since
+     * @param ledger what EC2 shows since
      */
-    static List<Step> steps(List<PlannedChange> done, Facts facts) {
-        NewTags tags = new NewTags(facts);
+    static List<Step> steps(List<PlannedChange> done, Ledger ledger) {
+        NewTags tags = new NewTags(ledger);
         done.forEach(tags::see);
         return tags.steps();
     }
@@ -49,8 +48,8 @@ final class NewTags {
         if (change.before().containsKey(key)) {
             former.putIfAbsent(tag, EtcdTag.identity(change.before().get(key)));
         }
-        Optional<Volume> volume = facts.volume(change.resource());
-        Optional<String> node = volume.flatMap(facts::runningHolderOf);
+        Optional<Volume> volume = ledger.facts().volume(change.resource());
+        Optional<String> node = volume.filter(ledger::isHeldByNode).flatMap(Volume::attachedTo);
         if (node.isEmpty() || !change.after().containsKey(key)) {
             return;
         }
@@ -59,39 +58,39 @@ final class NewTags {
         if (isRenamed) {
             renamed.add(node.get());
             etcds.add(change.etcd());
-        } else if (wasInTheWay(new Membership(change.etcd(), member), volume.get())) {
+        } else if (wasAnyInTheWay(change.etcd())) {
             stopped.add(node.get());
             etcds.add(change.etcd());
         }
     }
 
     /**
-     * Whether a volume that was made beside this one has lost its tags to it. The node had to let
-     * that one go, so its etcd may be stopped.
+     * Whether a volume of the etcd cluster lost its tags since no member needs it. Its node had to
+     * let it go, so etcd may be stopped there.
      */
-    private boolean wasInTheWay(Membership member, Volume volume) {
-        for (Volume other : facts.volumes()) {
-            Trace trace = Trace.of(other);
-            boolean isOfMember = trace.isRetired() && trace.of().equals(member);
-            boolean wasMadeBeside =
-                    other.snapshot().isEmpty() && other.createdAt().isAfter(volume.createdAt());
-            if (isOfMember && wasMadeBeside && other.attachedTo().isEmpty()) {
+    private boolean wasAnyInTheWay(String etcd) {
+        for (Trace trace : ledger.restores().traces()) {
+            if (trace.isSpare() && trace.of().etcd().equals(etcd)) {
                 return true;
             }
         }
         return false;
     }
 
+    /**
+     * One line at most, since nothing in EC2 would tell of a second one. A node that is stopped
+     * shows in EC2, and all nodes are started with it.
+     */
     private List<Step> steps() {
-        List<Step> steps = new ArrayList<>();
         if (!renamed.isEmpty()) {
-            steps.add(step("restart_etcd", renamed, "has etcd-manager read the corrected tags"));
+            String function = stopped.isEmpty() ? "restart_etcd" : "stop_etcd";
+            return List.of(step(function, renamed, "has etcd-manager read the corrected tags"));
         }
         if (!stopped.isEmpty()) {
-            steps.add(
+            return List.of(
                     step("start_all", stopped, "starts etcd on the volumes that have tags again"));
         }
-        return steps;
+        return List.of();
     }
 
     private Step step(String function, SortedSet<String> nodes, String does) {

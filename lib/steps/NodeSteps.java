@@ -3,6 +3,7 @@ package steps;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
+import cluster.EtcdTag;
 import cluster.Instance;
 import cluster.Membership;
 import cluster.Reason;
@@ -19,29 +20,68 @@ import java.util.TreeSet;
 /** The steps that tell nodes what to do. Each method says whether it has taken one. */
 record NodeSteps(Way way) {
     /**
-     * Nodes may hold blank volumes, while those with the members' data are free or have no tags.
-     * All are stopped together: once one is, it looks as if it ran on the other volume.
+     * Nodes may hold blank volumes or old copies, while those with the members' data are free or
+     * have no tags. All are stopped together: once one is, it looks as if it ran on the other
+     * volume. But no etcd cluster that may serve is stopped on more nodes than its own.
      */
-    boolean freeBlank() {
+    boolean freeUseless() {
         Set<String> etcds = new TreeSet<>();
         Set<String> nodes = new TreeSet<>();
+        boolean mayAnyServe = false;
         for (EtcdCluster etcd : way.judged()) {
-            for (EtcdCluster.Claim claim : etcd.claims()) {
-                boolean isBlank = way.facts().isKnown(claim.volume(), Content.Kind.BLANK);
-                boolean isHeld = way.ledger().isHeldByNode(claim.volume());
-                boolean isUseless = isBlank && way.spares().isSpare(etcd, claim);
-                if (isHeld && isUseless && !way.account().mayServe(etcd)) {
-                    etcds.add(etcd.etcd());
-                    nodes.add(claim.volume().attachedTo().orElseThrow());
-                }
+            Set<String> its = holdersOfUseless(etcd);
+            boolean mayServe = way.account().mayServe(etcd);
+            boolean areAllDown = !mayServe && !mayAnyServe;
+            boolean fits = nodes.isEmpty() || nodes.equals(its) || areAllDown;
+            if (!its.isEmpty() && fits) {
+                etcds.add(etcd.etcd());
+                nodes.addAll(its);
+                mayAnyServe |= mayServe;
             }
         }
         if (nodes.isEmpty()) {
             return false;
         }
-        String does = "frees volumes that were made empty beside the members' own";
+        String does = "frees volumes that are blank or outdated";
         way.stop(etcds, List.copyOf(nodes), does);
         return true;
+    }
+
+    private Set<String> holdersOfUseless(EtcdCluster etcd) {
+        Set<String> nodes = new TreeSet<>();
+        for (EtcdCluster.Claim claim : etcd.claims()) {
+            // stop_etcd knows the volumes by their etcd tag.
+            boolean isHeld =
+                    way.ledger().isHeldByNode(claim.volume()) && EtcdTag.isOn(claim.volume());
+            if (isHeld && (isLeftBehind(etcd, claim) || isUseless(etcd, claim))) {
+                nodes.add(claim.volume().attachedTo().orElseThrow());
+            }
+        }
+        return nodes;
+    }
+
+    /** Whether the quorum does without the volume, which never joins it. */
+    private boolean isLeftBehind(EtcdCluster etcd, EtcdCluster.Claim claim) {
+        boolean hasWayBack = etcd.hasSeveral(claim) || claim.has(Reason.Code.BEHIND_QUORUM);
+        return hasWayBack
+                && etcd.cannotJoin(claim, way.facts())
+                && etcd.isBesideQuorum(claim, way.facts());
+    }
+
+    private boolean isUseless(EtcdCluster etcd, EtcdCluster.Claim claim) {
+        Volume volume = claim.volume();
+        boolean isBlank = way.facts().isKnown(volume, Content.Kind.BLANK);
+        boolean isBehind = way.spares().isBehind(volume);
+        if (!isBlank && !isBehind || !way.spares().isSpare(etcd, claim)) {
+            return false;
+        }
+        // A quorum that may serve is only sure to do without what was just read.
+        boolean servesNobody =
+                way.spares().isInTheWay(etcd, claim)
+                        && way.account().isRead()
+                        && !way.isAssumed(volume.id())
+                        && !way.account().mayRunAnother(etcd, volume);
+        return servesNobody || !way.account().mayServe(etcd);
     }
 
     /** A node may run the volume of a removed member, while that of its own member is free. */
@@ -138,8 +178,13 @@ record NodeSteps(Way way) {
     }
 
     boolean start() {
-        Optional<Starts.Start> start = new Starts(way.account(), way.judged()).next();
+        Optional<Starts.Start> start = new Starts(way).next();
         start.ifPresent(found -> way.take(found.step(), found.after()));
         return start.isPresent();
+    }
+
+    /** Whether members wait for nodes that would start an etcd cluster which was not named. */
+    boolean waitsForOthers() {
+        return way.judged().size() < way.all().size() && new Starts(way).isAnyWaiting();
     }
 }

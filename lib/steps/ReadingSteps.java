@@ -1,14 +1,23 @@
 package steps;
 
 import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.PlannedChange;
+import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.Verdict;
+import cluster.Volume;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The steps that save and read what volumes hold. Each method says whether it has taken one. */
@@ -17,6 +26,7 @@ record ReadingSteps(Way way) {
             Set.of(
                     ProblemCode.EVIDENCE_DISAGREES.word(),
                     ProblemCode.MEMBERS_UNPROVEN.word(),
+                    ProblemCode.MEMBER_UNPROVEN.word(),
                     ProblemCode.SURVIVOR_UNCLEAR.word(),
                     Reason.Code.BLANK_SUSPECT.word(),
                     Reason.Code.DUPLICATE_MEMBER.word());
@@ -78,23 +88,85 @@ record ReadingSteps(Way way) {
 
     /** Nobody is asked what the data may tell. */
     boolean readBeforeAsking() {
-        boolean mayDataTell =
-                way.refusals().stream().anyMatch(refusal -> TOLD_BY_DATA.contains(refusal.code()));
-        if (way.account().isRead() || way.steps().contains(reading()) || !mayDataTell) {
+        if (way.steps().contains(reading()) || !mayDataTell()) {
             return false;
         }
+        Saved saved = new Saved(way.account(), way.judged());
+        Optional<Instant> settled = saved.tooEarlyUntil();
         Set<String> all = new HashSet<>();
         way.facts().volumes().forEach(volume -> all.add(volume.id()));
-        if (!isSaved() && new Saved(way.account(), way.judged()).isOutdated(all)) {
+        boolean isOutdated = settled.isPresent() || !isSaved() && saved.isOutdated(all);
+        if (way.account().isRead() && !isOutdated) {
+            return false;
+        }
+        settled.ifPresent(this::addWait);
+        if (isOutdated) {
             addSave();
         }
         way.steps().add(reading());
         return true;
     }
 
+    private boolean mayDataTell() {
+        for (Problem refusal : way.refusals()) {
+            if (TOLD_BY_DATA.contains(refusal.code())) {
+                return true;
+            }
+        }
+        // No command was tried where only the order of the start is open.
+        return way.refusals().isEmpty()
+                && way.judged().stream().allMatch(etcd -> etcd.counted() >= etcd.quorum());
+    }
+
+    private void addWait(Instant until) {
+        Duration left = Duration.between(way.account().now(), until);
+        if (left.isNegative()) {
+            return;
+        }
+        long minutes = left.toMinutes() + 1;
+        List<String> words = verifying("--wait", minutes + "m");
+        String does = "gives a quorum the time to fill the volumes that nodes have just taken";
+        way.steps().add(Step.command(words, does, (int) minutes * 60));
+    }
+
     private Step reading() {
-        List<String> words =
-                List.of("verify-quorum-volumes", "--cluster", way.account().cluster(), "--inspect");
-        return Step.command(words, "reads what the volumes in doubt hold", 60);
+        return Step.command(verifying("--inspect"), "reads what the volumes in doubt hold", 60);
+    }
+
+    Step lookAtAll() {
+        return Step.command(
+                verifying(), "looks at all etcd clusters, since a node starts them all", 10);
+    }
+
+    private List<String> verifying(String... options) {
+        List<String> words = new ArrayList<>(List.of("verify-quorum-volumes", "--cluster"));
+        words.add(way.account().cluster());
+        words.addAll(List.of(options));
+        return words;
+    }
+
+    /**
+     * A node that waits takes a volume within a minute after it got its tags. Whatever a command
+     * would decide before, it would decide on facts that are about to change.
+     *
+     * @param done the changes that a command has just made
+     */
+    Optional<Step> lookAgain(List<PlannedChange> done) {
+        Set<String> tagged = new HashSet<>();
+        for (PlannedChange change : done) {
+            if (change.isMaking()) {
+                return Optional.empty(); // etcd is stopped before a restore
+            }
+            tagged.add(change.resource());
+        }
+        List<String> etcds = way.judged().stream().map(EtcdCluster::etcd).toList();
+        Facts after = way.nodes().started(etcds, way.nodes().running(), way.account().now());
+        for (Volume volume : after.volumes()) {
+            if (tagged.contains(volume.id()) && !way.facts().volumes().contains(volume)) {
+                String does = "looks which volumes the nodes have taken";
+                return Optional.of(Step.command(verifying("--wait", "1m"), does, 60));
+            }
+        }
+        return Optional.empty();
     }
 }

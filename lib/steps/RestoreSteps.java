@@ -22,8 +22,10 @@ import sets.SnapshotSets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -140,19 +142,29 @@ record RestoreSteps(Way way, boolean mayStop) {
     /** The other members of a set, once the quorum of a restore from it has a leader. */
     private boolean restoreRest() {
         for (EtcdCluster etcd : way.judged()) {
-            if (etcd.members().stream().allMatch(Member::counted)) {
-                continue;
-            }
-            boolean isSetTooOld = mayHaveServed(etcd) || hasRejoined(etcd);
-            if (isSetTooOld && restoreEmpty(etcd)) {
+            boolean isWhole = etcd.members().stream().allMatch(Member::counted);
+            if (!isWhole && restoreRest(etcd)) {
                 return true;
             }
-            for (String set : restored(etcd)) {
-                Proposal proposal = way.proposals().ofSet(set, Set.of(etcd.etcd()), Stage.REST);
-                String does = "makes volumes for the other members from set " + set;
-                if (takeOrStop(proposal, Set.of(etcd.etcd()), does, 30)) {
-                    return true;
-                }
+        }
+        return false;
+    }
+
+    private boolean restoreRest(EtcdCluster etcd) {
+        Map<String, Proposal> bySet = new LinkedHashMap<>();
+        boolean isSetTooOld = mayHaveServed(etcd) || hasRejoined(etcd);
+        for (String set : restored(etcd)) {
+            Proposal proposal = way.proposals().ofSet(set, Set.of(etcd.etcd()), Stage.REST);
+            isSetTooOld |= isAbout(proposal, Set.of(ProblemCode.MEMBER_REPLACED.word()));
+            bySet.put(set, proposal);
+        }
+        if (isSetTooOld && restoreEmpty(etcd)) {
+            return true;
+        }
+        for (Map.Entry<String, Proposal> each : bySet.entrySet()) {
+            String does = "makes volumes for the other members from set " + each.getKey();
+            if (takeOrStop(each.getValue(), Set.of(etcd.etcd()), does, 30)) {
+                return true;
             }
         }
         return false;
@@ -198,18 +210,9 @@ record RestoreSteps(Way way, boolean mayStop) {
         return false;
     }
 
-    /** One after the other: of two empty members, etcd-manager lets none in (replacement.go). */
     private boolean restoreEmpty(EtcdCluster etcd) {
         for (Member member : etcd.members()) {
-            Optional<Volume> empty = member.volume().filter(OwnTags::isMadeEmpty);
-            boolean isFree = empty.filter(v -> v.state().equals("available")).isPresent();
-            // The node that it was made for may be in another zone by now.
-            if (isFree && !member.has(Reason.Code.WRONG_ZONE)) {
-                return false;
-            }
-        }
-        for (Member member : etcd.members()) {
-            if (isLost(etcd, member)) {
+            if (isLost(etcd, member) && isItsTurn(etcd, member)) {
                 Proposal proposal = way.proposals().ofNothing(etcd.etcd(), member.name());
                 String does = "makes an empty volume for member " + member.name();
                 if (takeOrStop(proposal, Set.of(etcd.etcd()), does, 30)) {
@@ -218,6 +221,24 @@ record RestoreSteps(Way way, boolean mayStop) {
             }
         }
         return false;
+    }
+
+    /**
+     * One after the other: of two empty members, etcd-manager lets none in (replacement.go). But a
+     * node that is started for an empty volume could take an outdated one of the same zone.
+     */
+    private static boolean isItsTurn(EtcdCluster etcd, Member member) {
+        for (Member other : etcd.members()) {
+            Optional<Volume> empty = other.volume().filter(OwnTags::isMadeEmpty);
+            boolean isFree = empty.filter(v -> v.state().equals("available")).isPresent();
+            boolean isInItsWay =
+                    member.has(Reason.Code.BEHIND_QUORUM) && member.zone().equals(other.zone());
+            // The node that it was made for may be in another zone by now.
+            if (isFree && !other.has(Reason.Code.WRONG_ZONE) && !isInItsWay) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

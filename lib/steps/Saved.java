@@ -3,6 +3,7 @@ package steps;
 import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
+import cluster.Facts;
 import cluster.OwnTags;
 import cluster.QuorumJudgement;
 import cluster.Reason;
@@ -13,9 +14,13 @@ import cluster.Volume;
 import sets.SnapshotPlan;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Whether snapshots hold what the volumes do. */
@@ -68,7 +73,8 @@ final class Saved {
         }
         for (SnapshotPlan.Source source : sources()) {
             Volume volume = source.volume();
-            if (volume.isReadable() && !isNew(volume) && !saved.contains(volume.id())) {
+            boolean isNeeded = leftBehind.contains(volume) || !isNew(volume);
+            if (volume.isReadable() && isNeeded && !saved.contains(volume.id())) {
                 return false;
             }
         }
@@ -99,6 +105,26 @@ final class Saved {
             }
         }
         return false;
+    }
+
+    /**
+     * From when on a snapshot would tell whether the volumes are blank of which the reading told
+     * nothing, since nodes had just taken them. Empty where there is no such volume.
+     */
+    Optional<Instant> tooEarlyUntil() {
+        Facts facts = account.facts();
+        List<Instant> times = new ArrayList<>();
+        for (SnapshotPlan.Source source :
+                account.isRead() ? sources() : List.<SnapshotPlan.Source>of()) {
+            Volume volume = source.volume();
+            List<Snapshot> own = new ArrayList<>(account.snapshots());
+            own.removeIf(snapshot -> !snapshot.volume().equals(volume.id()));
+            boolean areTooEarly = own.stream().allMatch(s -> Content.isTooEarly(s, volume, facts));
+            if (!own.isEmpty() && areTooEarly && !facts.contents().containsKey(volume.id())) {
+                volume.attachedAt().ifPresent(at -> times.add(at.plus(Content.JOINING)));
+            }
+        }
+        return times.stream().max(Comparator.naturalOrder());
     }
 
     /** Whether the snapshot is recent, and no node has taken the volume or let it go since. */

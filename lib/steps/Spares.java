@@ -25,7 +25,8 @@ final class Spares {
             return false;
         }
         boolean isWhole = etcd.members().stream().allMatch(member -> member.volume().isPresent());
-        // Only a node shows that the cluster has not gone on with what a removed member left.
+        // After a restore from S3 the cluster may have gone on with what a removed member left. A
+        // node shows that it has not, and so does the data.
         boolean isAnyHeld =
                 etcd.members().stream()
                         .anyMatch(
@@ -34,7 +35,10 @@ final class Spares {
                 etcd.members().stream()
                         .anyMatch(member -> member.zone().equals(claim.volume().zone()));
         boolean keepsFromStart = isWhole && isAnyHeld && isAmongMembers;
-        boolean isNeedless = account.isServing(etcd) || keepsFromStart;
+        boolean isNeedless =
+                account.isServing(etcd)
+                        || keepsFromStart
+                        || account.facts().isRemoved(claim.volume());
         boolean isLeftOver = claim.has(Reason.Code.LEFT_OVER) && isNeedless;
         if (isLeftOver || isInTheWay(etcd, claim) || ledger.isOnlyLookedInto(claim.volume())) {
             return true;
@@ -48,7 +52,7 @@ final class Spares {
                 if (isBeside && isOlderThan(other.volume(), claim.volume())) {
                     return true;
                 }
-                if (isBeside && isOfFormer(claim) && serves(other.volume())) {
+                if (isBeside && isOfFormer(claim) && isOfToday(etcd, other)) {
                     return true;
                 }
                 boolean isFree = claim.volume().attachedTo().isEmpty();
@@ -73,15 +77,23 @@ final class Spares {
         return ledger.isInTheWay(claim.volume(), new Membership(etcd.etcd(), claim.member()));
     }
 
+    /** Whether its member has gone on with another volume, as the logs show. */
+    boolean isBehind(Volume volume) {
+        Facts facts = account.facts();
+        return facts.volumes().stream().anyMatch(other -> facts.isBehind(volume, other));
+    }
+
     /** Whether the volume is free, and has data of an etcd cluster that was there before. */
     private static boolean isOfFormer(EtcdCluster.Claim claim) {
         return claim.volume().attachedTo().isEmpty() && claim.has(Reason.Code.DATA_UNFIT);
     }
 
-    private boolean serves(Volume volume) {
+    /** Whether the volume has data of the etcd cluster that nodes run now. */
+    private boolean isOfToday(EtcdCluster etcd, EtcdCluster.Claim claim) {
         Facts facts = account.facts();
-        boolean isHeld = facts.runningHolderOf(volume).isPresent();
-        return isHeld && facts.isKnown(volume, Content.Kind.SOUND);
+        boolean isHeld = facts.runningHolderOf(claim.volume()).isPresent();
+        boolean isSound = facts.isKnown(claim.volume(), Content.Kind.SOUND);
+        return isSound && (isHeld || etcd.isBesideQuorum(claim, facts));
     }
 
     /**

@@ -28,12 +28,14 @@ final class Starts {
 
     private final Account account;
     private final List<EtcdCluster> judged;
+    private final List<EtcdCluster> all;
     private final Nodes nodes;
 
-    Starts(Account account, List<EtcdCluster> judged) {
-        this.account = account;
-        this.judged = judged;
-        this.nodes = account.nodes(judged);
+    Starts(Way way) {
+        this.account = way.account();
+        this.judged = way.judged();
+        this.all = way.all();
+        this.nodes = way.nodes();
     }
 
     /** The nodes of all etcd clusters that wait for their start, in as few steps as possible. */
@@ -52,29 +54,34 @@ final class Starts {
         if (missing.isEmpty()) {
             return Optional.of(startEtcd(waiting));
         }
-        if (!bringsHarm(missing.keySet(), waiting)) {
+        if (!bringsHarm(missing.keySet())) {
             return Optional.of(launch(missing));
         }
         for (Map.Entry<String, Set<Member>> etcd : waiting.entrySet()) {
             Map<String, Integer> fewer = missing(Map.of(etcd.getKey(), etcd.getValue()));
-            if (!fewer.isEmpty() && !bringsHarm(fewer.keySet(), waiting)) {
+            if (!fewer.isEmpty() && !bringsHarm(fewer.keySet())) {
                 return Optional.of(launch(fewer));
             }
         }
         return Optional.empty();
     }
 
+    boolean isAnyWaiting() {
+        return judged.stream().anyMatch(etcd -> !mayStart(etcd).isEmpty());
+    }
+
     /**
-     * A node that is launched takes a volume of every etcd cluster. None of them may be one that
-     * must not start.
+     * A node that is launched takes a volume of every etcd cluster, also of those that no option
+     * has named. None of them may be one that must not start.
      */
-    private boolean bringsHarm(Set<String> zones, Map<String, Set<Member>> waiting) {
-        for (EtcdCluster etcd : judged) {
+    private boolean bringsHarm(Set<String> zones) {
+        for (EtcdCluster etcd : all) {
             Set<Volume> own = new HashSet<>();
-            for (Member member : waiting.getOrDefault(etcd.etcd(), Set.of())) {
-                own.add(member.volume().orElseThrow());
-            }
-            if (isAnotherFree(etcd, zones, own)) {
+            mayStart(etcd).forEach(member -> own.add(member.volume().orElseThrow()));
+            // Nobody has read what an etcd cluster holds that was not named.
+            boolean isInDoubt =
+                    !judged.contains(etcd) && etcd.nearMisses().stream().anyMatch(Claim::isUntold);
+            if (isInDoubt || isAnotherFree(etcd, zones, own)) {
                 return true;
             }
         }
@@ -99,7 +106,23 @@ final class Starts {
         List<String> first = etcd.startFirst(account.facts());
         waiting.removeIf(member -> !first.isEmpty() && !first.contains(member.name()));
         boolean areEnough = running.size() + waiting.size() >= etcd.quorum();
-        return areEnough && !mayTakeAnother(etcd, waiting) ? waiting : Set.of();
+        boolean isSafe = !mayTakeAnother(etcd, waiting) && !runsOldCopy(etcd);
+        return areEnough && isSafe ? waiting : Set.of();
+    }
+
+    /** Whether a node runs what may be an old copy, which would vote with those that start. */
+    private boolean runsOldCopy(EtcdCluster etcd) {
+        Facts facts = account.facts();
+        for (Claim claim : etcd.claims()) {
+            boolean isRun =
+                    facts.runningHolderOf(claim.volume()).isPresent()
+                            && !claim.has(Reason.Code.FOREIGN_ATTACHMENT);
+            boolean mayVote = isRun && !facts.isKnown(claim.volume(), Content.Kind.BLANK);
+            if (mayVote && (etcd.hasSeveral(claim) || isOutdone(etcd, claim.volume()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a volume without tags has newer data of the same member. */
@@ -157,7 +180,7 @@ final class Starts {
      * another zone. And no volume was restored, so that any quorum has all acknowledged writes.
      */
     private boolean isAsGood(EtcdCluster etcd, Claim claim) {
-        boolean isSound = claim.reasons().equals(List.of(Reason.of(Reason.Code.WRONG_ZONE)));
+        boolean isSound = claim.hasOnly(Reason.Code.WRONG_ZONE);
         boolean isBlank = account.facts().isKnown(claim.volume(), Content.Kind.BLANK);
         boolean isHarmless =
                 isSound || isBlank && etcd.nearMisses().stream().noneMatch(Claim::isUntold);

@@ -47,6 +47,11 @@ public record Step(Kind kind, List<String> words, List<String> etcds, String doe
         return words.get(0).equals("stop_etcd");
     }
 
+    /** Whether it has nodes start etcd, which does no harm where they have begun by themselves. */
+    boolean isStarting() {
+        return kind == Kind.ON_NODES && words.get(0).contains("start");
+    }
+
     /** Whether it is one of our commands that may read the state store. */
     public boolean readsStore() {
         return kind == Kind.COMMAND && !words.get(0).equals("fix-tags");

@@ -101,9 +101,20 @@ record TagSteps(Way way) {
         return false;
     }
 
-    /** As long as an old copy has the tags of a member, a quorum may form with it. */
+    /**
+     * As long as an old copy has the tags of a member, a quorum may form with it. One that a node
+     * may have gone on with is read first.
+     */
     boolean retireCopies() {
-        return retire(way.spares()::isInTheWay);
+        Set<String> unread = new TreeSet<>();
+        if (!way.account().isRead()) {
+            unread.addAll(new Doubts(way.account(), way.judged()).maybeUsed().keySet());
+            unread.removeAll(way.facts().contents().keySet());
+        }
+        return retire(
+                (etcd, claim) ->
+                        !unread.contains(claim.volume().id())
+                                && way.spares().isInTheWay(etcd, claim));
     }
 
     /**

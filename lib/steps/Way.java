@@ -35,7 +35,7 @@ final class Way {
     private List<EtcdCluster> judged;
     private List<SnapshotSet> sets;
     private Proposals proposals;
-    private Ledger ledger;
+    private QuorumJudgement judgement;
 
     /** Why the commands were refused that were tried since the last step. */
     private final List<Problem> refusals = new ArrayList<>();
@@ -61,7 +61,7 @@ final class Way {
                 new Proposals.Options(
                         account.asked(), VolumeSpec.Wish.NONE, Set.of(), this::proofOf);
         proposals = new Proposals(judgement, sets, options);
-        ledger = judgement.ledger();
+        this.judgement = judgement;
     }
 
     /** No member starts from the snapshot of an empty volume. */
@@ -94,6 +94,11 @@ final class Way {
         return judged;
     }
 
+    /** With the etcd clusters that no option has named. */
+    List<EtcdCluster> all() {
+        return judgement.judge(Set.of());
+    }
+
     List<SnapshotSet> sets() {
         return sets;
     }
@@ -103,11 +108,11 @@ final class Way {
     }
 
     Ledger ledger() {
-        return ledger;
+        return judgement.ledger();
     }
 
     Spares spares() {
-        return new Spares(account, ledger);
+        return new Spares(account, ledger());
     }
 
     Nodes nodes() {
@@ -171,7 +176,7 @@ final class Way {
             words.add("--inspect");
         }
         take(Step.command(words, does, seconds), after, judgement);
-        steps.addAll(NewTags.steps(proposal.plan().changes(), after.facts()));
+        steps.addAll(NewTags.steps(proposal.plan().changes(), ledger()));
         return true;
     }
 

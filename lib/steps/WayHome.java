@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -36,12 +37,17 @@ public final class WayHome {
     public static List<Step> from(Account account, List<PlannedChange> done, int most) {
         Way way = new Way(account);
         letArrive(way);
-        way.steps().addAll(NewTags.steps(done, account.facts()));
+        way.steps().addAll(NewTags.steps(done, way.ledger()));
+        Optional<Step> look = new ReadingSteps(way).lookAgain(done);
         while (!way.isHome() && way.steps().size() < most) {
             if (!goOn(way)) {
-                way.steps().add(way.question());
+                boolean isTooNarrow = new NodeSteps(way).waitsForOthers();
+                way.steps().add(isTooNarrow ? new ReadingSteps(way).lookAtAll() : way.question());
                 break;
             }
+        }
+        if (look.isPresent() && !way.steps().isEmpty() && !way.steps().get(0).isStarting()) {
+            way.steps().add(0, look.get());
         }
         return List.copyOf(way.steps());
     }
@@ -69,7 +75,7 @@ public final class WayHome {
                         nodes::freeRemoved,
                         nodes::start,
                         new RestoreSteps(way, true)::restore,
-                        nodes::freeBlank,
+                        nodes::freeUseless,
                         data::readBeforeAsking);
         for (BooleanSupplier step : inOrder) {
             if (step.getAsBoolean()) {

@@ -198,25 +198,21 @@ final class Commands {
                                         ? Content.Kind.BLANK
                                         : isSound ? Content.Kind.SOUND : Content.Kind.UNFIT;
                         cluster.Snapshot seen = facts.snapshots().get(snapshot.id());
-                        if (data != null
-                                || Content.isStillBlank(facts, volume, seen, account.now)) {
-                            contents.put(volume.id(), content(kind, data));
-                        }
+                        content(kind, data)
+                                .of(volume, seen, facts, account.now)
+                                .ifPresent(told -> contents.put(volume.id(), told));
                     });
         }
         for (EtcdCluster etcd : judged) {
-            for (EtcdCluster.Claim claim : etcd.nearMisses()) {
-                Snapshot newest = newestOf(claim.volume());
-                if (!claim.isUntold() || newest == null) {
+            for (cluster.Volume volume : etcd.strays()) {
+                Snapshot newest = newestOf(volume);
+                if (newest == null || !newest.volume().equals(volume.id())) {
                     continue;
                 }
-                String id = claim.volume().id();
-                cluster.Snapshot seen = facts.snapshots().get(newest.id());
-                if (newest.data() != null) {
-                    contents.put(id, content(Content.Kind.SOUND, newest.data()));
-                } else if (Content.isStillBlank(facts, claim.volume(), seen, account.now)) {
-                    contents.put(id, content(Content.Kind.BLANK, null));
-                }
+                Content.Kind kind = newest.data() == null ? Content.Kind.BLANK : Content.Kind.SOUND;
+                content(kind, newest.data())
+                        .of(volume, facts.snapshots().get(newest.id()), facts, account.now)
+                        .ifPresent(told -> contents.put(volume.id(), told));
             }
         }
         return contents;
@@ -229,8 +225,17 @@ final class Commands {
         String etcd = data.token().replaceAll("-\\d+$", "");
         Membership member = new Membership(etcd, data.name());
         List<String> members = List.copyOf(new TreeMap<>(data.members()).keySet());
+        List<String> ids = data.members().values().stream().map(String::valueOf).toList();
         return new Content(
-                kind, data.token(), Optional.of(member), members, data.term(), data.log().size());
+                kind,
+                data.token(),
+                Optional.of(member),
+                members,
+                data.term(),
+                data.log().size(),
+                String.valueOf(data.id()),
+                ids,
+                Duration.ZERO);
     }
 
     private Snapshot newestOf(cluster.Volume volume) {
@@ -297,11 +302,14 @@ final class Commands {
             able.forEach(s -> against.put(s.id(), error(ProblemCode.MEMBERS_MIXED, s.id())));
             able.clear();
         }
-        isAnyRefuted |= able.size() < set.quorum();
         able.sort(Comparator.comparing(Snapshot::data, Data.NEWEST_FIRST));
         List<String> newestFirst = able.stream().map(Snapshot::id).toList();
-        return new SetProof(
-                true, newestFirst, against, able.isEmpty() ? "" : able.get(0).data().token());
+        Map<String, Content> contents = new HashMap<>();
+        able.forEach(s -> contents.put(s.id(), content(Content.Kind.SOUND, s.data())));
+        String token = able.isEmpty() ? "" : able.get(0).data().token();
+        SetProof proof = new SetProof(true, newestFirst, against, token, contents).of(set);
+        isAnyRefuted |= proof.refutes(set);
+        return proof;
     }
 
     /** Of the copies of one member's volume, that with the newest log. */
@@ -336,6 +344,9 @@ final class Commands {
     // ---- the commands
 
     private Answer verify() {
+        if (options.containsKey("--wait")) {
+            account.pass(Duration.parse("PT" + options.get("--wait")));
+        }
         Facts facts = facts();
         List<EtcdCluster> judged = QuorumJudgement.judge(facts, C, Optional.empty(), etcds);
         problems.addAll(Findings.of(judged, etcds, facts));

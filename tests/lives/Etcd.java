@@ -195,17 +195,18 @@ final class Etcd {
     /** A leader can only commit its first entry with a quorum of members that follow it. */
     private boolean begin(Account account, Volume leader, List<Volume> members) {
         int followers = 0;
+        int known = 0; // Members that went back in time know nothing of later terms.
         for (Volume volume : members) {
             boolean isVoter =
                     leader.data.members().containsValue(volume.data.id())
                             && areConnected(account, leader, volume);
             followers += isVoter && volume.data.canFollow(leader.data) ? 1 : 0;
-            term = Math.max(term, volume.data.log().get(volume.data.log().size() - 1).term());
+            known = Math.max(known, volume.data.term());
         }
         if (followers < leader.data.quorum()) {
             return false;
         }
-        term++;
+        term = known + 1;
         token = leader.data.token();
         serving.add(leader.id);
         List<Write> log = new ArrayList<>(leader.data.log());

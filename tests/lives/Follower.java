@@ -20,6 +20,9 @@ final class Follower {
     /** With these codes a report says that writes are given up. */
     private static final Set<String> GIVEN_UP = Set.of("OVERRIDDEN", "GIVEN_UP", "NEWEST_SET");
 
+    private static final Set<String> OF_DATA =
+            Set.of("NO_FILE_SYSTEM", "MEMBERS_MIXED", "MEMBER_REPLACED");
+
     private final Life life;
     private final Account account;
     private final Map<String, Set<Write>> left = new TreeMap<>();
@@ -72,6 +75,9 @@ final class Follower {
         String line = first;
         for (int n = 0; n < MOST_LINES; n++) {
             Answer answer = paste(line);
+            if (n > 0 && isRefusedForeseeably(line, answer)) {
+                life.wrong.add("refused: " + general(line) + ", " + answer.refusal());
+            }
             if (line.startsWith(Commands.VERIFY)) {
                 List<String> wrong = new Restart(account).against(account, answer);
                 life.wrong.addAll(wrong);
@@ -103,6 +109,13 @@ final class Follower {
             }
         }
         life.fail("next: no end, " + general(line));
+    }
+
+    /** What the snapshots of a set hold is first seen by the command that is to restore it. */
+    private static boolean isRefusedForeseeably(String line, Answer answer) {
+        boolean isRefused = !answer.refusal().isEmpty() && !answer.refusal().equals("killed");
+        boolean isByData = line.contains("--set") && !Collections.disjoint(answer.said(), OF_DATA);
+        return isRefused && !isByData;
     }
 
     /** A line may be needed once more where volumes have changed since. */

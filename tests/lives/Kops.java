@@ -48,31 +48,40 @@ final class Kops {
         return tags;
     }
 
-    /** Gives the members that got a blank volume, or why kops stopped. */
+    /**
+     * Gives the members that got a blank volume, and what failed. Each volume is a task, and one
+     * that fails keeps no other from running (kops 268927e, upup/pkg/fi/executor.go).
+     */
     String update() {
         account.groups.values().forEach(group -> group.wanted = 1);
-        List<String> made = new ArrayList<>();
+        List<String> told = new ArrayList<>();
         for (String etcd : account.etcds.keySet()) {
             for (String member : account.members()) {
-                Map<String, String> tags = tags(Account.CLUSTER, etcd, member, account.members());
-                String zone = account.groups.get(member).zone;
-                List<Volume> found = find(tags);
-                if (found.size() > 1) {
-                    return "found multiple Volumes with name: " + tags.get("Name");
-                }
-                if (found.isEmpty()) {
-                    Volume blank = account.make(zone, "", tags);
-                    account.terraform.computeIfPresent(tags.get("Name"), (name, id) -> blank.id);
-                    made.add(etcd + "/" + member);
-                } else if (!found.get(0).zone.equals(zone)) {
-                    return "cannot change field AvailabilityZone of " + tags.get("Name");
-                } else {
-                    found.get(0).tags.clear();
-                    found.get(0).tags.putAll(tags);
-                }
+                told.add(update(etcd, member));
             }
         }
-        return made.isEmpty() ? "" : "makes " + String.join(" ", made);
+        told.removeIf(String::isEmpty);
+        return String.join(", ", told);
+    }
+
+    private String update(String etcd, String member) {
+        Map<String, String> tags = tags(Account.CLUSTER, etcd, member, account.members());
+        String zone = account.groups.get(member).zone;
+        List<Volume> found = find(tags);
+        if (found.isEmpty()) {
+            Volume blank = account.make(zone, "", tags);
+            account.terraform.computeIfPresent(tags.get("Name"), (name, id) -> blank.id);
+            return "makes " + etcd + "/" + member;
+        }
+        if (found.size() > 1) {
+            return "finds several volumes of " + etcd + "/" + member;
+        }
+        if (!found.get(0).zone.equals(zone)) {
+            return "cannot change the zone of " + etcd + "/" + member;
+        }
+        found.get(0).tags.clear();
+        found.get(0).tags.putAll(tags);
+        return "";
     }
 
     private List<Volume> find(Map<String, String> tags) {
