@@ -143,11 +143,34 @@ class LivesTest {
                     5023271 | home     | a member of events has moved to a node that main lacks
                     5028069 | decision | blank volumes on nodes have lost their etcd tags
                     3008454 | home     | the etcd tag is lost, and the Name ends with a blank
+                    3003160 | decision | nothing but the other members tells the zone of a member
+                    5031147 | decision | the only volume that is left is a clone in another zone
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);
         assertEquals(List.of(), life.faults(), what);
         assertTrue(life.toString().contains(end), life.toString());
+    }
+
+    /** In these lives a verdict is wrong where only the data could tell. The lines do no harm. */
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    3002033 | the member went on without the volume that gets its tags back
+                    3020588 | two volumes of one zone were given up, and have tags again
+                    5006913 | Terraform has not told a serving member that it is the only one
+                    5009088 | a survivor knows more members than the set and its tags
+                    5024063 | two sets hold a member that has rejoined since
+                    5027941 | a node runs an old clone of events, and main lacks its nodes
+                    """)
+    void a_wrong_verdict_leads_to_no_loss_and_in_no_circle(long seed, String what) {
+        for (String fault : Lives.from(seed, 1).faults()) {
+            assertTrue(
+                    fault.startsWith("verdict: ") || fault.startsWith("home: "),
+                    what + "\n" + fault);
+        }
     }
 
     /**

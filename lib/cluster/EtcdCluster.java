@@ -195,7 +195,7 @@ public record EtcdCluster(
 
     /**
      * Whether a running node holds the volume beside a quorum of other members. That quorum fills
-     * it, if it is blank or behind.
+     * it, if it is blank or has only missed some writes.
      */
     public boolean isFilled(Claim claim, Facts facts) {
         boolean isHeld = facts.runningHolderOf(claim.volume()).isPresent();

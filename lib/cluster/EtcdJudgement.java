@@ -288,7 +288,7 @@ final class EtcdJudgement {
                     facts.holderOf(volume).isPresent() && !ledger.nodes().holds(volume);
             boolean mayBeTaken = !volume.isInError() && !isOnOtherMachine;
             if (isOfRemoved && mayBeTaken && ledger.isFoundByNodes(volume, etcd)) {
-                left.merge(claim.volume().zone(), 1, Integer::sum);
+                left.merge(volume.zone(), 1, Integer::sum);
             }
         }
         int displaced = 0;

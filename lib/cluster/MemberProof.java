@@ -71,8 +71,7 @@ final class MemberProof {
         }
         Optional<List<String>> most = majority(held);
         if (most.isEmpty()) {
-            return read.filter(members -> isListedByQuorum(members.names()))
-                    .orElseGet(() -> unproven(Known.DISPUTED, List.of()));
+            return unproven(Known.DISPUTED, List.of());
         }
         Set<List<String>> later = writtenLater(most.get());
         boolean isQuorum = held.size() > most.get().size() / 2;

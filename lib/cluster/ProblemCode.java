@@ -164,7 +164,7 @@ public enum ProblemCode implements ReportCode {
             "make a volume from it, and mount the volume read-only"),
     DATA_UNREAD("the data of a volume or of a snapshot was not read; the judgement goes on without",
             "take a set with snapshot-all, and allow ebs:ListSnapshotBlocks and ebs:GetSnapshotBlock"),
-    MEMBERS_MIXED("the snapshots are of several etcd clusters, or of one member twice, or of another member than their tags say",
+    MEMBERS_MIXED("the snapshots are of several etcd clusters, or of one member twice, or of other members than their tags say",
             "inspect the snapshots of one etcd cluster together, each member once"),
     EXPORT_BEHIND("the backup lacks entries that the log of the member has",
             "name an etcd of the same minor version, which reads the log: --replay-with FILE"),

@@ -115,7 +115,7 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
     /** Whether nodes may have gone on with what a removed member left. Only the data tells, which is read in snapshots. */
     private static boolean mayHaveServed(Volume left, EtcdCluster etcd, Facts facts) {
         boolean isAmongMembers = etcd.members().stream().anyMatch(member -> member.zone().equals(left.zone()));
-        return isAmongMembers && etcd.running(facts).isEmpty() ;
+        return isAmongMembers && etcd.running(facts).isEmpty();
     }
 
     /** The snapshot that stands for each source: of several snapshots of one volume, the earliest that did not fail. */
