@@ -66,7 +66,8 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
      * @param survivors what the volumes hold
      */
     public SetProof beside(List<Content> survivors, SnapshotSet set) {
-        if (!cluster.isEmpty() && !survivors.stream().map(Content::cluster).allMatch(cluster::equals)) {
+        boolean isAnyOfAnother = survivors.stream().anyMatch(survivor -> !survivor.cluster().equals(cluster));
+        if (!cluster.isEmpty() && isAnyOfAnother) {
             return mixed(set, "the snapshot has data of the etcd cluster " + cluster
                     + ", and a volume that is left has data of another one");
         }
