@@ -114,8 +114,9 @@ public final class CopySnapshots extends PlannedCommand {
         Ec2Queries queriesThere = new Ec2Queries(there);
         Facts facts = queries().facts();
         String cluster = clusters(facts).get(0);
-        mustHaveTrace(facts, cluster, () -> queries().snapshotsOfCluster(cluster));
-        List<SnapshotSet> sets = toCopy(queries().snapshotsOfCluster(cluster), cluster, here.region());
+        List<Snapshot> snapshots = queries().snapshotsOfCluster(cluster);
+        mustHaveTrace(facts.withSnapshots(snapshots), cluster);
+        List<SnapshotSet> sets = toCopy(snapshots, cluster, here.region());
         String source = sets.get(0).set();
         report().sets(sets);
         List<String> zones = queriesThere.zones();

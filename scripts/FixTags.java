@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 
 import ec2.Ec2Writer;
@@ -109,18 +108,19 @@ public final class FixTags extends PlannedCommand {
             throw refuseForWantOfVolumes();
         }
         inspection.begin(connection(), console(), report(), true);
-        Facts facts = inspection.withContents(withRecords(seen, List.of(cluster)), List.of(cluster), etcds(), queries());
+        Facts facts = inspection.withContents(queries().withAllOf(List.of(cluster), seen), List.of(cluster), etcds(),
+                queries());
         member = meantMember(member, facts, cluster);
         if (volume != null && facts.volume(volume).isEmpty()) {
             throw refuseUnseen(facts, cluster);
         }
         if (retire) {
-            return retire(facts.withSnapshots(queries().snapshotsOfCluster(cluster)), cluster);
+            return retire(facts, cluster);
         }
 
         TagFixes fixes = fixes(facts, cluster);
         count(facts, fixes);
-        Lookout lookout = new Lookout(queries(), facts, followed(facts, cluster));
+        Lookout lookout = new Lookout(queries(), facts, volume == null ? Set.of() : Set.of(volume));
         TagChanger tags = new TagChanger(lookout, new Ec2Writer(connection()));
         Function<Facts, Proposal> again = now -> Proposals.ofTags(fixes(now, cluster));
         return carryOut(Proposals.ofTags(fixes), again, lookout, tags, ended -> tell(cluster, facts, fixes, ended));
@@ -143,13 +143,6 @@ public final class FixTags extends PlannedCommand {
         return refuse(List.of(Problem.error(ProblemCode.VOLUME_UNSEEN, volume, "the region shows no such volume",
                 "the etcd volumes of " + cluster + ": " + volumes.nearestInWords(volume))),
                 commandLine("verify-quorum-volumes", "--cluster", cluster));
-    }
-
-    /** The volumes that must be seen at each look, though no tag may tell of them. */
-    private Set<String> followed(Facts facts, String cluster) {
-        Set<String> followed = new TreeSet<>(volume == null ? Set.of() : Set.of(volume));
-        new Clusters(facts).volumes(cluster).forEach(each -> followed.add(each.id()));
-        return followed;
     }
 
     /** What proves the fixes, and what remains to be done. */

@@ -190,20 +190,19 @@ public final class RestoreVolume extends PlannedCommand {
         Facts seen = queries().facts();
         inspection.begin(connection(), console(), report(), true);
         List<String> clusters = clusters(seen);
-        if (snapshot == null) { // Another tool's snapshot may be all that is left of a cluster.
-            mustHaveTrace(seen, cluster, () -> queries().snapshotsOfCluster(cluster));
+        Facts all = queries().withAllOf(clusters, seen);
+        if (snapshot == null) { // A snapshot without tags may be all that is left of a cluster.
+            mustHaveTrace(all, cluster);
         }
-        Facts facts = inspection.withContents(withTroubles(seen, clusters, queries()::impaired), clusters, etcds(),
+        Facts facts = inspection.withContents(withTroubles(all, clusters, queries()::impaired), clusters, etcds(),
                 queries());
         deleted(facts, cluster);
         return rollback == null ? restore(facts) : rollBack(facts);
     }
 
     /** Looks at the snapshots, chooses what is restored from what, and shows the plan or carries it out. */
-    private Outcome restore(Facts seen) {
-        List<Snapshot> snapshots = queries().snapshotsByAnyone(cluster);
-        Facts facts = seen.withSnapshots(snapshots);
-        List<SnapshotSet> sets = SnapshotSets.withOtherTools(cluster, snapshots, facts);
+    private Outcome restore(Facts facts) {
+        List<SnapshotSet> sets = SnapshotSets.withOtherTools(cluster, facts.snapshots().values(), facts);
         set = meantSet(set, cluster, sets.stream().map(SnapshotSet::set));
         member = meantMember(member, facts, cluster);
         Optional<Snapshot> one = snapshot == null ? Optional.empty() : Optional.of(namedSnapshot());

@@ -117,8 +117,8 @@ public final class SnapshotAll extends OpsCommand {
         Admission admission = new Admission(queries(), isLate, this::say);
         Facts seen = queries().facts();
         List<String> clusters = clusters(seen);
-        clusters.forEach(c -> mustHaveTrace(seen, c, () -> queries().snapshotsOfCluster(c)));
         Clusters index = new Clusters(withRecords(seen, clusters));
+        clusters.forEach(c -> mustHaveTrace(index.facts(), c));
         List<OfCluster> all = new ArrayList<>();
         try {
             for (String cluster : clusters) {

@@ -38,7 +38,6 @@ import cluster.Volume;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.QuorumJudgement;
-import cluster.Reason;
 import cluster.Verdict;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -103,9 +102,9 @@ public final class VerifyQuorumVolumes extends OpsCommand {
         if (clusters.isEmpty()) {
             throw refuseForOtherRegions();
         }
-        clusters.forEach(c -> mustHaveTrace(seen, c, () -> queries().snapshotsOfCluster(c)));
-        inspection.begin(connection(), console(), report(), true);
         Facts recorded = withRecords(seen, clusters);
+        clusters.forEach(c -> mustHaveTrace(recorded, c));
+        inspection.begin(connection(), console(), report(), true);
         Facts facts = inspection.withContents(withTroubles(recorded, clusters, impaired), clusters, etcds(),
                 queries());
         Clusters ofAll = new Clusters(facts);
@@ -122,19 +121,12 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             if (judged.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY)) {
                 deleted(judged, cluster);
             }
-            if (judged.stream().anyMatch(e -> !isAtHome(e, told))) {
+            if (judged.stream().anyMatch(e -> !e.isAtHome(told))) {
                 wayHome(told, cluster, stores.again(), List.of());
             }
         }
         count(facts, clusters, all);
         return all.stream().map(EtcdCluster::verdict).max(Comparator.naturalOrder()).map(Outcome::of).orElse(Outcome.LOST);
-    }
-
-    /** Sound volumes serve nobody while no node holds them. */
-    private static boolean isAtHome(EtcdCluster etcd, Facts facts) {
-        return etcd.verdict() == Verdict.HEALTHY
-                && etcd.nearMisses().stream().noneMatch(claim -> claim.has(Reason.Code.LEFT_OVER)) // a node may take it
-                && etcd.running(facts).size() == etcd.members().size();
     }
 
     /** Where no cluster is, nothing is known of any etcd. The line looks into every region. */

@@ -139,7 +139,7 @@ public final class VerifySnapshots extends OpsCommand {
         List<String> clusters = clusters(seen);
         List<Snapshot> snapshots = queries().snapshotsOfSets(isNamed ? Optional.of(clusters.get(0)) : Optional.empty());
         List<Snapshot> ofNamed = isNamed ? snapshots : List.of();
-        clusters.forEach(c -> mustHaveTrace(seen, c, () -> ofNamed));
+        clusters.forEach(c -> mustHaveTrace(seen.withSnapshots(ofNamed), c));
         Clusters index = new Clusters(seen.withSnapshots(snapshots));
         Instant now = console().time().instant();
         checkClock(snapshots, now);

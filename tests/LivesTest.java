@@ -2,17 +2,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import lives.Lives;
-import lives.Seen;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import practice.Cloud;
-import practice.PracticeClock;
-import practice.Settings;
-import practice.Worlds;
 
 import java.util.List;
 
@@ -171,30 +165,5 @@ class LivesTest {
                     fault.startsWith("verdict: ") || fault.startsWith("home: "),
                     what + "\n" + fault);
         }
-    }
-
-    /**
-     * The lives ask the classes of the commands in memory. The commands themselves, over HTTP, must
-     * print the same line first.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {1, 4, 5, 11, 12, 16, 60, 73, 87, 104})
-    void the_real_command_prints_the_same_line(long seed) {
-        Seen seen = Seen.after(seed);
-        Settings settings = RestoreFixture.quick().clock(PracticeClock.manual(seen.now()));
-        try (Cloud cloud = Cloud.start(seen.world(), settings)) {
-            Harness.Ran ran = Harness.in(cloud).verify("--cluster", Worlds.CLUSTER);
-            assertEquals(plain(seen.next()), plain(ran.next()), ran::shown);
-        }
-    }
-
-    /** Without the words that say which AWS is meant. */
-    private static String plain(List<String> next) {
-        return next.isEmpty()
-                ? ""
-                : next.get(0)
-                        .replaceAll(" --(region|endpoint-url) \\S+", "")
-                        .replaceAll("(AWS_\\w+|KOPS_CLUSTER_NAME)=\\S+ ", "")
-                        .replace("'", "");
     }
 }

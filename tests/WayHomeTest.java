@@ -235,7 +235,6 @@ class WayHomeTest {
                         facts.withContents(contents),
                         CLUSTER,
                         Set.of(),
-                        List.copyOf(snapshots.values()),
                         Optional.empty(),
                         !contents.isEmpty(),
                         set -> SetProof.UNREAD,

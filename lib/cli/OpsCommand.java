@@ -208,13 +208,13 @@ public abstract class OpsCommand extends ReportingCommand {
     }
 
     /**
-     * Of a cluster that was named, something must be left: a volume, a node or a snapshot of a set. Else the name or the region is
+     * Of a cluster that was named, something must be left: a volume, a node or a snapshot that names it. Else the name or the region is
      * wrong, and nothing is known of any etcd.
      */
-    protected final void mustHaveTrace(Facts facts, String cluster, Supplier<List<Snapshot>> snapshots) {
+    protected final void mustHaveTrace(Facts facts, String cluster) {
         boolean isSeen = seenClusters.contain(cluster)
                 || facts.instances().values().stream().anyMatch(node -> Clusters.isNodeOf(cluster, node));
-        if (!isSeen && snapshots.get().isEmpty()) {
+        if (!isSeen && new Clusters(facts).records(cluster).isEmpty()) {
             throw refuseForWantOfVolumes();
         }
     }
@@ -289,17 +289,20 @@ public abstract class OpsCommand extends ReportingCommand {
         return facts.withTroubles(troubles);
     }
 
-    /** The facts with all that snapshots recorded of these clusters, where it may tell more. Few accounts need this call. */
+    /**
+     * The facts with all nodes and snapshots of those clusters in which anything is amiss. Every command looks so far, or it would
+     * refuse a line that another one has tried. Healthy clusters need no call for it. Only snapshots may be left of events.
+     */
     protected final Facts withRecords(Facts facts, List<String> clusters) {
         Clusters index = new Clusters(facts);
-        Facts all = facts;
+        List<String> amiss = new ArrayList<>();
         for (String cluster : clusters) {
             List<EtcdCluster> judged = QuorumJudgement.judge(index, cluster, generation(), Set.of());
-            if (judged.stream().anyMatch(EtcdCluster::mayRecordsTell)) {
-                all = all.withSnapshots(queries().snapshotsOfCluster(cluster));
+            if (judged.size() < 2 || !judged.stream().allMatch(etcd -> etcd.isAtHome(facts))) {
+                amiss.add(cluster);
             }
         }
-        return all;
+        return amiss.isEmpty() ? facts : queries().withAllOf(amiss, facts);
     }
 
     /** The age of a set is told by this machine's clock. */
@@ -418,8 +421,8 @@ public abstract class OpsCommand extends ReportingCommand {
      * @param done the changes that this command has just made
      */
     protected final void wayHome(Facts facts, String cluster, List<String> store, List<PlannedChange> done) {
-        Account account = new Account(queries().withNodes(facts), cluster, etcds(), queries().snapshotsByAnyone(cluster),
-                generation(), given().containsKey("--inspect"), this::known, console().time().instant());
+        Account account = new Account(facts, cluster, etcds(), generation(),
+                given().containsKey("--inspect"), this::known, console().time().instant());
         StepLines lines = new StepLines(aws, console().env(), cluster);
         List<WayStep> way = new ArrayList<>();
         List<Step> steps = WayHome.from(account, done, WayHome.MOST_STEPS);

@@ -145,7 +145,8 @@ public abstract class PlannedCommand extends OpsCommand {
             return;
         }
         try {
-            wayHome(facts, cluster, List.of(), done);
+            // Nodes may have come or gone while the changes were made.
+            wayHome(done.isEmpty() ? facts : queries().withNodes(facts), cluster, List.of(), done);
         } catch (AwsFailure unseen) {
             report().next(commandLine("verify-quorum-volumes", "--cluster", cluster));
         }

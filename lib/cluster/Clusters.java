@@ -143,6 +143,18 @@ public final class Clusters {
         return records.getOrDefault(cluster, List.of());
     }
 
+    /** The ids of the volumes that the cluster has, of those that they were made of, and of all that snapshots recorded. */
+    public SortedSet<String> everHad(String cluster) {
+        SortedSet<String> ids = new TreeSet<>();
+        records(cluster).forEach(record -> ids.add(SnapshotRecord.sourceVolume(record)));
+        for (Volume volume : volumes(cluster)) {
+            ids.add(volume.id());
+            facts.originOf(volume).ifPresent(origin -> ids.add(SnapshotRecord.sourceVolume(origin)));
+        }
+        ids.remove(SnapshotRecord.OF_COPY);
+        return ids;
+    }
+
     /**
      * The etcd clusters that sets have snapshots of. Where there is no set, those of which anybody took snapshots. A set that was
      * taken after a loss lacks what was lost. So an etcd cluster is forgotten only after a week of such sets, and events never, since
@@ -248,7 +260,15 @@ public final class Clusters {
 
     /** kops tags the Auto Scaling group of control-plane nodes with a role key: `master` until 1.25, both since. */
     public static boolean isNodeOf(String cluster, Instance instance) {
-        Map<String, String> tags = instance.tags();
+        return areOfNode(cluster, instance.tags());
+    }
+
+    /** Tools that put a clone in the place of a volume give it the tags of the node. So does EC2 with the node's own disk. */
+    public static boolean hasTagsOfNode(String cluster, Volume volume) {
+        return areOfNode(cluster, volume.tags()) && !isEtcd(volume);
+    }
+
+    private static boolean areOfNode(String cluster, Map<String, String> tags) {
         boolean named = cluster.equals(tags.get(LiveTags.KUBERNETES_CLUSTER))
                 || tags.containsKey(LiveTags.clusterKey(cluster));
         return hasRole(tags) && named;

@@ -172,12 +172,11 @@ public record EtcdCluster(
         return (int) members.stream().filter(Member::counted).count();
     }
 
-    /**
-     * Whether snapshots that were not read may tell who the members are, or where the volume of one
-     * of them is.
-     */
-    public boolean mayRecordsTell() {
-        return verdict == Verdict.AMBIGUOUS || members.stream().anyMatch(m -> m.claims().isEmpty());
+    /** Whether every member counts and runs, and no node could take what a removed one has left. */
+    public boolean isAtHome(Facts facts) {
+        return verdict == Verdict.HEALTHY
+                && nearMisses.stream().noneMatch(claim -> claim.has(Reason.Code.LEFT_OVER))
+                && running(facts).size() == members.size();
     }
 
     /** The members whose only volume a running node of the cluster holds. */

@@ -24,6 +24,8 @@ public record SnapshotRecord(
     public static final String SET_NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
     /** A volume that is still there after this time is in use: no cluster is without its API for so long unseen. */
     public static final Duration SETTLED = Duration.ofDays(7);
+    /** What EC2 names as the volume of a copied snapshot. */
+    static final String OF_COPY = "vol-ffffffff";
     private static final Set<String> WHOLE = Set.of(OwnTags.SET, OwnTags.CLUSTER, OwnTags.ETCD, OwnTags.MEMBER, OwnTags.MEMBERS,
             OwnTags.ZONE, OwnTags.SOURCE_VOLUME);
     private static final Set<String> BESIDE = Set.of(OwnTags.STATE, OwnTags.SOURCE_START_AT, OwnTags.MAYBE_EMPTY, OwnTags.AT_REST);
@@ -109,7 +111,7 @@ public record SnapshotRecord(
 
     /** Whether the snapshot is a copy without a record of the moment of its data, which is before the StartTime of the copy. */
     public static boolean hidesItsAge(Snapshot snapshot) {
-        return snapshot.volume().equals("vol-ffffffff")
+        return snapshot.volume().equals(OF_COPY)
                 && startAt(snapshot.tags(), Instant.MAX).equals(Instant.MAX);
     }
 

@@ -41,8 +41,6 @@ import cluster.EtcdTag;
 import cluster.LiveTags;
 import cluster.OwnTags;
 import cluster.SnapshotRecord;
-import sets.SnapshotSet;
-import sets.SnapshotSets;
 
 /** The one class that reads EC2. Every list is read to its last page. */
 public final class Ec2Queries {
@@ -352,23 +350,33 @@ public final class Ec2Queries {
                 filter("tag:" + OwnTags.CLUSTER, List.of(cluster)));
     }
 
+    /** The facts with all that EC2 can tell of these clusters: their nodes, and their snapshots. */
+    public Facts withAllOf(List<String> clusters, Facts facts) {
+        Facts all = withNodes(facts);
+        for (String cluster : clusters) {
+            all = withSnapshots(all, cluster);
+        }
+        return all;
+    }
+
     /**
-     * The same, and what other tools took since of the same volumes. Where there is no set, the tags tell that other tools
-     * copied from the volumes.
+     * The facts with every snapshot that may hold data of the cluster, whoever took it. Its tags tell, or it is of a volume that
+     * the cluster has or had, or a volume was made from it.
      */
-    public List<Snapshot> snapshotsByAnyone(String cluster) {
-        List<Snapshot> own = snapshotsOfCluster(cluster);
-        if (own.isEmpty()) {
-            return described("describing the snapshots that name " + cluster, List.of("self"),
-                    filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)), filter("tag-key", List.of(EtcdTag.key("*"))));
+    private Facts withSnapshots(Facts facts, String cluster) {
+        Supplier<List<Snapshot>> tagged = Connection.beside(() -> described("describing the snapshots that name " + cluster,
+                List.of("self"), filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)),
+                filter("tag-key", List.of(EtcdTag.key("*")))));
+        Facts recorded = facts.withSnapshots(snapshotsOfCluster(cluster)).withSnapshots(tagged.get());
+        Set<String> origins = new TreeSet<>();
+        for (Volume volume : facts.volumes()) {
+            if (Clusters.hasTagsOfNode(cluster, volume) && volume.snapshot().startsWith("snap-")) {
+                origins.add(volume.snapshot());
+            }
         }
-        Set<String> sources = new TreeSet<>();
-        for (SnapshotSet set : SnapshotSets.newest(SnapshotSets.of(cluster, own))) {
-            set.parts().forEach(part -> sources.add(part.sourceVolume()));
-        }
-        Map<String, Snapshot> all = byId(own, Snapshot::id);
-        snapshotsOfVolumes(sources).forEach(snapshot -> all.putIfAbsent(snapshot.id(), snapshot));
-        return List.copyOf(all.values());
+        origins.removeAll(recorded.snapshots().keySet());
+        Facts all = recorded.withSnapshots(snapshots(origins));
+        return all.withSnapshots(snapshotsOfVolumes(new Clusters(all).everHad(cluster)));
     }
 
     /** Those of the snapshots that the account may copy: its own, and others' that are shared with it. */

@@ -3,6 +3,7 @@ package ec2;
 import java.util.Set;
 import java.util.TreeSet;
 
+import cluster.Clusters;
 import cluster.Facts;
 import cluster.Volume;
 import cluster.VolumeName;
@@ -25,6 +26,10 @@ public final class Lookout {
         this.queries = queries;
         this.followed = new TreeSet<>(also);
         this.seen = first;
+        Clusters clusters = new Clusters(first);
+        for (String cluster : clusters.names()) {
+            clusters.volumes(cluster).forEach(volume -> followed.add(volume.id())); // some have no tag that says etcd
+        }
         follow();
     }
 

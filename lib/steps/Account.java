@@ -18,6 +18,7 @@ import sets.SnapshotSet;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ import java.util.function.Function;
 /**
  * A kops cluster at one point of the way: as EC2 shows it, or as the steps before have left it.
  *
- * @param snapshots all that were recorded for the cluster
+ * @param facts with all snapshots of the cluster
  * @param etcds the etcd clusters that are meant; empty: all
  * @param asked the generation whose readers must be satisfied; empty: the newest that shows
  * @param isRead whether the data on the volumes was read, as far as a snapshot shows it
@@ -37,14 +38,17 @@ public record Account(
         Facts facts,
         String cluster,
         Set<String> etcds,
-        List<Snapshot> snapshots,
         Optional<Generation> asked,
         boolean isRead,
         Function<SnapshotSet, SetProof> proofs,
         Instant now) {
 
     Account with(Facts changed) {
-        return new Account(changed, cluster, etcds, snapshots, asked, isRead, proofs, now);
+        return new Account(changed, cluster, etcds, asked, isRead, proofs, now);
+    }
+
+    Collection<Snapshot> snapshots() {
+        return facts.snapshots().values();
     }
 
     QuorumJudgement judgement() {

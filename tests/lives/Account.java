@@ -200,6 +200,29 @@ final class Account {
                 || tags.keySet().stream().anyMatch(key -> key.contains("k8s.io/etcd/"));
     }
 
+    /**
+     * The snapshots to which anything in EC2 leads: a tag, a volume that is there, or another
+     * snapshot of their volume. A region has too many others to ask for them all.
+     */
+    List<Snapshot> traceable() {
+        Set<String> known = new HashSet<>(volumes.keySet());
+        Set<String> origins = new HashSet<>();
+        volumes.values().forEach(volume -> origins.add(volume.snapshot));
+        List<Snapshot> found = new ArrayList<>();
+        List<Snapshot> others = new ArrayList<>();
+        for (Snapshot snapshot : snapshots.values()) {
+            Map<String, String> tags = snapshot.tags();
+            boolean isTagged = isOfEtcd(tags) || tags.containsKey("etcd-ops/cluster");
+            (isTagged || origins.contains(snapshot.id()) ? found : others).add(snapshot);
+        }
+        for (Snapshot snapshot : found) {
+            known.add(snapshot.tags().getOrDefault("etcd-ops/source-volume", snapshot.volume()));
+        }
+        others.removeIf(snapshot -> !known.contains(snapshot.volume()));
+        found.addAll(others);
+        return found;
+    }
+
     /** Whether all members of an etcd cluster serve. */
     boolean isWhole(String etcd) {
         return etcds.get(etcd).serving(this).containsAll(members());

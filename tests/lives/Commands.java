@@ -145,7 +145,7 @@ final class Commands {
             }
         }
         Map<String, cluster.Snapshot> snapshots = new HashMap<>();
-        for (Snapshot s : account.snapshots.values()) {
+        for (Snapshot s : account.traceable()) {
             snapshots.put(
                     s.id(),
                     new cluster.Snapshot(
@@ -492,7 +492,6 @@ final class Commands {
 
     /** What is printed as the next line, also after a command that was a step or was refused. */
     private List<String> wayHome(Facts facts, List<PlannedChange> done) {
-        List<cluster.Snapshot> snapshots = List.copyOf(facts.snapshots().values());
         List<String> lines = new ArrayList<>();
         for (Step step :
                 WayHome.from(
@@ -500,7 +499,6 @@ final class Commands {
                                 facts,
                                 C,
                                 etcds,
-                                snapshots,
                                 Optional.empty(),
                                 options.containsKey("--inspect"),
                                 this::known,

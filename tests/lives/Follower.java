@@ -166,6 +166,9 @@ final class Follower {
         if (!line.startsWith("./jbang ")) {
             throw new Wrong("next: nobody knows this line, " + general(line));
         }
+        if (line.equals(Commands.VERIFY)) {
+            life.beforeLook.accept(account);
+        }
         boolean isVerify = line.startsWith(Commands.VERIFY);
         Answer answer = Commands.run(account, line, isVerify ? Commands.ALL : changes);
         if (!isVerify) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** A cluster from its first start to the last line that somebody pastes. */
 final class Life {
@@ -19,9 +20,13 @@ final class Life {
     /** How it ended; empty as long as it goes on. */
     String end = "";
 
+    /** Gets the account before each look that reads no data. */
+    final Consumer<Account> beforeLook;
+
     private int sets;
 
-    private Life(Plot plot) {
+    private Life(Plot plot, Consumer<Account> beforeLook) {
+        this.beforeLook = beforeLook;
         account = new Account(plot.members());
         story.add(
                 "a cluster of " + account.members() + (plot.isTerraform() ? " of Terraform" : ""));
@@ -38,7 +43,11 @@ final class Life {
     }
 
     static Life of(Plot plot) {
-        Life life = new Life(plot);
+        return of(plot, account -> {});
+    }
+
+    static Life of(Plot plot, Consumer<Account> beforeLook) {
+        Life life = new Life(plot, beforeLook);
         try {
             for (Event event : plot.events()) {
                 if (life.goesOn()) {
