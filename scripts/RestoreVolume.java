@@ -202,7 +202,7 @@ public final class RestoreVolume extends PlannedCommand {
 
     /** Looks at the snapshots, chooses what is restored from what, and shows the plan or carries it out. */
     private Outcome restore(Facts facts) {
-        List<SnapshotSet> sets = SnapshotSets.withOtherTools(cluster, facts.snapshots().values(), facts);
+        List<SnapshotSet> sets = SnapshotSets.withOtherTools(cluster, facts, Optional.ofNullable(set));
         set = meantSet(set, cluster, sets.stream().map(SnapshotSet::set));
         member = meantMember(member, facts, cluster);
         Optional<Snapshot> one = snapshot == null ? Optional.empty() : Optional.of(namedSnapshot());

@@ -139,6 +139,32 @@ class LivesTest {
                     3008454 | home     | the etcd tag is lost, and the Name ends with a blank
                     3003160 | decision | nothing but the other members tells the zone of a member
                     5031147 | decision | the only volume that is left is a clone in another zone
+                    7040562 | home     | the newest set is of an unused clone
+                    7002741 | home     | the newest data is on a clone that another machine holds
+                    7058091 | home     | the only data that is newer than the set is on retired volumes
+                    7022946 | home     | a node runs an old copy beside the clone with the data, and another node waits
+                    7025824 | decision | the same, and only a tag is missing for a quorum
+                    7041915 | decision | two nodes run copies of one member
+                    7060939 | home     | a node has gone on with a copy, and no quorum serves
+                    7082942 | home     | a set of another tool has another name for one etcd cluster
+                    7000168 | home     | a zone has fewer nodes than members in the set
+                    3001103 | zone     | the newest log is of a member without a node
+                    7014198 | home     | a quorum fills a blank volume without tags
+                    7071093 | home     | the node that seems to wait runs a volume without tags
+                    7020700 | home     | an old clone in another zone is all that is left
+                    7002865 | home     | a node holds a clone, and runs another member
+                    7004170 | home     | nodes of one zone take two empty volumes at once
+                    7000866 | home     | a volume that was left behind has the tag of another member
+                    7008944 | decision | only the volumes of removed members are older than a blank one
+                    9008079 | home     | a node runs a blank volume without tags beside the clone with the data
+                    7016605 | home     | a volume that was left behind is saved before it has tags
+                    7018638 | home     | a node has gone on with the copy of what another machine holds
+                    7049474 | home     | a node holds an outdated clone beside the volume that it runs
+                    7024119 | home     | the list in the only tag that is left is mistyped
+                    7002788 | home     | blank members are no quorum that others could join
+                    7005231 | home     | a node holds what a removed member left, without its etcd tag
+                    9002450 | home     | a clone gets its tags beside a quorum that serves
+                    7003413 | home     | restored volumes and those that were given up are all free
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);
@@ -158,6 +184,7 @@ class LivesTest {
                     5009088 | a survivor knows more members than the set and its tags
                     5024063 | two sets hold a member that has rejoined since
                     5027941 | a node runs an old clone of events, and main lacks its nodes
+                    9006656 | the former volumes of two members that were made anew are left
                     """)
     void a_wrong_verdict_leads_to_no_loss_and_in_no_circle(long seed, String what) {
         for (String fault : Lives.from(seed, 1).faults()) {

@@ -9,6 +9,7 @@ import cluster.Generation;
 import cluster.Instance;
 import cluster.LiveTags;
 import cluster.Membership;
+import cluster.Problem;
 import cluster.Snapshot;
 import cluster.Volume;
 
@@ -16,8 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import restore.Proposals;
+
 import sets.SetProof;
 import sets.SnapshotPlan;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
 import sets.SnapshotTags;
 
 import steps.Account;
@@ -52,6 +57,24 @@ class WayHomeTest {
         restoreAll();
         MEMBERS.forEach(this::node);
         assertEquals(List.of("start_quorum i-b i-c", "start_all i-a i-b i-c"), way());
+    }
+
+    @Test
+    void a_quorum_that_has_its_nodes_waits_for_no_other_node() {
+        MEMBERS.forEach(member -> add(volume("main", member, "", 900)));
+        node("a");
+        node("b");
+        assertEquals(List.of("start_quorum i-a i-b", "start_nodes zone-c"), way());
+    }
+
+    @Test
+    void a_restore_names_the_other_volume_that_was_saved_together_with_its_own() {
+        MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
+        String twin = save(volume("main", "a", "", 700), "a", "other", 600);
+        Facts facts = new Facts(List.of(), nodes, snapshots);
+        List<SnapshotSet> sets = SnapshotSets.withOtherTools(CLUSTER, facts, Optional.empty());
+        List<Problem> said = new Proposals(facts, CLUSTER, sets).givenUp("daily");
+        assertEquals(List.of(twin), said.stream().map(Problem::resource).toList());
     }
 
     @Test

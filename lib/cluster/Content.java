@@ -93,6 +93,6 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
     public static boolean isTooEarly(Snapshot snapshot, Volume volume, Facts facts) {
         boolean isOnOtherMachine = facts.holderOf(volume).filter(holder -> !Clusters.hasRole(holder.tags())).isPresent();
         boolean isOnNode = facts.runningHolderOf(volume).isPresent() && !isOnOtherMachine;
-        return isOnNode && !volume.isAttachedSince(snapshot.startAt().minus(JOINING));
+        return isOnNode && facts.joiningSince(volume).filter(snapshot.startAt().minus(JOINING)::isAfter).isEmpty();
     }
 }

@@ -93,6 +93,25 @@ public record Facts(
         return volume.attachedTo().filter(id -> instances.get(id) == null || !instances.get(id).isOff());
     }
 
+    /**
+     * From when on a quorum may have filled the volume: since its node holds it. No command stops etcd on a volume without its tag,
+     * so that one also joins whatever starts on other nodes.
+     */
+    public Optional<Instant> joiningSince(Volume volume) {
+        if (EtcdTag.isOn(volume) || volume.attachedAt().isEmpty()) {
+            return volume.attachedAt();
+        }
+        List<String> clusters = Clusters.evidence(volume);
+        Instant since = volume.attachedAt().get();
+        for (Volume other : volumes) {
+            boolean isOfCluster = EtcdTag.isOn(other) && Clusters.evidence(other).stream().anyMatch(clusters::contains);
+            if (isOfCluster && !other.snapshot().isEmpty() && other.attachedAt().filter(since::isBefore).isPresent()) {
+                since = other.attachedAt().get();
+            }
+        }
+        return Optional.of(since);
+    }
+
     /** When a volume that is a copy of the other one was the same; empty if it is no copy of it. */
     public Optional<Instant> copiedAt(Volume copy, Volume original) {
         if (copy.snapshot().equals(original.id())) {
@@ -148,7 +167,8 @@ public record Facts(
         return !mayHaveGoneBack && contents.get(volume.id()).isBehind(contents.get(other.id()));
     }
 
-    private boolean wasOnNode(Volume volume) {
+    /** Whether a set shows it on a node. */
+    public boolean wasOnNode(Volume volume) {
         return snapshots.values().stream().anyMatch(s -> SnapshotRecord.isOfVolumeOnNode(s, volume));
     }
 

@@ -209,7 +209,9 @@ public final class Ledger {
         }
         for (Volume other : volumes) {
             boolean isOlder =
-                    facts.copiedAt(volume, other).isPresent() || facts.isSuperseded(volume, other);
+                    facts.copiedAt(volume, other).isPresent()
+                            || facts.isSuperseded(volume, other)
+                            || facts.isBehind(volume, other);
             if (isOlder && isHeldByNode(other)) {
                 return true;
             }
@@ -349,6 +351,13 @@ public final class Ledger {
         for (Volume other : volumes) {
             if (facts.isSuperseded(volume, other)
                     && (isHeldByNode(other) || !isHeldByNode(volume))) {
+                return false;
+            }
+            boolean isTakenSince =
+                    isHeldByNode(other)
+                            && other.attachedTo().equals(volume.attachedTo())
+                            && other.isAttachedAfter(volume);
+            if (isTakenSince && facts.isBehind(volume, other)) {
                 return false;
             }
         }

@@ -161,24 +161,24 @@ final class MemberProof {
         return new Members(Known.PROVEN, names, proof, List.of());
     }
 
-    /**
-     * The volumes of the cluster with a well-formed list. Where the Name is of a member that the
-     * list lacks, one of the two is mistyped.
-     */
+    /** The volumes of the cluster with a well-formed list. */
     private List<Listed> listed(String ofEtcd) {
         List<Listed> found = new ArrayList<>();
         for (Volume volume : ledger.volumes()) {
             Optional<EtcdTag> tag = EtcdTag.listed(volume, ofEtcd);
-            Optional<VolumeName> name = VolumeName.of(volume).filter(n -> n.isOf(ofEtcd, cluster));
-            boolean isMistyped =
-                    tag.isPresent()
-                            && name.filter(n -> !tag.get().members().contains(n.member()))
-                                    .isPresent();
-            if (tag.isPresent() && !isMistyped && clusters.isHome(volume, cluster)) {
+            if (tag.isPresent()
+                    && !isMistyped(volume, tag.get())
+                    && clusters.isHome(volume, cluster)) {
                 found.add(new Listed(volume, tag.get()));
             }
         }
         return found;
+    }
+
+    /** Where the Name is of a member that the list lacks, one of the two is mistyped. */
+    private boolean isMistyped(Volume volume, EtcdTag tag) {
+        Optional<VolumeName> name = VolumeName.of(volume).filter(n -> n.isOf(tag.etcd(), cluster));
+        return name.filter(n -> !tag.members().contains(n.member())).isPresent();
     }
 
     private List<Listed> listedOfEveryEtcd() {
@@ -459,7 +459,7 @@ final class MemberProof {
         SortedSet<String> named = new TreeSet<>();
         for (Volume volume : ledger.volumes()) {
             Optional<EtcdTag> tag = EtcdTag.of(volume, etcd);
-            if (tag.isPresent() && ledger.isOurs(volume, etcd)) {
+            if (tag.isPresent() && !isMistyped(volume, tag.get()) && ledger.isOurs(volume, etcd)) {
                 named.addAll(tag.get().members());
             }
             if (ledger.isNamed(volume, etcd)) {

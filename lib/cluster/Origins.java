@@ -71,6 +71,10 @@ final class Origins {
 
     private final Facts facts;
     private final Instant lastSeen;
+
+    /** Of the oldest volume that the etcd cluster has had, also if it is retired or left over. */
+    private final Instant firstMade;
+
     private final String cluster;
     private final String etcd;
 
@@ -89,6 +93,15 @@ final class Origins {
         this.untagged = untagged;
         this.facts = clusters.facts();
         this.lastSeen = clusters.lastSeen();
+        this.firstMade =
+                clusters.volumes(cluster).stream()
+                        .filter(
+                                volume ->
+                                        clusters.isHome(volume, cluster)
+                                                && Trace.of(volume).of().etcd().equals(etcd))
+                        .map(Volume::createdAt)
+                        .min(Comparator.naturalOrder())
+                        .orElse(Instant.MAX);
         this.cluster = cluster;
         this.etcd = etcd;
         for (Snapshot snapshot : clusters.records(cluster)) {
@@ -261,7 +274,8 @@ final class Origins {
      */
     private boolean isLatecomer(Origin o) {
         Instant sameRun = o.madeAt().minus(ONE_RUN);
-        return origins.stream().anyMatch(s -> s.memberSince.isBefore(sameRun));
+        return firstMade.isBefore(sameRun)
+                || origins.stream().anyMatch(s -> s.memberSince.isBefore(sameRun));
     }
 
     /** Whether a node has run on the volume for so long that a lost quorum would be known. */
@@ -347,11 +361,18 @@ final class Origins {
                     areTogether(
                             o.volume.attachedAt().orElseThrow(),
                             other.volume.attachedAt().orElseThrow());
-            if (areTakenTogether && areTogether(o.madeAt(), other.madeAt())) {
+            boolean areNew =
+                    areTogether(o.madeAt(), other.madeAt()) || isFirstNode(o) && isFirstNode(other);
+            if (areTakenTogether && areNew) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether a restore made the volume for the node that has it now. */
+    private static boolean isFirstNode(Origin o) {
+        return OwnTags.isMadeEmpty(o.volume) && o.volume.isAttachedSince(o.madeAt().plus(ONE_RUN));
     }
 
     /** Whether a node has taken a volume that was made empty for a member that was there before. */

@@ -25,7 +25,7 @@ public record SnapshotRecord(
     /** A volume that is still there after this time is in use: no cluster is without its API for so long unseen. */
     public static final Duration SETTLED = Duration.ofDays(7);
     /** What EC2 names as the volume of a copied snapshot. */
-    static final String OF_COPY = "vol-ffffffff";
+    public static final String OF_COPY = "vol-ffffffff";
     private static final Set<String> WHOLE = Set.of(OwnTags.SET, OwnTags.CLUSTER, OwnTags.ETCD, OwnTags.MEMBER, OwnTags.MEMBERS,
             OwnTags.ZONE, OwnTags.SOURCE_VOLUME);
     private static final Set<String> BESIDE = Set.of(OwnTags.STATE, OwnTags.SOURCE_START_AT, OwnTags.MAYBE_EMPTY, OwnTags.AT_REST);
@@ -131,7 +131,7 @@ public record SnapshotRecord(
     }
 
     /** Whether snapshot-all took it while a node held the volume. */
-    static boolean isOfVolumeOnNode(Snapshot snapshot, Volume volume) {
+    public static boolean isOfVolumeOnNode(Snapshot snapshot, Volume volume) {
         return isOwn(snapshot) && sourceVolume(snapshot).equals(volume.id()) && !isOfVolumeAtRest(snapshot, volume);
     }
 

@@ -1,6 +1,5 @@
 package restore;
 
-import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
@@ -31,7 +30,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,7 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -139,99 +137,18 @@ final class RestoreChoice {
 
     /**
      * What is given up with this set, or was before: members may have gone on without what was
-     * written until the set was taken, and newer sets may hold more.
+     * written until the set was taken, and other volumes or snapshots may hold more.
      */
-    List<Problem> givenUp(String set) {
-        List<Problem> givenUp = new ArrayList<>(lineage.givenUp(set).stream().toList());
-        givenUp.addAll(passedBy(set));
-        givenUp.addAll(laterCopies(set));
-        List<String> lost = lost();
-        for (SnapshotSet each : sets) {
-            if (each.set().equals(set)) {
-                return givenUp; // the others are older
-            }
-            for (SnapshotSet.Part part : each.parts()) {
-                if (isGone(part.sourceVolume()) && lost.contains(each.etcd())) {
-                    String of = each.etcd() + " member " + part.member();
-                    givenUp.add(
-                            Problem.warning(
-                                    ProblemCode.NEWEST_SET,
-                                    part.snapshot().id(),
-                                    "set "
-                                            + each.set()
-                                            + " holds newer data of "
-                                            + of
-                                            + ", which this restore leaves behind"));
-                }
+    List<Problem> givenUp(String name) {
+        List<Problem> givenUp = new ArrayList<>(lineage.givenUp(name).stream().toList());
+        for (SnapshotSet set : sets) {
+            if (set.set().equals(name) && lost().contains(set.etcd())) {
+                givenUp.addAll(
+                        new LeftBehind(ledger.facts(), of(set.etcd()).orElseThrow(), set)
+                                .warnings());
             }
         }
         return givenUp;
-    }
-
-    /** The newest snapshot of each lost volume that is in no set, and newer than this one. */
-    private List<Problem> passedBy(String name) {
-        Set<String> inSets = new HashSet<>();
-        Map<String, String> etcdOf = new HashMap<>();
-        Map<String, Instant> restoredTo = new HashMap<>();
-        for (SnapshotSet set : sets) {
-            for (Part part : set.parts()) {
-                inSets.add(part.snapshot().id());
-                etcdOf.put(part.sourceVolume(), set.etcd());
-            }
-            if (set.set().equals(name) && lost().contains(set.etcd())) {
-                set.newestStartAt().ifPresent(at -> restoredTo.put(set.etcd(), at));
-            }
-        }
-        Map<String, Problem> newest = new TreeMap<>();
-        List<Snapshot> others = new ArrayList<>(ledger.facts().snapshots().values());
-        others.removeIf(snapshot -> inSets.contains(snapshot.id()));
-        others.removeIf(
-                snapshot -> !SnapshotRecord.of(snapshot).cluster().orElse(cluster).equals(cluster));
-        others.sort(Comparator.comparing(Snapshot::startAt));
-        for (Snapshot snapshot : others) {
-            String volume = SnapshotRecord.sourceVolume(snapshot);
-            String etcd = SnapshotRecord.of(snapshot).etcd().orElse(etcdOf.get(volume));
-            boolean isNewer =
-                    snapshot.startAt().isAfter(restoredTo.getOrDefault(etcd, Instant.MAX));
-            if (isNewer && isGone(volume)) {
-                String what =
-                        "the snapshot may hold newer data of "
-                                + etcd
-                                + ", which this restore leaves behind";
-                newest.put(volume, Problem.warning(ProblemCode.NEWEST_SET, snapshot.id(), what));
-            }
-        }
-        return List.copyOf(newest.values());
-    }
-
-    /** Copies that somebody made of the lost volumes since the set, and that no tag names. */
-    private List<Problem> laterCopies(String name) {
-        List<Problem> copies = new ArrayList<>();
-        List<Volume> unnamed = new ArrayList<>(ledger.facts().volumes());
-        unnamed.removeIf(volume -> Clusters.isEtcd(volume) || !volume.isReadable());
-        for (SnapshotSet set : sets) {
-            for (Part part : set.set().equals(name) ? set.parts() : List.<Part>of()) {
-                for (Volume copy : unnamed) {
-                    boolean isLater = copy.createdAt().isAfter(part.snapshot().startAt());
-                    if (isLater
-                            && copy.snapshot().equals(part.sourceVolume())
-                            && isGone(part.sourceVolume())) {
-                        String what =
-                                "the volume is a copy of "
-                                        + set.etcd()
-                                        + " member "
-                                        + part.member()
-                                        + " with newer data, which this restore leaves behind";
-                        copies.add(Problem.warning(ProblemCode.NEWEST_SET, copy.id(), what));
-                    }
-                }
-            }
-        }
-        return copies;
-    }
-
-    private boolean isGone(String volume) {
-        return ledger.facts().volume(volume).filter(Volume::isReadable).isEmpty();
     }
 
     /** Why a set gives nothing to restore. */
@@ -461,7 +378,7 @@ final class RestoreChoice {
 
         List<Piece> pieces = new ArrayList<>();
         List<Snapshot> snapshots = new ArrayList<>();
-        for (Part part : usable(set, proof)) {
+        for (Part part : withNodesFirst(usable(set, proof), proof, survivors, set.etcd())) {
             snapshots.add(part.snapshot());
             if (!survivors.members().contains(part.member())) {
                 pieces.add(new Piece(part.member(), part.zone(), Optional.of(part.snapshot())));
@@ -524,6 +441,41 @@ final class RestoreChoice {
                         .thenComparing(byTime.reversed())
                         .thenComparing(Part::member));
         return usable;
+    }
+
+    /**
+     * Exactly a quorum elects its newest log. So where the logs were read, any members will do
+     * beside that one, and those come first whose zones have a node for them.
+     */
+    private List<Part> withNodesFirst(
+            List<Part> usable, SetProof proof, Survivors survivors, String etcd) {
+        if (!proof.isRead()) {
+            return usable;
+        }
+        List<String> nodes = new ArrayList<>();
+        ledger.facts().nodes(cluster).forEach(node -> nodes.add(node.zone()));
+        survivors.kept().values().forEach(volume -> nodes.remove(volume.zone()));
+        List<Part> first = new ArrayList<>();
+        List<Part> last = new ArrayList<>();
+        for (Part part : usable) {
+            SortedSet<String> zones = ledger.zonesOfNode(etcd, part.member());
+            boolean hasNode =
+                    survivors.members().contains(part.member())
+                            || nodes.remove(zones.size() == 1 ? zones.first() : part.zone());
+            boolean isMade =
+                    ledger.restores().traces().stream()
+                            .anyMatch(
+                                    trace ->
+                                            !trace.isRetired()
+                                                    && !trace.isRolledBack()
+                                                    && trace.volume()
+                                                            .snapshot()
+                                                            .equals(part.snapshot().id()));
+            boolean isNewest = proof.place(part.snapshot()) == 0;
+            (hasNode || isMade || isNewest ? first : last).add(part);
+        }
+        first.addAll(last);
+        return first;
     }
 
     /** How many snapshots of a member the set holds, without those that are known to be useless. */

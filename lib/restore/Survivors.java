@@ -111,8 +111,11 @@ final class Survivors {
     /** Whether the snapshot holds all that a volume does which cannot stay in its zone. */
     private boolean holdsAll(Snapshot snapshot, Claim claim, EtcdCluster judged) {
         Volume volume = claim.volume();
-        if (!claim.has(Reason.Code.WRONG_ZONE) || isStaleClone(volume)) {
+        if (!claim.has(Reason.Code.WRONG_ZONE)) {
             return false;
+        }
+        if (isStaleClone(volume)) {
+            return isNewerThanOrigin(snapshot, volume);
         }
         return wasJustRead(snapshot, volume)
                 || Clusters.holdsAll(facts, judged.cluster(), snapshot, volume);
@@ -156,6 +159,17 @@ final class Survivors {
         }
         return facts.isSavedAfter(
                 SnapshotRecord.sourceVolume(origin.get()), origin.get().startAt());
+    }
+
+    /** Whether it is a later snapshot of the volume that this one is an unused clone of. */
+    private boolean isNewerThanOrigin(Snapshot snapshot, Volume clone) {
+        Snapshot origin = facts.originOf(clone).orElseThrow();
+        boolean isOfSource =
+                SnapshotRecord.sourceVolume(snapshot).equals(SnapshotRecord.sourceVolume(origin));
+        return isOfSource
+                && snapshot.startAt().isAfter(origin.startAt())
+                && clone.attachedTo().isEmpty()
+                && !facts.wasOnNode(clone);
     }
 
     private void add(EtcdCluster judged, Member member, Claim claim) {

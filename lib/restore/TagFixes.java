@@ -530,8 +530,12 @@ public final class TagFixes {
             if (isFixed || byHand.isEmpty()) {
                 member.claims().forEach(claim -> check(claim, member, who));
             }
-            // The tags of others move no volume. They only show that its node is elsewhere.
-            boolean isShown = !isFixed && member.hasOnly(Code.WRONG_ZONE);
+            // The tags of others move no volume. They only show that its node is elsewhere, or
+            // holds another one too.
+            boolean isShown =
+                    !isFixed
+                            && (member.hasOnly(Code.WRONG_ZONE)
+                                    || member.hasOnly(Code.TWO_MEMBERS_ONE_NODE));
             if (!member.counted() && !isShown && wasCounted(etcd.etcd(), member.name())) {
                 String worse = " counts now and would not count any more: " + member.reasons();
                 fixes.keySet().forEach(id -> refuse(ProblemCode.WOULD_WORSEN, id, who + worse));

@@ -1,5 +1,6 @@
 //SOURCES HalfDiscarded.java
 //SOURCES JudgedEnd.java
+//SOURCES LeftBehind.java
 //SOURCES Lineage.java
 //SOURCES MemberEvidence.java
 //SOURCES MemberLists.java

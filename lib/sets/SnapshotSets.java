@@ -61,16 +61,18 @@ public final class SnapshotSets {
      * The same, with what other tools saved since the newest set that holds data for certain. What a restore was begun from is there
      * as well.
      *
-     * @param snapshots of the cluster's volumes, whoever took them
+     * @param facts with the snapshots of the cluster's volumes, whoever took them
+     * @param named the set that somebody asks for. It is there even if another snapshot looks like the newest by now
      */
-    public static List<SnapshotSet> withOtherTools(String cluster, Collection<Snapshot> snapshots, Facts facts) {
-        List<Volume> volumes = facts.volumes();
+    public static List<SnapshotSet> withOtherTools(String cluster, Facts facts, Optional<String> named) {
+        Collection<Snapshot> snapshots = facts.snapshots().values();
         List<SnapshotSet> sets = of(cluster, List.copyOf(snapshots));
         List<SnapshotSet> all = new ArrayList<>();
         new OtherTools(cluster, sets, snapshots, facts).newest()
                 .ifPresent(newest -> all.addAll(upTo(newest, cluster, snapshots, facts)));
         Set<String> begun = new TreeSet<>();
-        for (Volume volume : volumes) {
+        named.ifPresent(begun::add);
+        for (Volume volume : facts.volumes()) {
             volume.tag(OwnTags.RUN).map(Restores::source).ifPresent(begun::add);
         }
         for (Snapshot snapshot : snapshots) {

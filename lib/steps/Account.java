@@ -6,6 +6,7 @@ import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
 import cluster.Generation;
+import cluster.Instance;
 import cluster.Membership;
 import cluster.QuorumJudgement;
 import cluster.Reason;
@@ -97,6 +98,22 @@ public record Account(
         return false;
     }
 
+    /** Whether the node may run a member on a volume without tags, whose data was read. */
+    boolean runsUntagged(EtcdCluster etcd, Instance node) {
+        for (EtcdCluster.Claim claim : etcd.nearMisses()) {
+            boolean isOnIt = claim.volume().attachedTo().equals(Optional.of(node.id()));
+            boolean isRead = facts.memberByData(claim.volume()).isPresent();
+            if (isOnIt
+                    && isRead
+                    && !facts.isRemoved(claim.volume())
+                    && claim.isUntold()
+                    && mayRun(etcd, claim)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Whether a node may run a member on a volume that no tag names. A node takes a volume only
      * while it runs none. So one that has taken another since does not run this one.
@@ -158,9 +175,13 @@ public record Account(
     List<Member> keptOut(EtcdCluster etcd) {
         List<Member> waiting = new ArrayList<>(running(etcd));
         waiting.removeIf(member -> member.counted() || !member.hasOnly(Reason.Code.BLANK_SUSPECT));
-        return waiting.size() > 1 && running(etcd).size() - waiting.size() >= etcd.quorum()
-                ? waiting
-                : List.of();
+        List<Member> full = new ArrayList<>(running(etcd));
+        full.removeIf(
+                member ->
+                        waiting.contains(member)
+                                || facts.isKnown(
+                                        member.volume().orElseThrow(), Content.Kind.BLANK));
+        return waiting.size() > 1 && full.size() >= etcd.quorum() ? waiting : List.of();
     }
 
     /** How many volumes of removed members a node could still take. */

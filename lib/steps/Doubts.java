@@ -116,7 +116,7 @@ final class Doubts {
         Map<String, Content> used = new HashMap<>();
         for (EtcdCluster etcd : judged) {
             for (EtcdCluster.Claim claim : etcd.claims()) {
-                if (mayBeOfOtherMembers(etcd, claim) || isCopyOfFree(etcd, claim)) {
+                if (mayBeOfOtherMembers(etcd, claim) || isCopyInDoubt(etcd, claim)) {
                     used.put(claim.volume().id(), new Content(Content.Kind.SOUND, ""));
                 }
             }
@@ -140,7 +140,7 @@ final class Doubts {
         return hasOtherFewer || claim.hasCode(Reason.Code.MEMBER_NOT_IN_LIST);
     }
 
-    private boolean isCopyOfFree(EtcdCluster etcd, EtcdCluster.Claim copy) {
+    private boolean isCopyInDoubt(EtcdCluster etcd, EtcdCluster.Claim copy) {
         for (EtcdCluster.Claim claim : etcd.claimsNotRetired()) {
             Volume original = claim.volume();
             boolean isFreeBeside =
@@ -149,6 +149,9 @@ final class Doubts {
             boolean isCopy =
                     facts.copiedAt(copy.volume(), original).isPresent()
                             || facts.isOlderCopy(copy.volume(), original);
+            if (isCopy && !account.isServing(etcd)) {
+                return true; // it may be the one that has the last writes
+            }
             if (isFreeBeside && isCopy) {
                 return etcd.hasSeveral(copy) || claim.isUntold() && !copy.isUntold();
             }

@@ -1,5 +1,6 @@
 package steps;
 
+import cluster.Clusters;
 import cluster.EtcdTag;
 import cluster.Ledger;
 import cluster.PlannedChange;
@@ -58,7 +59,7 @@ final class NewTags {
         if (isRenamed) {
             renamed.add(node.get());
             etcds.add(change.etcd());
-        } else if (wasAnyInTheWay(change.etcd())) {
+        } else if (wasAnyInTheWay(change.etcd()) || tookAnother(volume.get())) {
             stopped.add(node.get());
             etcds.add(change.etcd());
         }
@@ -71,6 +72,24 @@ final class NewTags {
     private boolean wasAnyInTheWay(String etcd) {
         for (Trace trace : ledger.restores().traces()) {
             if (trace.isSpare() && trace.of().etcd().equals(etcd)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether the node has taken an empty volume since, which has lost its tags too. It runs that
+     * one, and looks for no other by itself.
+     */
+    private boolean tookAnother(Volume tagged) {
+        for (Volume other : ledger.facts().volumes()) {
+            boolean isLater =
+                    other.attachedTo().equals(tagged.attachedTo()) && other.isAttachedAfter(tagged);
+            if (isLater
+                    && Clusters.isUntagged(other)
+                    && other.snapshot().isEmpty()
+                    && !tagged.snapshot().isEmpty()) {
                 return true;
             }
         }

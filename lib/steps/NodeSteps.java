@@ -178,9 +178,14 @@ record NodeSteps(Way way) {
     }
 
     boolean start() {
-        Optional<Starts.Start> start = new Starts(way).next();
-        start.ifPresent(found -> way.take(found.step(), found.after()));
-        return start.isPresent();
+        Starts starts = new Starts(way);
+        return take(starts.onRunningNodes()) || take(starts.ofMissingNodes());
+    }
+
+    private boolean take(Optional<Starts.Start> start) {
+        Optional<Starts.Start> safe = start.filter(found -> !way.forgets(found.after()));
+        safe.ifPresent(found -> way.take(found.step(), found.after()));
+        return safe.isPresent();
     }
 
     /** Whether members wait for nodes that would start an etcd cluster which was not named. */

@@ -62,10 +62,12 @@ final class Saved {
             boolean isPart = false;
             for (Volume volume : leftBehind) {
                 boolean isOf = volume.id().equals(snapshot.volume());
-                isPart |=
-                        isOf
-                                && !Clusters.holdsAll(
+                // It is in no set if it was taken while the volume had no tags.
+                boolean isWhole =
+                        SnapshotRecord.of(snapshot).member().isPresent()
+                                && Clusters.holdsAll(
                                         account.facts(), account.cluster(), snapshot, volume);
+                isPart |= isOf && !isWhole;
             }
             if (isRecent && !isPart && !snapshot.isFailed()) {
                 saved.add(snapshot.volume());
@@ -121,7 +123,7 @@ final class Saved {
             own.removeIf(snapshot -> !snapshot.volume().equals(volume.id()));
             boolean areTooEarly = own.stream().allMatch(s -> Content.isTooEarly(s, volume, facts));
             if (!own.isEmpty() && areTooEarly && !facts.contents().containsKey(volume.id())) {
-                volume.attachedAt().ifPresent(at -> times.add(at.plus(Content.JOINING)));
+                facts.joiningSince(volume).ifPresent(at -> times.add(at.plus(Content.JOINING)));
             }
         }
         return times.stream().max(Comparator.naturalOrder());
@@ -136,7 +138,10 @@ final class Saved {
         if (volume.state().equals("available")) {
             return SnapshotRecord.isOfVolumeAtRest(snapshot, volume);
         }
-        return volume.attachedAt().filter(at -> at.isAfter(snapshot.startAt())).isEmpty();
+        return account.facts()
+                .joiningSince(volume)
+                .filter(at -> at.isAfter(snapshot.startAt()))
+                .isEmpty();
     }
 
     /**

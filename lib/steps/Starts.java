@@ -38,8 +38,8 @@ final class Starts {
         this.nodes = way.nodes();
     }
 
-    /** The nodes of all etcd clusters that wait for their start, in as few steps as possible. */
-    Optional<Start> next() {
+    /** By etcd cluster, the members that wait and may start together. */
+    private Map<String, Set<Member>> waiting() {
         Map<String, Set<Member>> waiting = new TreeMap<>();
         for (EtcdCluster etcd : judged) {
             Set<Member> members = mayStart(etcd);
@@ -47,27 +47,50 @@ final class Starts {
                 waiting.put(etcd.etcd(), members);
             }
         }
-        if (waiting.isEmpty()) {
-            return Optional.empty();
-        }
-        Map<String, Integer> missing = missing(waiting);
-        if (missing.isEmpty()) {
-            return Optional.of(startEtcd(waiting));
-        }
-        if (!bringsHarm(missing.keySet())) {
-            return Optional.of(launch(missing));
-        }
-        for (Map.Entry<String, Set<Member>> etcd : waiting.entrySet()) {
-            Map<String, Integer> fewer = missing(Map.of(etcd.getKey(), etcd.getValue()));
-            if (!fewer.isEmpty() && !bringsHarm(fewer.keySet())) {
-                return Optional.of(launch(fewer));
+        return waiting;
+    }
+
+    /** Starts etcd on nodes that run, for all etcd clusters in one step. */
+    Optional<Start> onRunningNodes() {
+        Map<String, Set<Member>> waiting = waiting();
+        Map<String, Set<Member>> able =
+                missing(waiting).isEmpty() ? waiting : quorumsWithNodes(waiting);
+        return able.isEmpty() ? Optional.empty() : Optional.of(startEtcd(able));
+    }
+
+    /** Brings back the nodes that members wait for, in as few steps as possible. */
+    Optional<Start> ofMissingNodes() {
+        Map<String, Set<Member>> waiting = waiting();
+        List<Map<String, Integer>> choices = new ArrayList<>(List.of(missing(waiting)));
+        waiting.forEach((etcd, members) -> choices.add(missing(Map.of(etcd, members))));
+        for (Map<String, Integer> missing : choices) {
+            if (!missing.isEmpty() && !bringsHarm(missing.keySet())) {
+                return Optional.of(launch(missing));
             }
         }
         return Optional.empty();
     }
 
+    /**
+     * The members that have their nodes, where they bring a quorum back by themselves. They wait
+     * for no other node, which never comes if its zone is lost.
+     */
+    private Map<String, Set<Member>> quorumsWithNodes(Map<String, Set<Member>> waiting) {
+        Map<String, Set<Member>> quorums = new TreeMap<>();
+        for (EtcdCluster etcd : judged) {
+            Set<Member> members = new HashSet<>(waiting.getOrDefault(etcd.etcd(), Set.of()));
+            Set<String> lacking = missing(Map.of(etcd.etcd(), members)).keySet();
+            members.removeIf(member -> lacking.contains(member.zone()));
+            boolean areEnough = account.running(etcd).size() + members.size() >= etcd.quorum();
+            if (!account.isServing(etcd) && !members.isEmpty() && areEnough) {
+                quorums.put(etcd.etcd(), members);
+            }
+        }
+        return quorums;
+    }
+
     boolean isAnyWaiting() {
-        return judged.stream().anyMatch(etcd -> !mayStart(etcd).isEmpty());
+        return !waiting().isEmpty();
     }
 
     /**
@@ -101,6 +124,7 @@ final class Starts {
         waiting.removeIf(member -> account.runsOnAnother(etcd, member.name()));
         waiting.removeIf(member -> isOutdone(etcd, member.volume().orElseThrow()));
         if (isServing) {
+            waiting.removeIf(member -> areNodesTaken(etcd, member.volume().orElseThrow()));
             return waiting;
         }
         List<String> first = etcd.startFirst(account.facts());
@@ -108,6 +132,13 @@ final class Starts {
         boolean areEnough = running.size() + waiting.size() >= etcd.quorum();
         boolean isSafe = !mayTakeAnother(etcd, waiting) && !runsOldCopy(etcd);
         return areEnough && isSafe ? waiting : Set.of();
+    }
+
+    /** Whether each node that seems to wait for the volume runs one without tags instead. */
+    private boolean areNodesTaken(EtcdCluster etcd, Volume volume) {
+        List<Instance> waiting = nodes.withoutVolume(etcd.etcd(), volume.zone());
+        return !waiting.isEmpty()
+                && waiting.stream().allMatch(node -> account.runsUntagged(etcd, node));
     }
 
     /** Whether a node runs what may be an old copy, which would vote with those that start. */
@@ -118,7 +149,7 @@ final class Starts {
                     facts.runningHolderOf(claim.volume()).isPresent()
                             && !claim.has(Reason.Code.FOREIGN_ATTACHMENT);
             boolean mayVote = isRun && !facts.isKnown(claim.volume(), Content.Kind.BLANK);
-            if (mayVote && (etcd.hasSeveral(claim) || isOutdone(etcd, claim.volume()))) {
+            if (mayVote && etcd.hasSeveral(claim)) {
                 return true;
             }
         }

@@ -58,7 +58,10 @@ record TagSteps(Way way) {
 
     /** Whether a node that finds the volume could form a quorum with an old copy of another one. */
     private boolean mayJoinOldCopy(TagFixes.Fix fix) {
-        boolean isFree = fix.volume().attachedTo().isEmpty();
+        // Nodes find it already where it has the tag of another member.
+        boolean isFree =
+                fix.volume().attachedTo().isEmpty()
+                        && !way.facts().isKnown(fix.volume(), Content.Kind.UNFIT);
         for (EtcdCluster etcd : way.judged()) {
             if (!etcd.etcd().equals(fix.etcd())) {
                 continue;

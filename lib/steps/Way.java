@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The steps that were taken so far, and the cluster as they have left it. */
@@ -56,7 +57,7 @@ final class Way {
     private void standAt(Account next, QuorumJudgement judgement) {
         account = next;
         judged = judgement.judge(account.etcds());
-        sets = SnapshotSets.withOtherTools(account.cluster(), account.snapshots(), account.facts());
+        sets = SnapshotSets.withOtherTools(account.cluster(), account.facts(), Optional.empty());
         Proposals.Options options =
                 new Proposals.Options(
                         account.asked(), VolumeSpec.Wish.NONE, Set.of(), this::proofOf);
@@ -144,6 +145,11 @@ final class Way {
         return facts().withContents(contents);
     }
 
+    /** Whether the step to these facts lets a quorum form that lacks acknowledged writes. */
+    boolean forgets(Facts after) {
+        return all().stream().anyMatch(etcd -> OldQuorum.comesOf(account, after, etcd));
+    }
+
     void take(Step step, Facts after) {
         Account next = account.with(after);
         take(step, next, next.judgement());
@@ -167,6 +173,9 @@ final class Way {
         // Right tags are nearer, also where they bring a worse verdict to light.
         boolean isOfTags = proposal.words().get(0).equals("fix-tags");
         if (!isOfTags && left >= account.distance(judged)) {
+            return false;
+        }
+        if (!proposal.words().contains("--retire") && forgets(after.facts())) {
             return false;
         }
         List<String> words = new ArrayList<>(proposal.words());

@@ -3,6 +3,7 @@
 //SOURCES NewTags.java
 //SOURCES NodeSteps.java
 //SOURCES Nodes.java
+//SOURCES OldQuorum.java
 //SOURCES Question.java
 //SOURCES ReadingSteps.java
 //SOURCES RestoreSteps.java

@@ -165,8 +165,8 @@ final class Commands {
         return options.containsKey("--inspect") ? facts.withContents(contents(facts)) : facts;
     }
 
-    private static List<SnapshotSet> sets(Facts facts) {
-        return SnapshotSets.withOtherTools(C, facts.snapshots().values(), facts);
+    private List<SnapshotSet> sets(Facts facts) {
+        return SnapshotSets.withOtherTools(C, facts, Optional.ofNullable(options.get("--set")));
     }
 
     // ---- what --inspect reads, as image.Judged says it
@@ -536,7 +536,10 @@ final class Commands {
 
     private Set<String> said() {
         Set<String> codes = new TreeSet<>();
-        problems.forEach(problem -> codes.add(problem.code()));
+        for (Problem problem : problems) {
+            codes.add(problem.code());
+            codes.add(problem.code() + " " + problem.resource());
+        }
         return codes;
     }
 }

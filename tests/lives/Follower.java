@@ -18,7 +18,7 @@ final class Follower {
     private static final int MOST_LINES = 60;
 
     /** With these codes a report says that writes are given up. */
-    private static final Set<String> GIVEN_UP = Set.of("OVERRIDDEN", "GIVEN_UP", "NEWEST_SET");
+    private static final Set<String> GIVEN_UP = Set.of("OVERRIDDEN", "GIVEN_UP");
 
     private static final Set<String> OF_DATA =
             Set.of("NO_FILE_SYSTEM", "MEMBERS_MIXED", "MEMBER_REPLACED");
@@ -257,16 +257,29 @@ final class Follower {
         for (Etcd etcd : account.etcds.values()) {
             Set<Write> lost = new HashSet<>(etcd.missing);
             lost.retainAll(left.get(etcd.name));
-            if (!lost.isEmpty() && etcd.serves()) {
-                left.get(etcd.name).removeAll(lost);
-                lost.retainAll(onVolumes.getOrDefault(etcd.name, Set.of()));
-                if (!lost.isEmpty()) {
-                    throw new Wrong("lost: acknowledged writes that the volumes of a quorum held");
-                }
-                if (Collections.disjoint(said, GIVEN_UP)) {
-                    throw new Wrong("lost: acknowledged writes, without a word before");
-                }
+            if (lost.isEmpty() || !etcd.serves()) {
+                continue;
+            }
+            left.get(etcd.name).removeAll(lost);
+            boolean isVolumeNamed =
+                    account.volumes.values().stream().anyMatch(v -> isNamed(v.id, v.data, lost));
+            if (!isVolumeNamed
+                    && !Collections.disjoint(lost, onVolumes.getOrDefault(etcd.name, Set.of()))) {
+                throw new Wrong("lost: acknowledged writes that the volumes of a quorum held");
+            }
+            boolean isSnapshotNamed =
+                    account.snapshots.values().stream()
+                            .anyMatch(s -> isNamed(s.id(), s.data(), lost));
+            if (!isVolumeNamed && !isSnapshotNamed && Collections.disjoint(said, GIVEN_UP)) {
+                throw new Wrong("lost: acknowledged writes, without a word before");
             }
         }
+    }
+
+    /** A warning counts only if it names something that holds writes which are lost. */
+    private boolean isNamed(String id, Data data, Set<Write> lost) {
+        return said.contains("NEWEST_SET " + id)
+                && data != null
+                && !Collections.disjoint(data.log(), lost);
     }
 }

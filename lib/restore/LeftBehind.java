@@ -1,0 +1,178 @@
+package restore;
+
+import cluster.Clusters;
+import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Trace;
+import cluster.Volume;
+
+import sets.SnapshotSet;
+import sets.SnapshotSet.Part;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Volumes and snapshots that may hold writes which a set lacks, and which a restore from it does
+ * without. Whatever their tags say, they descend from a volume of the etcd cluster.
+ */
+final class LeftBehind {
+    /** The snapshots of one set are taken side by side. */
+    private static final Duration ONE_SET = Duration.ofMinutes(1);
+
+    private final Facts facts;
+    private final EtcdCluster etcd;
+    private final SnapshotSet set;
+
+    /** The ids of all volumes that had data of the etcd cluster, also of those that are gone. */
+    private final Set<String> family = new HashSet<>();
+
+    /** Up to when the set has the writes for certain. */
+    private Instant until = Instant.MIN;
+
+    LeftBehind(Facts facts, EtcdCluster etcd, SnapshotSet set) {
+        this.facts = facts;
+        this.etcd = etcd;
+        this.set = set;
+        etcd.claims().forEach(claim -> family.add(claim.volume().id()));
+        for (Snapshot snapshot : facts.snapshots().values()) {
+            SnapshotRecord record = SnapshotRecord.of(snapshot);
+            boolean isOfCluster = record.cluster().equals(Optional.of(etcd.cluster()));
+            if (isOfCluster && record.etcd().equals(Optional.of(etcd.etcd()))) {
+                family.add(SnapshotRecord.sourceVolume(snapshot));
+            }
+        }
+        addRelatives();
+        for (Part part : set.parts()) {
+            Instant moment = momentOf(part);
+            until = moment.isAfter(until) ? moment : until;
+        }
+    }
+
+    private void addRelatives() {
+        int known = 0;
+        while (family.size() > known) {
+            known = family.size();
+            for (Volume volume : facts.volumes()) {
+                String source =
+                        facts.originOf(volume)
+                                .map(SnapshotRecord::sourceVolume)
+                                .orElse(volume.snapshot());
+                boolean isVolume =
+                        source.startsWith("vol-") && !source.equals(SnapshotRecord.OF_COPY);
+                if (isVolume && (family.contains(source) || family.contains(volume.id()))) {
+                    family.addAll(List.of(source, volume.id()));
+                }
+            }
+        }
+    }
+
+    /** A volume that was saved at rest may have lain there since it was last seen on a node. */
+    private Instant momentOf(Part part) {
+        Optional<Volume> source = facts.volume(part.sourceVolume());
+        if (source.isEmpty() || !SnapshotRecord.isOfVolumeAtRest(part.snapshot(), source.get())) {
+            return part.snapshot().startAt();
+        }
+        Instant seen =
+                facts.originOf(source.get())
+                        .map(Snapshot::startAt)
+                        .orElse(source.get().createdAt());
+        for (Snapshot other : facts.snapshots().values()) {
+            if (SnapshotRecord.isOfVolumeOnNode(other, source.get())
+                    && other.startAt().isAfter(seen)) {
+                seen = other.startAt();
+            }
+        }
+        return seen.plus(ONE_SET);
+    }
+
+    List<Problem> warnings() {
+        Map<String, Problem> byVolume = new TreeMap<>();
+        List<Snapshot> oldestFirst = new ArrayList<>(facts.snapshots().values());
+        oldestFirst.sort(Comparator.comparing(Snapshot::startAt));
+        set.parts().forEach(part -> oldestFirst.remove(part.snapshot()));
+        for (Snapshot snapshot : oldestFirst) {
+            String source = SnapshotRecord.sourceVolume(snapshot);
+            boolean isGone = facts.volume(source).filter(Volume::isReadable).isEmpty();
+            // Of two volumes that were saved together, either may have been the member's.
+            boolean isInSet =
+                    set.parts().stream().anyMatch(part -> part.sourceVolume().equals(source));
+            boolean isNewer =
+                    snapshot.startAt().plus(isInSet ? Duration.ZERO : ONE_SET).isAfter(until);
+            if (isGone && isNewer && family.contains(source)) {
+                String of =
+                        SnapshotRecord.of(snapshot).set().map(name -> " of set " + name).orElse("");
+                byVolume.put(source, warning(snapshot.id(), "the snapshot" + of));
+            }
+        }
+        for (Volume volume : facts.volumes()) {
+            if (isAside(volume) && mayBeNewer(volume)) {
+                byVolume.put(volume.id(), warning(volume.id(), "the volume"));
+            }
+        }
+        return List.copyOf(byVolume.values());
+    }
+
+    /** Whether it may have data of the etcd cluster, and is no member's volume. */
+    private boolean isAside(Volume volume) {
+        boolean isOfEtcd = family.contains(volume.id()) || isCloneOfNode(volume);
+        boolean isClaimed =
+                etcd.members().stream()
+                        .flatMap(member -> member.claims().stream())
+                        .anyMatch(claim -> claim.volume().id().equals(volume.id()));
+        return isOfEtcd
+                && !isClaimed
+                && volume.isReadable()
+                && !facts.isKnown(volume, Content.Kind.BLANK);
+    }
+
+    /** Nothing tells of which etcd cluster it is. A node's own disk comes from an image. */
+    private boolean isCloneOfNode(Volume volume) {
+        boolean isFromVolume =
+                facts.originOf(volume)
+                        .filter(origin -> !SnapshotRecord.hidesItsAge(origin))
+                        .isPresent();
+        boolean isOnNode =
+                facts.holderOf(volume)
+                        .filter(node -> Clusters.isNodeOf(etcd.cluster(), node))
+                        .isPresent();
+        return Clusters.hasTagsOfNode(etcd.cluster(), volume) && isFromVolume && !isOnNode;
+    }
+
+    private boolean mayBeNewer(Volume volume) {
+        for (Part part : set.parts()) {
+            if (part.sourceVolume().equals(volume.id())) {
+                return !SnapshotRecord.isOfVolumeAtRest(part.snapshot(), volume); // it went on
+            }
+        }
+        if (Trace.of(volume).isInert()) {
+            return false;
+        }
+        boolean mayHaveServed = Clusters.isEtcd(volume) || isCloneOfNode(volume);
+        Optional<Snapshot> origin = facts.originOf(volume).filter(any -> !mayHaveServed);
+        return origin.map(Snapshot::startAt).orElse(volume.createdAt()).isAfter(until);
+    }
+
+    private Problem warning(String resource, String what) {
+        return Problem.warning(
+                ProblemCode.NEWEST_SET,
+                resource,
+                what
+                        + " may hold newer data of "
+                        + etcd.etcd()
+                        + ", which this restore leaves behind");
+    }
+}
