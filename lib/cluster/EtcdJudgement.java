@@ -146,7 +146,7 @@ final class EtcdJudgement {
     /** Of each member that one volume claims, or that a node runs on a volume that nearly does. */
     private Origins origins() {
         List<Volume> untagged = ledger.untagged(etcd);
-        Origins origins = new Origins(clusters, ledger.cluster(), etcd, untagged);
+        Origins origins = new Origins(clusters, ledger.cluster(), etcd, known.names(), untagged);
         claiming.forEach(
                 (member, claims) -> {
                     List<Volume> volumes = claims.isEmpty() ? heldNearMisses(member) : claims;

@@ -72,7 +72,7 @@ final class Origins {
     private final Facts facts;
     private final Instant lastSeen;
 
-    /** Of the oldest volume that the etcd cluster has had, also if it is retired or left over. */
+    /** When the oldest volume of a removed member was made. The etcd cluster is no younger. */
     private final Instant firstMade;
 
     private final String cluster;
@@ -89,19 +89,16 @@ final class Origins {
     /** Volumes that lost their tags, while nodes went on with them. */
     private final List<Volume> untagged;
 
-    Origins(Clusters clusters, String cluster, String etcd, List<Volume> untagged) {
+    Origins(
+            Clusters clusters,
+            String cluster,
+            String etcd,
+            List<String> members,
+            List<Volume> untagged) {
         this.untagged = untagged;
         this.facts = clusters.facts();
         this.lastSeen = clusters.lastSeen();
-        this.firstMade =
-                clusters.volumes(cluster).stream()
-                        .filter(
-                                volume ->
-                                        clusters.isHome(volume, cluster)
-                                                && Trace.of(volume).of().etcd().equals(etcd))
-                        .map(Volume::createdAt)
-                        .min(Comparator.naturalOrder())
-                        .orElse(Instant.MAX);
+        this.firstMade = firstOfRemoved(clusters, cluster, etcd, members);
         this.cluster = cluster;
         this.etcd = etcd;
         for (Snapshot snapshot : clusters.records(cluster)) {
@@ -111,6 +108,21 @@ final class Origins {
                 this.records.computeIfAbsent(member, key -> new ArrayList<>()).add(snapshot);
             }
         }
+    }
+
+    private static Instant firstOfRemoved(
+            Clusters clusters, String cluster, String etcd, List<String> members) {
+        Instant first = Instant.MAX;
+        for (Volume volume : clusters.volumes(cluster)) {
+            Membership of = Trace.of(volume).of();
+            boolean isRemoved = of.etcd().equals(etcd) && !members.contains(of.member());
+            if (isRemoved
+                    && clusters.isHome(volume, cluster)
+                    && volume.createdAt().isBefore(first)) {
+                first = volume.createdAt();
+            }
+        }
+        return first;
     }
 
     /**
