@@ -71,7 +71,8 @@ public enum ProblemCode implements ReportCode {
             "remove tags that nobody needs from the volume"),
     NO_RESTORABLE_SET("no set has usable snapshots of a quorum of every etcd cluster that is lost",
             "name a set to see what it lacks: --set ID"),
-    NEWEST_SET("which set could bring the quorum back today, how old the set is, and why newer sets do not count. As a warning of a restore or of a start: a snapshot or a volume that may hold newer data", ""),
+    NEWEST_SET("which set could bring the quorum back today, how old the set is, and why newer sets do not count. "
+            + "As a warning of a restore or of a start: a snapshot or a volume that may hold newer data", ""),
     STALE_SET("the newest set that could bring the quorum back is older than --max-age",
             "take a set with snapshot-all, then find out why nobody did"),
     NO_SET("no set of the etcd cluster can be restored; snapshots of other tools make no set", "take a set with snapshot-all"),

@@ -449,8 +449,9 @@ final class RestoreChoice {
      */
     private List<Part> withNodesFirst(
             List<Part> usable, SetProof proof, Survivors survivors, String etcd) {
-        if (!proof.isRead()) {
-            return usable;
+        List<Integer> places = usable.stream().map(part -> proof.place(part.snapshot())).toList();
+        if (places.contains(proof.newestFirst().size())) {
+            return usable; // a log that was not read may be the newest
         }
         List<String> nodes = new ArrayList<>();
         ledger.facts().nodes(cluster).forEach(node -> nodes.add(node.zone()));
@@ -471,7 +472,7 @@ final class RestoreChoice {
                                                     && trace.volume()
                                                             .snapshot()
                                                             .equals(part.snapshot().id()));
-            boolean isNewest = proof.place(part.snapshot()) == 0;
+            boolean isNewest = proof.place(part.snapshot()) == Collections.min(places);
             (hasNode || isMade || isNewest ? first : last).add(part);
         }
         first.addAll(last);
