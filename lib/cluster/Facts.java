@@ -105,7 +105,8 @@ public record Facts(
         Instant since = volume.attachedAt().get();
         for (Volume other : volumes) {
             boolean isOfCluster = EtcdTag.isOn(other) && Clusters.evidence(other).stream().anyMatch(clusters::contains);
-            if (isOfCluster && !other.snapshot().isEmpty() && other.attachedAt().filter(since::isBefore).isPresent()) {
+            boolean isRestored = isOfCluster && !other.snapshot().isEmpty();
+            if (isRestored && other.attachedAt().filter(since::isBefore).isPresent()) {
                 since = other.attachedAt().get();
             }
         }

@@ -473,7 +473,11 @@ final class RestoreChoice {
                                                             .snapshot()
                                                             .equals(part.snapshot().id()));
             boolean isNewest = proof.place(part.snapshot()) == Collections.min(places);
-            (hasNode || isMade || isNewest ? first : last).add(part);
+            if (hasNode || isMade || isNewest) {
+                first.add(part);
+            } else {
+                last.add(part);
+            }
         }
         first.addAll(last);
         return first;
