@@ -221,8 +221,11 @@ public final class RestoreVolume extends PlannedCommand {
 
         Lookout lookout = new Lookout(queries(), known, Set.of());
         VolumeMaker maker = new VolumeMaker(lookout, new Ec2Writer(connection()), restore, rate, timeout);
-        return carryOut(shownOrMade(proposed(known, sets, one)), now -> shownOrMade(proposed(now, sets, one)), lookout, maker,
-                ended -> tell(restore, ended));
+        Proposal proposal = shownOrMade(proposed(known, sets, one));
+        if (set != null && !proposal.refusals().isEmpty()) {
+            inspection.refused();
+        }
+        return carryOut(proposal, now -> shownOrMade(proposed(now, sets, one)), lookout, maker, ended -> tell(restore, ended));
     }
 
     @Override

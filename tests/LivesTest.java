@@ -165,6 +165,31 @@ class LivesTest {
                     7005231 | home     | a node holds what a removed member left, without its etcd tag
                     9002450 | home     | a clone gets its tags beside a quorum that serves
                     7003413 | home     | restored volumes and those that were given up are all free
+                    10001279 | decision | the role of the nodes cannot attach what a removed member left
+                    10090038 | home     | an old copy has the tags, and its source is free without any
+                    10004847 | home     | a node has left a clone for the volume with the newer log
+                    10007487 | home     | a copy by CopyVolumes must not start first
+                    7039171 | home     | a node runs a copy, whose source was saved once more and is gone
+                    10000666 | home     | a group has moved, and one member of the old zone has no volume to lose
+                    10008453 | home     | a group has moved, and its old zone still has nodes
+                    10018318 | home     | two groups have left the only zone
+                    10019114 | home     | a volume is restored for a node that waits in another zone
+                    10032781 | home     | the newest data has no tags, and is on another machine
+                    10010203 | home     | a rollback is killed, and a node goes on with the new volume
+                    11008949 | home     | a volume that a restore made empty has lost a tag
+                    10002522 | home     | a volume in a zone without nodes has another member's tags
+                    10014572 | decision | the member of the survivor was made anew before the set
+                    10001266 | decision | one snapshot of a set has dropped the member of another one
+                    10003304 | home     | a set recorded the survivor as another member
+                    10052267 | home     | a node holds a blank volume of a member that another node runs
+                    7003444 | home     | the newest set is too small for a quorum
+                    10000938 | home     | a set has a volume and its idle clone in another zone
+                    11000932 | home     | a member has rejoined since the set, which is an hour old
+                    10073474 | decision | a stopped node would form a quorum with an old copy
+                    10069314 | decision | a copy without tags is from before members were added
+                    10021793 | decision | no node waits for a volume that has lost its tags
+                    10043683 | home     | a blank volume without its etcd tag was saved too early
+                    10052752 | decision | two sets are refused by their data
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);
@@ -191,6 +216,23 @@ class LivesTest {
             assertTrue(
                     fault.startsWith("verdict: ") || fault.startsWith("home: "),
                     what + "\n" + fault);
+        }
+    }
+
+    /** In these lives a command could still help. The question is asked before anything is lost. */
+    @ParameterizedTest(name = "{2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    10005846 | start_all       | the only member has a clone left, and a snapshot with more
+                    7082378  | events --set s1 | a clone in another zone is of the older one of two sets
+                    """)
+    void a_needless_question_leaves_no_write_behind(long seed, String harmful, String what) {
+        Lives life = Lives.from(seed, 1);
+        assertEquals(0, life.warned(), what);
+        for (String fault : life.faults()) {
+            assertTrue(fault.startsWith("page: ") && !fault.contains(harmful), fault);
         }
     }
 }

@@ -78,6 +78,18 @@ class WayHomeTest {
     }
 
     @Test
+    void a_restore_names_both_snapshots_that_its_set_has_of_one_member() {
+        save(volume("main", "b", "", 900), "b", "daily", 600);
+        save(volume("main", "c", "", 900), "c", "daily", 600);
+        String one = save(volume("main", "a", "", 900), "a", "daily", 600);
+        String other = save(volume("main", "a", "", 700), "a", "daily", 600);
+        Facts facts = new Facts(List.of(), nodes, snapshots);
+        List<SnapshotSet> sets = SnapshotSets.withOtherTools(CLUSTER, facts, Optional.empty());
+        List<Problem> said = new Proposals(facts, CLUSTER, sets).givenUp("daily");
+        assertEquals(Set.of(one, other), Set.copyOf(said.stream().map(Problem::resource).toList()));
+    }
+
+    @Test
     void no_node_starts_that_could_take_the_oldest_data() {
         isOneZone = true;
         restoreAll();
@@ -225,7 +237,7 @@ class WayHomeTest {
         SnapshotPlan.Source source =
                 new SnapshotPlan.Source(volume, "main", member, MEMBERS, false);
         Map<String, String> tags = SnapshotTags.of(set, CLUSTER, source).wanted();
-        String id = "snap-" + set + "-" + member;
+        String id = "snap-" + set + "-" + volume.id();
         snapshots.put(
                 id,
                 new Snapshot(

@@ -83,7 +83,7 @@ public final class Clusters {
         if (retiredBy.isPresent()) {
             return retiredBy.map(Restores::source).equals(origin.map(SnapshotRecord::of).flatMap(SnapshotRecord::set));
         }
-        Instant copiedAt = origin.map(Snapshot::startAt).orElse(copy.createdAt());
+        Instant copiedAt = facts.beganWith(copy).orElseThrow();
         return !replacedZones.contains(copy.zone()) && !facts.isSavedAfter(source, copiedAt);
     }
 
@@ -92,10 +92,7 @@ public final class Clusters {
      * from a snapshot was used if it has the tags of a node, which other tools give to what they put in the place of a volume.
      */
     private Optional<String> sourceOf(Volume volume) {
-        if (volume.snapshot().startsWith("vol-")) {
-            return Optional.of(volume.snapshot());
-        }
-        return hasRole(volume.tags()) ? facts.originOf(volume).map(SnapshotRecord::sourceVolume) : Optional.empty();
+        return facts.sourceOf(volume).filter(source -> source.equals(volume.snapshot()) || hasRole(volume.tags()));
     }
 
     /** @param weight how many volumes of the region name each cluster */

@@ -24,7 +24,7 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
     /** EC2 does not tell what happened to a volume since. */
     public static final Duration HOLDS = Duration.ofHours(1);
     /** snapshot-all makes its calls side by side. */
-    private static final Duration ONE_SET = Duration.ofMinutes(1);
+    public static final Duration ONE_SET = Duration.ofMinutes(1);
 
     public Content(Kind kind, String cluster, Optional<Membership> member, List<String> members, long term, long index) {
         this(kind, cluster, member, members, term, index, "", List.of(), Duration.ZERO);

@@ -192,6 +192,15 @@ public record EtcdCluster(
         return running;
     }
 
+    /** Whether a node runs in the zone that holds no volume of the etcd cluster. It takes any. */
+    public boolean isAwaitedIn(String zone, Facts facts) {
+        List<Instance> waiting = new ArrayList<>(facts.runningNodes(cluster));
+        for (Claim claim : claims()) {
+            waiting.removeIf(node -> claim.volume().attachedTo().equals(Optional.of(node.id())));
+        }
+        return waiting.stream().anyMatch(node -> node.zone().equals(zone));
+    }
+
     /**
      * Whether a running node holds the volume beside a quorum of other members. That quorum fills
      * it, if it is blank or has only missed some writes.

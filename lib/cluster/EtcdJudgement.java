@@ -286,7 +286,10 @@ final class EtcdJudgement {
             Volume volume = claim.volume();
             boolean isOnOtherMachine =
                     facts.holderOf(volume).isPresent() && !ledger.nodes().holds(volume);
-            boolean mayBeTaken = !volume.isInError() && !isOnOtherMachine;
+            boolean mayAttach =
+                    ledger.nodes().holds(volume)
+                            || Reader.NODE_IAM.finds(volume, ledger.cluster(), etcd);
+            boolean mayBeTaken = !volume.isInError() && !isOnOtherMachine && mayAttach;
             if (isOfRemoved && mayBeTaken && ledger.isFoundByNodes(volume, etcd)) {
                 left.merge(volume.zone(), 1, Integer::sum);
             }
@@ -307,7 +310,8 @@ final class EtcdJudgement {
             return false;
         }
         for (Volume untagged : ledger.untagged(etcd)) {
-            if (ledger.isHeldByNode(untagged) && untagged.zone().equals(member.zone())) {
+            boolean isRun = ledger.isHeldByNode(untagged) && untagged.zone().equals(member.zone());
+            if (isRun || ledger.mayBeOutdated(member.volume().get(), untagged)) {
                 return true;
             }
         }

@@ -68,6 +68,11 @@ public record Facts(
         return volumes.stream().filter(v -> v.id().equals(id)).findFirst();
     }
 
+    /** Whether the volume was deleted, or nobody can read it any more. */
+    public boolean isGone(String id) {
+        return volume(id).filter(Volume::isReadable).isEmpty();
+    }
+
     /** The volume, and all others of the same Name. */
     public List<Volume> withNameOf(Volume volume) {
         Optional<String> name = volume.tag(LiveTags.NAME);
@@ -225,5 +230,34 @@ public record Facts(
 
     public Optional<Snapshot> originOf(Volume volume) {
         return Optional.ofNullable(snapshots.get(volume.snapshot()));
+    }
+
+    /** The moment whose data the volume began with. Empty where it was made empty, or its snapshot is gone. */
+    public Optional<Instant> beganWith(Volume volume) {
+        boolean isByCopyVolumes = volume.snapshot().startsWith("vol-");
+        return isByCopyVolumes ? Optional.of(volume.createdAt()) : originOf(volume).map(Snapshot::startAt);
+    }
+
+    /** The id of the volume whose data it began with; empty where nothing tells. */
+    public Optional<String> sourceOf(Volume volume) {
+        boolean isByCopyVolumes = volume.snapshot().startsWith("vol-");
+        return isByCopyVolumes ? Optional.of(volume.snapshot()) : originOf(volume).map(SnapshotRecord::sourceVolume);
+    }
+
+    /** Whether another tool made it of a volume that went on, and was saved again. */
+    public boolean isStaleClone(Volume volume) {
+        Optional<String> source = sourceOf(volume).filter(any -> !Trace.of(volume).isOfRestore());
+        return source.isPresent() && isSavedAfter(source.get(), beganWith(volume).orElseThrow());
+    }
+
+    /** Whether it is the newest snapshot of a free volume, and recent. */
+    public boolean wasJustRead(Snapshot snapshot, Volume volume) {
+        Content read = contents.get(volume.id());
+        boolean isCurrent = read != null && read.isCurrent() && volume.attachedTo().isEmpty();
+        for (Snapshot other : snapshots.values()) {
+            boolean isOfVolume = SnapshotRecord.sourceVolume(other).equals(volume.id());
+            isCurrent &= !isOfVolume || !other.startAt().isAfter(snapshot.startAt());
+        }
+        return isCurrent && SnapshotRecord.isOfVolumeAtRest(snapshot, volume);
     }
 }

@@ -156,14 +156,15 @@ public final class Findings {
         }
     }
 
-    /** A free volume may have been left behind long ago. Its member then went on with another one, which is gone. */
+    /** A free volume may have been left behind long ago, and a clone is older than its source. The member went on with another one, which is gone. */
     private void outlived(EtcdCluster etcd) {
         if (etcd.running(facts).size() >= etcd.quorum()) {
             return;
         }
         for (Claim claim : etcd.claimsNotRetired()) {
             Volume volume = claim.volume();
-            if (volume.attachedTo().isPresent() || !volume.isReadable()) {
+            boolean mayBeOld = volume.attachedTo().isEmpty() || isUnusedClone(volume);
+            if (!mayBeOld || !volume.isReadable()) {
                 continue;
             }
             Optional<Snapshot> newest = facts.snapshots().values().stream().filter(snapshot -> isOfSuccessor(snapshot, etcd, claim))
@@ -178,11 +179,17 @@ public final class Findings {
     private boolean isOfSuccessor(Snapshot snapshot, EtcdCluster etcd, Claim claim) {
         SnapshotRecord record = SnapshotRecord.of(snapshot);
         boolean isOfEtcd = record.cluster().equals(Optional.of(etcd.cluster())) && record.etcd().equals(Optional.of(etcd.etcd()));
-        boolean isGone = facts.volume(SnapshotRecord.sourceVolume(snapshot)).filter(Volume::isReadable).isEmpty();
+        boolean isGone = facts.isGone(SnapshotRecord.sourceVolume(snapshot));
         boolean isLater = snapshot.startAt().isAfter(claim.volume().createdAt())
                 && !facts.isSavedAfter(claim.volume().id(), snapshot.startAt());
         boolean isOfMember = isOfEtcd && record.member().equals(Optional.of(claim.member()));
-        return isOfMember && isGone && isLater;
+        boolean isOfSource = isUnusedClone(claim.volume())
+                && facts.sourceOf(claim.volume()).equals(Optional.of(SnapshotRecord.sourceVolume(snapshot)));
+        return isGone && (isOfSource || isOfMember && isLater);
+    }
+
+    private boolean isUnusedClone(Volume volume) {
+        return facts.isStaleClone(volume) && !facts.wasOnNode(volume);
     }
 
     private void oddities(EtcdCluster etcd) {

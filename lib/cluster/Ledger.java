@@ -357,7 +357,7 @@ public final class Ledger {
                     isHeldByNode(other)
                             && other.attachedTo().equals(volume.attachedTo())
                             && other.isAttachedAfter(volume);
-            if (isTakenSince && facts.isBehind(volume, other)) {
+            if (isTakenSince && facts.hasNewerLog(other, volume)) {
                 return false;
             }
         }
@@ -370,11 +370,24 @@ public final class Ledger {
         for (Volume volume : tagged(etcd)) {
             boolean isBeside =
                     volume.zone().equals(untagged.zone()) && !OwnTags.isMadeEmpty(volume);
-            if (!isBeside || !mayBeBlank(volume, untagged)) {
+            boolean mayBeUseless =
+                    isBeside && mayBeBlank(volume, untagged) || mayBeOutdated(volume, untagged);
+            if (!mayBeUseless) {
                 lacking.remove(claimedMember(volume, etcd));
             }
         }
         return !lacking.isEmpty() || members(etcd).names().isEmpty();
+    }
+
+    /**
+     * Whether no node tells which of the two it ran on last, and the one with tags is the older.
+     */
+    boolean mayBeOutdated(Volume tagged, Volume untagged) {
+        boolean areFree = tagged.attachedTo().isEmpty() && untagged.attachedTo().isEmpty();
+        boolean isOlder =
+                facts.copiedAt(tagged, untagged).isPresent()
+                        || tagged.createdAt().isBefore(untagged.createdAt());
+        return areFree && isOlder && tagged.zone().equals(untagged.zone());
     }
 
     /** Whether the volume's node held one of the etcd cluster before this one. */

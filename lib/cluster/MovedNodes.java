@@ -1,6 +1,8 @@
 package cluster;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +35,8 @@ final class MovedNodes {
     }
 
     /**
-     * The zone of the member's node. Where its name does not tell, the zones that have a node too
-     * many, if the member's own zone lacks one; else none.
+     * The zone of the member's node. Where its name does not tell, a zone that has a node too many,
+     * if the member's own zone lacks one; else none.
      */
     SortedSet<String> zonesFor(String member) {
         SortedSet<String> zones = new TreeSet<>();
@@ -59,12 +61,22 @@ final class MovedNodes {
             ofGroup.ifPresent(moved -> zones.add(zone)); // another group's node is there
             return zones; // the node may be, or come back, where the volumes are
         }
-        for (Map.Entry<String, Integer> each : spare.entrySet()) {
-            if (each.getValue() > 0) {
-                zones.add(each.getKey());
-            }
-        }
+        zones.add(spareNodeOf(member, spare));
         return zones;
+    }
+
+    /** A node takes any volume. So the members without a node get the spare ones in turn. */
+    private String spareNodeOf(String member, Map<String, Integer> spare) {
+        List<String> zones = new ArrayList<>();
+        List<String> waiting = new ArrayList<>();
+        spare.forEach(
+                (zone, count) -> {
+                    zones.addAll(Collections.nCopies(Math.max(0, count), zone));
+                    waiting.addAll(waitingIn(zone, -count));
+                });
+        return nodes.zoneOfGroup(member)
+                .filter(zones::contains)
+                .orElse(zones.get(waiting.indexOf(member)));
     }
 
     /** By zone, running nodes less members. Empty where the zone of any member is unknown. */
@@ -81,14 +93,28 @@ final class MovedNodes {
     }
 
     /**
-     * The last ones of the zone's members that have no volume on a node. Any of them may lack its
-     * node, and whichever does is as well off with a volume where the node is.
+     * Those of the zone's members that have no volume on a node, and are to go where nodes are. Any
+     * of them may lack its node. So those go that run there already, and then those that have no
+     * volume to lose.
      */
     private List<String> waitingIn(String zone, int nodesMissing) {
         List<String> waiting = new ArrayList<>(members);
         waiting.removeIf(m -> hasNode(m) || !zoneOf(m).equals(Optional.of(zone)));
+        waiting.sort(Comparator.comparing(m -> ofEtcd(m).stream().noneMatch(Volume::isReadable)));
+        waiting.sort(Comparator.comparing(m -> runsOutside(m, zone)));
         int first = Math.max(0, waiting.size() - Math.max(0, nodesMissing));
         return waiting.subList(first, waiting.size());
+    }
+
+    /** Whether a node of another zone runs the member of another etcd cluster. */
+    private boolean runsOutside(String member, String zone) {
+        for (Volume volume : volumes) {
+            boolean isOutside = !volume.zone().equals(zone) && nodes.runsOn(volume);
+            if (isOutside && Membership.isOfMember(volume, member)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasNode(String member) {

@@ -83,14 +83,13 @@ final class StartFirst {
     private Optional<Instant> newestSnapshot() {
         List<Instant> times = new ArrayList<>();
         for (Member member : etcd.members()) {
-            Optional<Snapshot> origin = member.volume().flatMap(facts::originOf);
-            origin.ifPresent(snapshot -> times.add(snapshot.startAt()));
+            member.volume().flatMap(facts::beganWith).ifPresent(times::add);
         }
         return times.stream().max(Comparator.naturalOrder());
     }
 
     private Optional<Start> start(String member, Volume volume, Instant newest) {
-        Optional<Instant> dataOf = facts.originOf(volume).map(Snapshot::startAt);
+        Optional<Instant> dataOf = facts.beganWith(volume);
         boolean isItsOwn = dataOf.filter(at -> !at.isBefore(volume.createdAt())).isEmpty();
         if (isItsOwn && volume.createdAt().isBefore(newest)) {
             return Optional.of(new Start(member, true, Instant.MIN, Instant.MAX));

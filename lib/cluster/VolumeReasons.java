@@ -160,6 +160,9 @@ final class VolumeReasons {
         if (holder.isPresent() && !holder.get().zone().equals(volume.zone())) {
             return true;
         }
+        if (isNodeForEachIn(volume)) {
+            return false;
+        }
         String member = Ledger.claimedMember(volume, etcd);
         Set<String> ofNode = ledger.zonesOfNode(etcd, member);
         if (!ofNode.isEmpty()) {
@@ -168,6 +171,17 @@ final class VolumeReasons {
         Optional<String> recorded =
                 facts.originOf(volume).flatMap(snapshot -> SnapshotRecord.of(snapshot).zone());
         return volume.tag(key).isPresent() && zones.isWrong(member, volume, recorded);
+    }
+
+    /**
+     * Whether a restore made the volume in a zone that has a running node for each of its volumes.
+     * A node takes any of them.
+     */
+    private boolean isNodeForEachIn(Volume made) {
+        List<Volume> there = new ArrayList<>(ledger.tagged(etcd));
+        there.removeIf(volume -> !volume.zone().equals(made.zone()) || !volume.isReadable());
+        int nodes = ledger.nodes().runningByZone().getOrDefault(made.zone(), 0);
+        return Trace.of(made).step() == Trace.Step.LIVE && there.size() <= nodes;
     }
 
     private boolean isBesideAnotherMember(Volume volume) {

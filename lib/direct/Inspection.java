@@ -46,6 +46,7 @@ public final class Inspection {
     private Console console;
     private Report report;
     private boolean goesOn;
+    private boolean isRefused;
 
     /** @param mayFail whether the command goes on with a note where the blocks cannot be read */
     public void begin(Connection with, Console at, Report to, boolean mayFail) {
@@ -57,12 +58,17 @@ public final class Inspection {
     }
 
     /**
-     * What the data of a set showed, if it was read. Once a set has proved useless, the next one is read before it is named: else
-     * two such sets would each send to the other.
+     * What the data of a set showed, if it was read. Once a set has proved useless or was refused, the next one is read before it is
+     * named: else two such sets would each send to the other.
      */
     public SetProof known(SnapshotSet set) {
         boolean isAnyRefuted = sets.keySet().stream().anyMatch(each -> shown(each).refutes(each));
-        return isAnyRefuted ? proof(set) : shown(set);
+        return isAnyRefuted || isRefused ? proof(set) : shown(set);
+    }
+
+    /** The set that was named cannot be restored. */
+    public void refused() {
+        isRefused = true;
     }
 
     private SetProof shown(SnapshotSet set) {

@@ -30,8 +30,6 @@ import java.util.TreeMap;
  * without. Whatever their tags say, they descend from a volume of the etcd cluster.
  */
 final class LeftBehind {
-    /** The snapshots of one set are taken side by side. */
-    private static final Duration ONE_SET = Duration.ofMinutes(1);
 
     private final Facts facts;
     private final EtcdCluster etcd;
@@ -67,13 +65,9 @@ final class LeftBehind {
         while (family.size() > known) {
             known = family.size();
             for (Volume volume : facts.volumes()) {
-                String source =
-                        facts.originOf(volume)
-                                .map(SnapshotRecord::sourceVolume)
-                                .orElse(volume.snapshot());
-                boolean isVolume =
-                        source.startsWith("vol-") && !source.equals(SnapshotRecord.OF_COPY);
-                if (isVolume && (family.contains(source) || family.contains(volume.id()))) {
+                String source = facts.sourceOf(volume).orElse(SnapshotRecord.OF_COPY);
+                if (!source.equals(SnapshotRecord.OF_COPY)
+                        && (family.contains(source) || family.contains(volume.id()))) {
                     family.addAll(List.of(source, volume.id()));
                 }
             }
@@ -96,22 +90,31 @@ final class LeftBehind {
                 seen = other.startAt();
             }
         }
-        return seen.plus(ONE_SET);
+        return seen.plus(Content.ONE_SET);
     }
 
-    List<Problem> warnings() {
+    /**
+     * @param unused snapshots of the set itself that the restore does without
+     */
+    List<Problem> warnings(List<Snapshot> unused) {
         Map<String, Problem> byVolume = new TreeMap<>();
+        for (Snapshot snapshot : unused) {
+            byVolume.put(
+                    SnapshotRecord.sourceVolume(snapshot), warning(snapshot.id(), "the snapshot"));
+        }
         List<Snapshot> oldestFirst = new ArrayList<>(facts.snapshots().values());
         oldestFirst.sort(Comparator.comparing(Snapshot::startAt));
         set.parts().forEach(part -> oldestFirst.remove(part.snapshot()));
         for (Snapshot snapshot : oldestFirst) {
             String source = SnapshotRecord.sourceVolume(snapshot);
-            boolean isGone = facts.volume(source).filter(Volume::isReadable).isEmpty();
+            boolean isGone = facts.isGone(source);
             // Of two volumes that were saved together, either may have been the member's.
             boolean isInSet =
                     set.parts().stream().anyMatch(part -> part.sourceVolume().equals(source));
             boolean isNewer =
-                    snapshot.startAt().plus(isInSet ? Duration.ZERO : ONE_SET).isAfter(until);
+                    snapshot.startAt()
+                            .plus(isInSet ? Duration.ZERO : Content.ONE_SET)
+                            .isAfter(until);
             if (isGone && isNewer && family.contains(source)) {
                 String of =
                         SnapshotRecord.of(snapshot).set().map(name -> " of set " + name).orElse("");
@@ -149,7 +152,9 @@ final class LeftBehind {
                 facts.holderOf(volume)
                         .filter(node -> Clusters.isNodeOf(etcd.cluster(), node))
                         .isPresent();
-        return Clusters.hasTagsOfNode(etcd.cluster(), volume) && isFromVolume && !isOnNode;
+        boolean mayBeOfEtcd =
+                isFromVolume || volume.snapshot().isEmpty() || volume.attachedTo().isPresent();
+        return Clusters.hasTagsOfNode(etcd.cluster(), volume) && mayBeOfEtcd && !isOnNode;
     }
 
     private boolean mayBeNewer(Volume volume) {

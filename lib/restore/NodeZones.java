@@ -48,18 +48,9 @@ final class NodeZones {
         SortedSet<String> zones = ledger.zonesOfNode(judged.etcd(), member);
         if (zones.isEmpty()) {
             zones = ofHeldVolumes(member);
-            zones.removeIf(zone -> !waitsIn(zone));
+            zones.removeIf(zone -> !judged.isAwaitedIn(zone, facts));
         }
         return zones.size() == 1 ? Optional.of(zones.first()) : Optional.empty();
-    }
-
-    /** Whether a node runs in the zone that holds no volume of the etcd cluster. It takes any. */
-    boolean waitsIn(String zone) {
-        List<Instance> waiting = new ArrayList<>(facts.runningNodes(ledger.cluster()));
-        for (EtcdCluster.Claim claim : judged.claims()) {
-            waiting.removeIf(node -> claim.volume().attachedTo().equals(Optional.of(node.id())));
-        }
-        return waiting.stream().anyMatch(node -> node.zone().equals(zone));
     }
 
     /**

@@ -145,10 +145,18 @@ final class RestoreChoice {
             if (set.set().equals(name) && lost().contains(set.etcd())) {
                 givenUp.addAll(
                         new LeftBehind(ledger.facts(), of(set.etcd()).orElseThrow(), set)
-                                .warnings());
+                                .warnings(twins(set)));
             }
         }
         return givenUp;
+    }
+
+    /** The snapshots that nothing is made from, since the set has several of their member. */
+    private List<Snapshot> twins(SnapshotSet set) {
+        SetProof proof = options.proofs().apply(set);
+        List<Part> twins = new ArrayList<>(set.parts());
+        twins.removeIf(part -> partsOf(set, proof, part.member()) < 2);
+        return twins.stream().map(Part::snapshot).toList();
     }
 
     /** Why a set gives nothing to restore. */

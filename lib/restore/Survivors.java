@@ -13,7 +13,6 @@ import cluster.Reason;
 import cluster.Reason.Data;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
-import cluster.Trace;
 import cluster.Volume;
 
 import sets.SetProof;
@@ -114,22 +113,12 @@ final class Survivors {
         if (!claim.has(Reason.Code.WRONG_ZONE)) {
             return false;
         }
-        if (isStaleClone(volume)) {
+        // Its own snapshot would be the newest, and hold less than one of its source.
+        if (facts.originOf(volume).isPresent() && facts.isStaleClone(volume)) {
             return isNewerThanOrigin(snapshot, volume);
         }
-        return wasJustRead(snapshot, volume)
+        return facts.wasJustRead(snapshot, volume)
                 || Clusters.holdsAll(facts, judged.cluster(), snapshot, volume);
-    }
-
-    /** Whether it is the newest snapshot of a free volume, and recent. */
-    private boolean wasJustRead(Snapshot snapshot, Volume volume) {
-        Content read = facts.contents().get(volume.id());
-        boolean isCurrent = read != null && read.isCurrent() && volume.attachedTo().isEmpty();
-        for (Snapshot other : facts.snapshots().values()) {
-            boolean isOfVolume = SnapshotRecord.sourceVolume(other).equals(volume.id());
-            isCurrent &= !isOfVolume || !other.startAt().isAfter(snapshot.startAt());
-        }
-        return isCurrent && SnapshotRecord.isOfVolumeAtRest(snapshot, volume);
     }
 
     /**
@@ -147,18 +136,6 @@ final class Survivors {
                 && own.isCurrent()
                 && own.isOfSameCluster(saved)
                 && saved.isNewerThan(own);
-    }
-
-    /**
-     * Its snapshot would be the newest, and hold less than one of the volume that it was made of.
-     */
-    private boolean isStaleClone(Volume volume) {
-        Optional<Snapshot> origin = facts.originOf(volume);
-        if (origin.isEmpty() || Trace.of(volume).isOfRestore()) {
-            return false;
-        }
-        return facts.isSavedAfter(
-                SnapshotRecord.sourceVolume(origin.get()), origin.get().startAt());
     }
 
     /** Whether it is a later snapshot of the volume that this one is an unused clone of. */

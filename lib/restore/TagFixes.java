@@ -12,6 +12,7 @@ import cluster.Instance;
 import cluster.Ledger;
 import cluster.LiveTags;
 import cluster.Membership;
+import cluster.OwnTags;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
@@ -62,6 +63,7 @@ public final class TagFixes {
     private final Optional<ByHand> byHand;
     private final Set<String> wanted;
     private final Clusters clusters;
+    private final Ledger ledger;
     private final List<EtcdCluster> before;
     private final MemberLists lists;
 
@@ -77,7 +79,8 @@ public final class TagFixes {
     TagFixes(QuorumJudgement judgement, Set<String> wanted, Optional<ByHand> byHand) {
         this.clusters = judgement.clusters();
         this.facts = clusters.facts();
-        this.cluster = judgement.ledger().cluster();
+        this.ledger = judgement.ledger();
+        this.cluster = ledger.cluster();
         this.byHand = byHand;
         this.wanted = wanted;
         this.before = judgement.judge(Set.of());
@@ -89,7 +92,7 @@ public final class TagFixes {
             leaveCopies(judgement);
         }
         makeRoom();
-        refuseBesideHalfARestore(judgement.ledger());
+        refuseBesideHalfARestore();
         this.after = judgement.at(PlannedChange.applied(changes(), facts)).judge(Set.of());
         after.forEach(this::check);
         after.forEach(this::refuseTwins);
@@ -297,7 +300,11 @@ public final class TagFixes {
             refuse(Code.RETIRED, id, retired, hint);
             return true;
         }
-        boolean isBeingRolledBack = trace.isRolledBack() && EtcdTag.isOn(trace.volume());
+        // A rollback ends where a node has gone on with the volume.
+        boolean isBeingRolledBack =
+                trace.isRolledBack()
+                        && EtcdTag.isOn(trace.volume())
+                        && !ledger.isHeldByNode(trace.volume());
         if (isBeingRolledBack || trace.isInert()) {
             refuse(ProblemCode.INERT, id, ProblemCode.INERT.sentence(), hint);
             return true;
@@ -403,6 +410,9 @@ public final class TagFixes {
         wrongKeys.keySet().removeIf(key -> !EtcdTag.isKey(key) || key.equals(right.key()));
         Map<String, String> wrong =
                 new TreeMap<>(LiveTags.required(before.get(0).generation(), cluster, right));
+        if (Trace.of(volume).isRolledBack() && ledger.isHeldByNode(volume)) {
+            wrong.put(OwnTags.STATE, OwnTags.LIVE);
+        }
         wrong.entrySet().removeIf(tag -> volume.hasTag(tag.getKey(), tag.getValue()));
         List<PlannedChange> changes = new ArrayList<>();
         if (!wrongKeys.isEmpty()) {
@@ -422,7 +432,7 @@ public final class TagFixes {
      * The volumes of a restore that is under way, or of its rollback, get their tags from
      * restore-volume alone.
      */
-    private void refuseBesideHalfARestore(Ledger ledger) {
+    private void refuseBesideHalfARestore() {
         if (fixes.isEmpty()) {
             return;
         }
@@ -571,6 +581,7 @@ public final class TagFixes {
                                 isFixed
                                         && !member.counted()
                                         && !wasSo(reason, id)
+                                        && !isToBeFilled(reason, claim)
                                         && !isOutOfReach(reason, claim);
                         case NO_HELP -> false;
                     };
@@ -599,6 +610,16 @@ public final class TagFixes {
         return false;
     }
 
+    /** Whether a restore made the volume empty, and the quorum runs that fills it. */
+    private boolean isToBeFilled(Reason reason, Claim claim) {
+        if (reason.code() != Code.BLANK_SUSPECT || !OwnTags.isMadeEmpty(claim.volume())) {
+            return false;
+        }
+        return after.stream()
+                .anyMatch(
+                        etcd -> etcd.claims().contains(claim) && etcd.isBesideQuorum(claim, facts));
+    }
+
     /**
      * No node can take what was left in a zone without one. With its tags, a set can bring it to
      * its node.
@@ -610,7 +631,8 @@ public final class TagFixes {
                 return false;
             }
         }
-        return reason.code() == Code.WRONG_ZONE && facts.isKnown(volume, Content.Kind.SOUND);
+        boolean isOfPlace = Set.of(Code.WRONG_ZONE, Code.BEHIND_QUORUM).contains(reason.code());
+        return isOfPlace && claim.has(Code.WRONG_ZONE) && facts.memberByData(volume).isPresent();
     }
 
     private boolean wasCounted(String etcd, String name) {

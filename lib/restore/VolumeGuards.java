@@ -262,7 +262,7 @@ final class VolumeGuards {
         SortedSet<String> known = plan.zones().ofVolumes(piece.member());
         if (known.size() == 1
                 && !known.contains(piece.zone())
-                && !plan.zones().waitsIn(piece.zone())) {
+                && !plan.judged().isAwaitedIn(piece.zone(), plan.ledger().facts())) {
             refuse(
                     Reason.Code.WRONG_ZONE,
                     piece.member(),

@@ -4,6 +4,7 @@ import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdTag;
 import cluster.Facts;
+import cluster.Ledger;
 import cluster.Membership;
 import cluster.OwnTags;
 import cluster.Restores;
@@ -133,12 +134,13 @@ final class OtherTools {
             }
         }
         for (Snapshot snapshot : snapshots) {
-            for (Map<String, Source> ofEtcd : sources.values()) {
+            for (String etcd : sources.keySet()) {
+                Map<String, Source> ofEtcd = sources.get(etcd);
                 Source source = ofEtcd.get(snapshot.volume());
                 Volume volume = left.get(snapshot.volume());
                 if (source != null
                         && snapshot.startAt().isAfter(source.since)
-                        && (volume == null || isOutOfReach(volume, snapshot))
+                        && (volume == null || isOutOfReach(volume, snapshot, etcd))
                         && !isGivenUp(snapshot, ofEtcd.keySet(), facts.volumes())) {
                     return Optional.of(snapshot);
                 }
@@ -148,12 +150,19 @@ final class OtherTools {
     }
 
     /**
-     * Whether all nodes run in other zones than the volume, so that it only goes on from a snapshot
-     * that holds all of it.
+     * Whether its node runs in another zone than the volume, so that it only goes on from a
+     * snapshot that holds all of it.
      */
-    private boolean isOutOfReach(Volume volume, Snapshot snapshot) {
-        return Clusters.holdsAll(facts, cluster, snapshot, volume)
-                && !facts.runningNodes(cluster).isEmpty();
+    private boolean isOutOfReach(Volume volume, Snapshot snapshot, String etcd) {
+        if (Clusters.holdsAll(facts, cluster, snapshot, volume)) {
+            return !facts.runningNodes(cluster).isEmpty();
+        }
+        if (!facts.wasJustRead(snapshot, volume)) {
+            return false;
+        }
+        String member = sources.get(etcd).get(volume.id()).part.member();
+        Set<String> zones = Ledger.of(facts, cluster).zonesOfNode(etcd, member);
+        return !zones.isEmpty() && !zones.contains(volume.zone());
     }
 
     /**

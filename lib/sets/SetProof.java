@@ -1,5 +1,6 @@
 package sets;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -71,11 +72,18 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
             return mixed(set, "the snapshot has data of the etcd cluster " + cluster
                     + ", and a volume that is left has data of another one");
         }
+        for (Content saved : contents.values()) {
+            if (survivors.stream().anyMatch(saved::hasDropped)) {
+                return mixed(set, "a volume that is left is of a member that was made anew before the snapshot");
+            }
+        }
+        List<Content> all = new ArrayList<>(survivors);
+        all.addAll(contents.values());
         Map<String, Problem> dropped = new HashMap<>();
         contents.forEach((id, saved) -> {
-            if (survivors.stream().anyMatch(survivor -> survivor.hasDropped(saved))) {
+            if (all.stream().anyMatch(newer -> newer.hasDropped(saved))) {
                 dropped.put(id, Problem.error(ProblemCode.MEMBER_REPLACED, id,
-                        "the member was made anew since the snapshot, as a volume that is left shows",
+                        "the member was made anew since the snapshot, as newer data shows",
                         "let the member rejoin on an empty volume, once a quorum lives"));
             }
         });

@@ -116,7 +116,9 @@ final class Doubts {
         Map<String, Content> used = new HashMap<>();
         for (EtcdCluster etcd : judged) {
             for (EtcdCluster.Claim claim : etcd.claims()) {
-                if (mayBeOfOtherMembers(etcd, claim) || isCopyInDoubt(etcd, claim)) {
+                if (mayBeOfOtherMembers(etcd, claim)
+                        || isCopyInDoubt(etcd, claim)
+                        || wasOfAnother(etcd, claim)) {
                     used.put(claim.volume().id(), new Content(Content.Kind.SOUND, ""));
                 }
             }
@@ -154,6 +156,22 @@ final class Doubts {
             }
             if (isFreeBeside && isCopy) {
                 return etcd.hasSeveral(copy) || claim.isUntold() && !copy.isUntold();
+            }
+        }
+        return false;
+    }
+
+    /** Whether a quorum depends on a volume that a snapshot recorded as another member's. */
+    private boolean wasOfAnother(EtcdCluster etcd, EtcdCluster.Claim claim) {
+        if (account.isServing(etcd) || claim.has(Reason.Code.RETIRED)) {
+            return false;
+        }
+        for (Snapshot snapshot : snapshotsOf(claim.volume())) {
+            if (!SnapshotRecord.of(snapshot)
+                    .member()
+                    .orElse(claim.member())
+                    .equals(claim.member())) {
+                return true;
             }
         }
         return false;

@@ -77,11 +77,24 @@ record NodeSteps(Way way) {
         }
         // A quorum that may serve is only sure to do without what was just read.
         boolean servesNobody =
-                way.spares().isInTheWay(etcd, claim)
+                (way.spares().isInTheWay(etcd, claim) || isBlank && runsElsewhere(etcd, claim))
                         && way.account().isRead()
                         && !way.isAssumed(volume.id())
                         && !way.account().mayRunAnother(etcd, volume);
         return servesNobody || !way.account().mayServe(etcd);
+    }
+
+    /** Whether another node runs the same member, on a volume with its data. */
+    private boolean runsElsewhere(EtcdCluster etcd, EtcdCluster.Claim claim) {
+        for (Volume twin : etcd.twins(claim)) {
+            boolean isElsewhere = !twin.attachedTo().equals(claim.volume().attachedTo());
+            if (isElsewhere
+                    && way.ledger().isHeldByNode(twin)
+                    && way.facts().isKnown(twin, Content.Kind.SOUND)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A node may run the volume of a removed member, while that of its own member is free. */

@@ -93,6 +93,11 @@ final class OldQuorum {
                 Content own = logOf(voter);
                 if (log.isOfSameCluster(own) && log.isNewerThan(own)) {
                     own.member().ifPresent(behind::add);
+                    if (own.members().size() == 1
+                            && log.members().size() > 1
+                            && !facts.isRemoved(newer)) {
+                        return true; // it is from before members were added, and elects itself
+                    }
                     isAnyCopy |=
                             isDropped(voter)
                                     || read.stream()

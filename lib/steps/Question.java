@@ -21,6 +21,7 @@ enum Question {
     WHOSE_VOLUME("volumes-not-mounted.md", "A volume without tags, or of a member that is gone"),
     WHICH_MEMBERS("volumes-not-mounted.md", "A volume without tags, or of a member that is gone"),
     WHO_WORKS_WITH_IT("volumes-not-mounted.md", "A volume on another machine"),
+    WHICH_ZONE("volumes-not-mounted.md", "No node in the zone of a volume"),
     WHICH_BACKUP("quorum-lost.md", "Restore the backup"),
     WHICH_NODES_FIRST("quorum-lost.md", "Steps"),
     WHICH_WRITES("quorum-lost.md", "Steps"),
@@ -84,9 +85,20 @@ enum Question {
             return WHICH_WRITES.asked(
                     "whether what a volume of " + etcd.etcd() + " holds is still needed");
         }
-        if (etcd.verdict() == Verdict.LOST) {
+        // Sound volumes on stopped nodes are no case for a backup.
+        boolean isSound =
+                refusals.stream()
+                        .anyMatch(
+                                r ->
+                                        r.code().equals(ProblemCode.NOTHING_LOST.word())
+                                                && r.resource().equals(etcd.etcd()));
+        if (etcd.verdict() == Verdict.LOST && !isSound) {
             return WHICH_BACKUP.asked(
                     "no set can bring " + etcd.etcd() + " back, only a backup can");
+        }
+        if (has(refusals, ProblemCode.ZONE_UNKNOWN)) {
+            return WHICH_ZONE.asked(
+                    "in which zone the missing member of " + etcd.etcd() + " will have its node");
         }
         return WHICH_NODES_FIRST.asked("which nodes of " + etcd.etcd() + " start first");
     }

@@ -44,10 +44,7 @@ record RestoreSteps(Way way, boolean mayStop) {
 
     /** What stands in the way of every set. */
     private static final Set<String> OF_VOLUMES =
-            Set.of(
-                    ProblemCode.SURVIVOR_UNCLEAR.word(),
-                    ProblemCode.STILL_ATTACHED.word(),
-                    Reason.Code.UNTAGGED.word());
+            Set.of(ProblemCode.STILL_ATTACHED.word(), Reason.Code.UNTAGGED.word());
 
     /** Whether it has taken one. */
     boolean restore() {
@@ -93,7 +90,8 @@ record RestoreSteps(Way way, boolean mayStop) {
         for (String set : names) {
             Proposal proposal = way.proposals().ofSet(set, etcds, Stage.QUORUM);
             String does = "makes volumes for a quorum from set " + set;
-            if (takeOrStop(proposal, etcds, does, 30)) {
+            boolean isTooSmall = isTooSmall(proposal, etcds);
+            if (isTooSmall ? way.take(proposal, does, 30) : takeOrStop(proposal, etcds, does, 30)) {
                 return true;
             }
             if (isMixed(proposal) && isLastCopy(set, etcds)) {
@@ -102,11 +100,32 @@ record RestoreSteps(Way way, boolean mayStop) {
             }
             // Each etcd cluster has a newest set of its own, and an older one fixes no volume.
             boolean holdsNone = isAbout(proposal, Set.of(ProblemCode.NO_SNAPSHOT.word()));
-            if (etcds.size() > 1 && !holdsNone || isAbout(proposal, OF_VOLUMES)) {
+            boolean isOfVolumes = isAbout(proposal, OF_VOLUMES) && !isTooSmall;
+            if (etcds.size() > 1 && !holdsNone || isOfVolumes) {
+                return false;
+            }
+            // An older set may hold all of an unclear volume, and lack what only this one has.
+            if (isAbout(proposal, Set.of(ProblemCode.SURVIVOR_UNCLEAR.word()))
+                    && isLastCopy(set, etcds)) {
                 return false;
             }
         }
         return false;
+    }
+
+    /**
+     * Whether the set brings no quorum, also once etcd is stopped. Volumes that their nodes have
+     * left behind are saved anew then.
+     */
+    private boolean isTooSmall(Proposal proposal, Set<String> etcds) {
+        for (EtcdCluster etcd : way.judged()) {
+            boolean isAnyLeft =
+                    etcd.members().stream().anyMatch(m -> m.has(Reason.Code.WRONG_ZONE));
+            if (etcds.contains(etcd.etcd()) && isAnyLeft) {
+                return false;
+            }
+        }
+        return isAbout(proposal, Set.of(ProblemCode.FEWER_THAN_QUORUM.word()));
     }
 
     /** Whether the set holds a volume that is gone. */
@@ -116,8 +135,7 @@ record RestoreSteps(Way way, boolean mayStop) {
                 continue;
             }
             for (SnapshotSet.Part part : set.parts()) {
-                Optional<Volume> source = way.facts().volume(part.sourceVolume());
-                if (source.filter(Volume::isReadable).isEmpty()) {
+                if (way.facts().isGone(part.sourceVolume())) {
                     return true;
                 }
             }

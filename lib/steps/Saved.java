@@ -9,6 +9,7 @@ import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Verdict;
 import cluster.Volume;
 
 import sets.SnapshotPlan;
@@ -69,7 +70,7 @@ final class Saved {
                                         account.facts(), account.cluster(), snapshot, volume);
                 isPart |= isOf && !isWhole;
             }
-            if (isRecent && !isPart && !snapshot.isFailed()) {
+            if (isRecent && !isPart && !snapshot.isFailed() && !isBeforeLoss(snapshot)) {
                 saved.add(snapshot.volume());
             }
         }
@@ -81,6 +82,31 @@ final class Saved {
             }
         }
         return true;
+    }
+
+    /**
+     * Whether it was taken together with a volume whose loss has ended the quorum. Members may have
+     * changed since, which only the data of a survivor tells.
+     */
+    private boolean isBeforeLoss(Snapshot snapshot) {
+        SnapshotRecord record = SnapshotRecord.of(snapshot);
+        boolean isLost = false;
+        for (EtcdCluster etcd : judged) {
+            isLost |=
+                    etcd.verdict() == Verdict.LOST
+                            && record.etcd().equals(Optional.of(etcd.etcd()));
+        }
+        if (!isLost || record.set().isEmpty()) {
+            return false;
+        }
+        for (Snapshot other : account.snapshots()) {
+            SnapshotRecord its = SnapshotRecord.of(other);
+            boolean isBeside = its.set().equals(record.set()) && its.etcd().equals(record.etcd());
+            if (isBeside && account.facts().isGone(other.volume())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a restore made it from a snapshot, and little or nothing was written since. */

@@ -104,7 +104,23 @@ final class Starts {
             // Nobody has read what an etcd cluster holds that was not named.
             boolean isInDoubt =
                     !judged.contains(etcd) && etcd.nearMisses().stream().anyMatch(Claim::isUntold);
-            if (isInDoubt || isAnotherFree(etcd, zones, own)) {
+            if (isInDoubt || isAnotherFree(etcd, zones, own) || wakesAnother(etcd, zones, own)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a stopped node of these zones holds a volume that must not help to form a quorum. */
+    private boolean wakesAnother(EtcdCluster etcd, Set<String> zones, Set<Volume> own) {
+        for (Claim claim : etcd.claimsNotRetired()) {
+            Volume volume = claim.volume();
+            boolean isOnStopped =
+                    account.facts().holderOf(volume).filter(node -> !node.isRunning()).isPresent();
+            if (isOnStopped
+                    && zones.contains(volume.zone())
+                    && !own.contains(volume)
+                    && runsOldCopy(etcd)) {
                 return true;
             }
         }

@@ -2,6 +2,8 @@ package steps;
 
 import cluster.Content;
 import cluster.EtcdCluster;
+import cluster.EtcdTag;
+import cluster.Facts;
 import cluster.Trace;
 import cluster.Volume;
 
@@ -66,6 +68,10 @@ record TagSteps(Way way) {
             if (!etcd.etcd().equals(fix.etcd())) {
                 continue;
             }
+            boolean isUnread = isFree && isToBeRead(etcd, fix.volume());
+            if (isUnread || isOutdoneBySnapshot(etcd, fix.volume())) {
+                return true;
+            }
             for (EtcdCluster.Claim claim : etcd.claims()) {
                 if (way.spares().isInTheWay(etcd, claim) || isFree && etcd.hasSeveral(claim)) {
                     return true;
@@ -73,6 +79,29 @@ record TagSteps(Way way) {
             }
         }
         return false;
+    }
+
+    /**
+     * Whether only its data tells that nodes should find the volume again. A copy may be of any
+     * age. And where nodes run and none waits for it, its member may have been removed.
+     */
+    private boolean isToBeRead(EtcdCluster etcd, Volume free) {
+        boolean isRead = way.account().isRead() || way.facts().contents().containsKey(free.id());
+        if (isRead || EtcdTag.isOn(free)) {
+            return false;
+        }
+        if (!free.snapshot().isEmpty() && !way.account().isServing(etcd)) {
+            return true;
+        }
+        return !way.nodes().running().isEmpty() && !etcd.isAwaitedIn(free.zone(), way.facts());
+    }
+
+    /** Whether the clone would serve alone, while a snapshot of its lost source has more. */
+    private boolean isOutdoneBySnapshot(EtcdCluster etcd, Volume clone) {
+        Facts facts = way.facts();
+        boolean isStale =
+                facts.isStaleClone(clone) && facts.isGone(facts.sourceOf(clone).orElseThrow());
+        return isStale && !EtcdTag.isOn(clone) && etcd.quorum() == 1;
     }
 
     /**

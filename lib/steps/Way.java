@@ -4,9 +4,14 @@ import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Ledger;
+import cluster.OwnTags;
+import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
+import cluster.Reason;
+import cluster.SnapshotRecord;
+import cluster.Volume;
 
 import restore.Proposal;
 import restore.Proposals;
@@ -76,7 +81,37 @@ final class Way {
                         id, Problem.error(ProblemCode.NO_FILE_SYSTEM, id, "its volume is empty"));
             }
         }
-        return account.proofs().apply(set).without(against);
+        SetProof proof = account.proofs().apply(set);
+        if (!proof.isRead()) {
+            against.putAll(idleTwins(set));
+        }
+        return proof.without(against);
+    }
+
+    /**
+     * The printed line reads the set, and takes the newer log of two volumes of a member. Until
+     * then the way goes on with the one that a node held.
+     */
+    private static Map<String, Problem> idleTwins(SnapshotSet set) {
+        Set<String> held = new HashSet<>();
+        List<SnapshotSet.Part> idle = new ArrayList<>();
+        for (SnapshotSet.Part part : set.parts()) {
+            if (part.snapshot().tags().containsKey(OwnTags.AT_REST)) {
+                idle.add(part);
+            } else if (!SnapshotRecord.isMaybeEmpty(part.snapshot())) {
+                held.add(part.member());
+            }
+        }
+        Map<String, Problem> twins = new HashMap<>();
+        for (SnapshotSet.Part part : idle) {
+            String id = part.snapshot().id();
+            if (held.contains(part.member())) {
+                twins.put(
+                        id,
+                        Problem.error(Reason.Code.DUPLICATE_MEMBER, id, "no node held its volume"));
+            }
+        }
+        return twins;
     }
 
     List<Step> steps() {
@@ -164,7 +199,7 @@ final class Way {
     /** Takes the step if the command would do it, and if it leads nearer. */
     boolean take(Proposal proposal, String does, int seconds) {
         refusals.addAll(proposal.refusals());
-        if (!proposal.helps()) {
+        if (!proposal.helps() || restsOnGuess(proposal)) {
             return false;
         }
         Account after = account.with(proposal.after(account.now()));
@@ -187,6 +222,29 @@ final class Way {
         take(Step.command(words, does, seconds), after, judgement);
         steps.addAll(NewTags.steps(proposal.plan().changes(), ledger()));
         return true;
+    }
+
+    /** Whether the first step would retire a volume that the reading did not prove to be blank. */
+    private boolean restsOnGuess(Proposal proposal) {
+        if (!steps.isEmpty() || !proposal.words().contains("--set")) {
+            return false;
+        }
+        for (PlannedChange change : proposal.plan().changes()) {
+            boolean isRun =
+                    facts().volume(change.resource())
+                            .filter(Volume::isReadable)
+                            .flatMap(facts()::runningHolderOf)
+                            .isPresent();
+            if (isRun && isAssumed(change.resource())) {
+                refusals.add(
+                        Problem.error(
+                                ProblemCode.SURVIVOR_UNCLEAR,
+                                change.resource(),
+                                "its snapshot came too early to tell"));
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A step of runbooks/commands.sh for these nodes. */

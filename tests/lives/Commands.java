@@ -530,6 +530,7 @@ final class Commands {
 
     private Answer refused(Proposal proposal) {
         problems.addAll(proposal.refusals());
+        isAnyRefuted |= options.containsKey("--set");
         String code = proposal.refusals().get(0).code();
         return new Answer(Map.of(), wayHome(proposal.facts(), List.of()), said(), code);
     }

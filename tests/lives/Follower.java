@@ -273,6 +273,7 @@ final class Follower {
             if (!isVolumeNamed && !isSnapshotNamed && Collections.disjoint(said, GIVEN_UP)) {
                 throw new Wrong("lost: acknowledged writes, without a word before");
             }
+            life.hasLeftWrites = true;
         }
     }
 

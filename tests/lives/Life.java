@@ -17,6 +17,9 @@ final class Life {
     /** What went wrong, by its kind. */
     final Set<String> wrong = new TreeSet<>();
 
+    /** Whether writes that stood somewhere were left behind, as a warning had said. */
+    boolean hasLeftWrites;
+
     /** How it ended; empty as long as it goes on. */
     String end = "";
 

@@ -11,6 +11,8 @@ public final class Lives {
     private final Map<String, List<Long>> ends = new TreeMap<>();
     private final Map<String, List<Long>> wrong = new TreeMap<>();
 
+    private int warned;
+
     private Lives() {}
 
     /**
@@ -30,6 +32,7 @@ public final class Lives {
             throw new IllegalStateException("life " + seed, bug);
         }
         synchronized (this) {
+            warned += life.hasLeftWrites ? 1 : 0;
             ends.computeIfAbsent(life.end, end -> new ArrayList<>()).add(seed);
             life.wrong.forEach(k -> wrong.computeIfAbsent(k, kind -> new ArrayList<>()).add(seed));
         }
@@ -47,6 +50,11 @@ public final class Lives {
         List<String> stories = new ArrayList<>();
         ends.forEach((end, seeds) -> stories.add(story(end, seeds)));
         return stories;
+    }
+
+    /** In how many lives a warning named writes that were then left behind. */
+    public int warned() {
+        return warned;
     }
 
     private static String story(String kind, List<Long> seeds) {
@@ -67,6 +75,6 @@ public final class Lives {
         for (Map<String, List<Long>> kinds : List.of(ends, wrong)) {
             kinds.forEach((k, seeds) -> text.append(String.format("%6d  %s%n", seeds.size(), k)));
         }
-        return text.toString();
+        return text + String.format("%6d  of all left writes behind, after a warning%n", warned);
     }
 }
