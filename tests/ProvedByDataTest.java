@@ -87,7 +87,8 @@ class ProvedByDataTest {
             refused = tool.restoreVolume(CLUSTER, "--etcd", "main", "--member", "b", "--inspect", "--snapshot",
                     incident.newestOfMain().get("b").snapshotId()).mustEnd("refused", 20);
             assertTrue(refused.errors().contains("NO_FILE_SYSTEM"), refused.shown());
-            refused = tool.restoreVolume(CLUSTER, "--etcd", "main", "--inspect", "--set", "s1").mustEnd("refused", 20);
+            refused = tool.restoreVolume(CLUSTER, "--etcd", "main", "--inspect", "--set", "s1", "--stage", "rest")
+                    .mustEnd("refused", 20);
             assertTrue(refused.texts("starts", "set").contains("s2"), "the way reads a set before it names it: " + refused.shown());
             incident.cluster.cloud().fault(Fault.next("ListSnapshotBlocks", Fault.Kind.DENIED));
             Harness.Ran denied = tool.restoreVolume(CLUSTER, "--etcd", "main", "--inspect", "--set", "s1")
