@@ -185,7 +185,8 @@ public final class Findings {
         boolean isOfMember = isOfEtcd && record.member().equals(Optional.of(claim.member()));
         boolean isOfSource = isUnusedClone(claim.volume())
                 && facts.sourceOf(claim.volume()).equals(Optional.of(SnapshotRecord.sourceVolume(snapshot)));
-        return isGone && (isOfSource || isOfMember && isLater);
+        boolean isOfLaterVolume = isOfMember && isLater;
+        return isGone && (isOfSource || isOfLaterVolume);
     }
 
     private boolean isUnusedClone(Volume volume) {

@@ -70,7 +70,8 @@ final class Saved {
                                         account.facts(), account.cluster(), snapshot, volume);
                 isPart |= isOf && !isWhole;
             }
-            if (isRecent && !isPart && !snapshot.isFailed() && !isBeforeLoss(snapshot)) {
+            boolean isUpToDate = isRecent && !isBeforeLoss(snapshot);
+            if (isUpToDate && !isPart && !snapshot.isFailed()) {
                 saved.add(snapshot.volume());
             }
         }
