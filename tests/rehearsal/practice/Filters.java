@@ -39,13 +39,13 @@ final class Filters<T> {
         for (Call filter : call.structures("Filter")) {
             String name = filter.required("Name");
             Function<T, Collection<String>> facts = facts(name);
-            List<Pattern> patterns = filter.list("Value").stream().map(Filters::pattern).toList();
+            List<Predicate<String>> patterns = filter.list("Value").stream().map(Filters::pattern).toList();
             if (patterns.isEmpty()) {
                 throw Ec2Error.of("InvalidParameterValue", "The filter '%s' has no values", name);
             }
             values += patterns.size();
             all = all.and(item -> facts.apply(item).stream()
-                    .anyMatch(fact -> patterns.stream().anyMatch(p -> p.matcher(fact).matches())));
+                    .anyMatch(fact -> patterns.stream().anyMatch(p -> p.test(fact))));
         }
         if (values > 200) {
             throw Ec2Error.of("FilterLimitExceeded", "The maximum number of filter values specified on a single call "
@@ -63,7 +63,14 @@ final class Filters<T> {
                 .orElseThrow(() -> Ec2Error.of("InvalidParameterValue", "The filter '%s' is invalid", name));
     }
 
-    private static Pattern pattern(String value) {
+    static boolean isLiteral(String value) {
+        return value.chars().noneMatch(c -> c == '*' || c == '?' || c == '\\');
+    }
+
+    private static Predicate<String> pattern(String value) {
+        if (isLiteral(value)) {
+            return value::equals; // compiling a long run of one letter takes seconds
+        }
         StringBuilder regex = new StringBuilder();
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
@@ -75,6 +82,6 @@ final class Filters<T> {
                 default -> regex.append(Pattern.quote(String.valueOf(c)));
             }
         }
-        return Pattern.compile(regex.toString(), Pattern.DOTALL);
+        return Pattern.compile(regex.toString(), Pattern.DOTALL).asMatchPredicate();
     }
 }
