@@ -94,6 +94,16 @@ class ReportViewsTest {
     }
 
     @Test
+    void no_line_ends_between_a_time_and_its_unit() {
+        for (int length = 1; length < 130; length++) {
+            WayStep step =
+                    new WayStep("./jbang snapshot-all", "x".repeat(length), Duration.ofMinutes(2));
+            String table = shown("table", report -> report.way(List.of(step)));
+            assertTrue(table.contains(" 2 min\n"), table);
+        }
+    }
+
+    @Test
     void a_healthy_report_has_an_empty_way() throws Exception {
         JsonNode json = new ObjectMapper().readTree(shown("json", report -> {}));
         assertEquals("[]", json.get("way").toString());

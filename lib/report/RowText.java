@@ -8,6 +8,9 @@ import java.util.regex.Pattern;
 
 /** Rows on a terminal: sentences and facts fit its width, and a command stays one line. */
 final class RowText {
+    /** A time stays beside its unit. */
+    private static final Pattern BETWEEN_WORDS = Pattern.compile("(?<!\\d) | (?!(?:s|min|h)\\b)");
+
     private static final int DEEPER = 2;
     private static final Pattern RUNS = Pattern.compile("[;|&`$<>]");
 
@@ -130,7 +133,7 @@ final class RowText {
     static List<String> broken(String text, int length) {
         List<String> lines = new ArrayList<>();
         String line = "";
-        for (String word : text.split(" ")) {
+        for (String word : BETWEEN_WORDS.split(text)) {
             if (!line.isEmpty() && line.length() + 1 + word.length() > length) {
                 lines.add(line);
                 line = "";
