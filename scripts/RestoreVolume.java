@@ -75,7 +75,8 @@ public final class RestoreVolume extends PlannedCommand {
     private String set;
 
     @Option(names = "--snapshot", paramLabel = "SNAP", converter = TextForm.SnapshotId.class,
-            description = "one snapshot, whoever took it, for --member of the one --etcd; for an etcd cluster of one member")
+            description = "one snapshot, whoever took it, for --member of the one --etcd; for an etcd cluster of one member, or to "
+                    + "bring a survivor to the zone of its node")
     private String snapshot;
 
     @Option(names = "--empty", description = "an empty volume for --member, which a living quorum fills (default: in each etcd cluster that "

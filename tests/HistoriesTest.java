@@ -80,6 +80,8 @@ class HistoriesTest {
         private final Map<String, Log> volumes = new HashMap<>();
         private final Map<String, Log> snapshots = new HashMap<>();
         private final Set<Entry> acknowledged = new HashSet<>();
+        /** By volume, the entry with which its member rejoined on an empty one, and got another id. */
+        private final Map<String, Entry> droppedBy = new HashMap<>();
         private World world;
         private Instant now = Instant.parse("2026-03-01T00:00:00Z");
         private Set<String> serving = Set.of();
@@ -152,9 +154,11 @@ class HistoriesTest {
         }
 
         /** These members start, and elect whom raft may elect at worst. */
-        private void start(Set<String> members) {
+        private void start(Set<String> started) {
             Map<String, World.Volume> live = live();
             keep();
+            Set<String> members = new TreeSet<>(started);
+            members.removeIf(m -> isDropped(m, started));
             world = world.withInstances(i -> i.state(members.stream().anyMatch(m -> i.zone().endsWith(m)) ? "running"
                     : "terminated"));
             for (String member : members) {
@@ -171,11 +175,26 @@ class HistoriesTest {
             term = Math.max(term, members.stream().mapToInt(m -> log(m).term()).max().orElse(0)) + 1;
             List<Entry> entries = new ArrayList<>(leader.entries);
             entries.add(new Entry(term, ids++));
+            members.stream().filter(m -> !formed.contains(m)).forEach(m -> drop(m, entries.get(entries.size() - 1)));
             members.forEach(m -> volumes.put(live.get(m).id(), new Log(List.copyOf(entries), entries.size())));
             serving = new TreeSet<>(members);
             assertTrue(entries.containsAll(kept), () -> "writes are lost: " + story);
             kept.clear();
             acknowledged.retainAll(entries);
+        }
+
+        private void drop(String member, Entry rejoined) {
+            for (World.Volume v : world.volumes()) {
+                if (v.tags().getOrDefault("Name", "").startsWith("retired." + member + ".etcd-main.")) {
+                    droppedBy.putIfAbsent(v.id(), rejoined);
+                }
+            }
+        }
+
+        /** Those who know of a member's new id never let its former volume in. */
+        private boolean isDropped(String member, Set<String> started) {
+            Entry rejoined = droppedBy.get(live().get(member).id());
+            return rejoined != null && started.stream().anyMatch(m -> log(m).entries.contains(rejoined));
         }
 
         /** A member may lag, as long as a quorum has every write. */
@@ -344,6 +363,15 @@ class HistoriesTest {
                 now = now.plusSeconds(600);
                 restore(RestoreFixture.with(args, "--stage", "rest"));
                 start(live().keySet());
+            }
+        }
+
+        void live(int seed) {
+            for (int n = 0; n < 25; n++) {
+                step();
+                if (seed % 3 == 1 && n % 8 == 7) {
+                    remove();
+                }
             }
         }
 
@@ -532,12 +560,7 @@ class HistoriesTest {
         List<String> lost = IntStream.range(FIRST, FIRST + LIVES).parallel().mapToObj(seed -> {
             Life life = new Life(seed);
             try {
-                for (int n = 0; n < 25; n++) {
-                    life.step();
-                    if (seed % 3 == 1 && n % 8 == 7) {
-                        life.remove();
-                    }
-                }
+                life.live(seed);
                 return "";
             } catch (AssertionError wrong) {
                 return seed + ": " + wrong.getMessage();
@@ -548,6 +571,17 @@ class HistoriesTest {
         }).filter(wrong -> !wrong.isEmpty()).toList();
         System.err.println(LIVES + " lives: " + restored + " restores and rollbacks, " + refused + " refused");
         assertEquals("", lost.stream().limit(10).collect(Collectors.joining("\n")));
+    }
+
+    /** What only the long run has found. A life asserts its claims as it goes. */
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', value = {
+        "1449 | a half retired volume came from the set that is restored",
+        "2802 | a rollback brings one old volume back to a quorum that went on",
+        "4240 | members were removed twice, and the last one is lost",
+        "15471 | a member is back on the volume that it had before it rejoined"})
+    void a_rare_history_keeps_every_write(int seed, String what) {
+        new Life(seed).live(seed);
     }
 
     /**

@@ -190,6 +190,19 @@ class LivesTest {
                     10021793 | decision | no node waits for a volume that has lost its tags
                     10043683 | home     | a blank volume without its etcd tag was saved too early
                     10052752 | decision | two sets are refused by their data
+                    12034795 | home     | the only survivor is in a zone that its node has left
+                    12046690 | home     | a restored member is needed, and the survivor is in error
+                    12002323 | home     | a restore is killed that has retired a volume in error
+                    12070004 | decision | a backup was restored to what a removed member had left
+                    12010867 | zone     | a zone is lost, and its member's tag is on another node
+                    12013336 | home     | a node has only just taken a blank twin of a member that runs
+                    12026140 | home     | a node runs a clone of the cluster that was there before
+                    12017034 | home     | such a clone is free, and all nodes are stopped
+                    12005431 | home     | two nodes hold different lists, and the data bears one out
+                    12017927 | home     | a volume that was left behind has an older list
+                    12073450 | home     | no quorum counts, and the node that seems to wait is taken
+                    10040533 | home     | the newest data is on a clone of a clone that is gone
+                    12046757 | decision | the newest data is in a snapshot of a volume in error
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);
@@ -210,6 +223,8 @@ class LivesTest {
                     5024063 | two sets hold a member that has rejoined since
                     5027941 | a node runs an old clone of events, and main lacks its nodes
                     9006656 | the former volumes of two members that were made anew are left
+                    12019947 | a node has taken an old copy, and the clone with the data is free
+                    12068714 | a copy with the tags of a node has gone on, and its original has not
                     """)
     void a_wrong_verdict_leads_to_no_loss_and_in_no_circle(long seed, String what) {
         for (String fault : Lives.from(seed, 1).faults()) {

@@ -32,6 +32,7 @@ class MovedNodesTest {
     private static final String A = Worlds.REGION + "a";
     private static final String B = Worlds.REGION + "b";
     private static final World THREE = Worlds.named("three-masters");
+    private static final String BEFORE_MOVE = Worlds.id("snap", "before the move");
 
     /** The node of c is gone, and none is left in its zone. */
     private static World withoutC(World world) {
@@ -159,6 +160,115 @@ class MovedNodesTest {
         try (RestoreFixture account = RestoreFixture.start(one)) {
             Harness.Ran refused = account.restoreKeeping().mustEnd("refused", 20);
             assertTrue(refused.shown().contains("SURVIVOR_UNCLEAR"), refused.shown());
+        }
+    }
+
+    /** The node of c has moved, and main of a and b is lost. Set s1 has only a, and s2 only c. */
+    private static RestoreFixture survivorMoved() {
+        World world = RestoreFixture.nodesGone(RestoreFixture.withSet(THREE));
+        world = world.without(TruthTable.vol("main", "a")).without(TruthTable.vol("main", "b"));
+        for (World.Snapshot snapshot : world.snapshots()) {
+            if (!snapshot.volumeId().equals(TruthTable.vol("main", "a"))) {
+                world = world.withoutSnapshot(snapshot.id());
+            }
+        }
+        world =
+                world.plus(
+                        World.Snapshot.of(
+                                BEFORE_MOVE,
+                                THREE.volume(TruthTable.vol("main", "c")),
+                                Instant.now().minusSeconds(7200)));
+        World.Instance old = THREE.instance(Worlds.instanceId(C, "c"));
+        Map<String, String> tags = new HashMap<>(old.tags());
+        tags.put("kops.k8s.io/instancegroup", "control-plane-" + Worlds.REGION + "c");
+        Instant launched = Instant.now().minusSeconds(600);
+        String id = Worlds.id("i", "moved");
+        World moved =
+                world.plus(new World.Instance(id, A, "running", old.rootDevice(), tags, launched));
+        return RestoreFixture.after(
+                "a survivor moved", () -> moved, account -> account.snapshotAll("s2"));
+    }
+
+    private static String[] move(String snapshot) {
+        return new String[] {"--etcd", "main", "--member", "c", "--snapshot", snapshot, "--yes"};
+    }
+
+    private static String sinceMove(RestoreFixture account) {
+        for (World.Snapshot snapshot : account.now().snapshots()) {
+            if (snapshot.volumeId().equals(TruthTable.vol("main", "c"))
+                    && !snapshot.id().equals(BEFORE_MOVE)) {
+                return snapshot.id();
+            }
+        }
+        throw new AssertionError("set s2 has no snapshot of main/c");
+    }
+
+    @Test
+    void a_survivor_follows_its_node_and_an_older_set_joins_it() {
+        try (RestoreFixture account = survivorMoved()) {
+            Harness.Ran lacking = account.restore(move(BEFORE_MOVE)).mustEnd("refused", 20);
+            assertTrue(lacking.shown().contains("FEWER_THAN_QUORUM"), lacking.shown());
+            String[] move = move(sinceMove(account));
+            Harness.Ran verified = account.harness().verify("--cluster", C, "--etcd", "main");
+            String line = "--member c --snapshot " + sinceMove(account);
+            assertTrue(verified.next().get(0).contains(line), verified.shown());
+
+            account.restore(move).mustEnd("done", 0);
+            World.Volume copy = account.made().get(0);
+            assertEquals(A, copy.zone());
+            account.restoreKeeping("--etcd", "main").mustEnd("done", 0);
+            assertEquals(copy.tags(), account.now().volume(copy.id()).tags());
+            assertEquals(2, account.made().size());
+        }
+    }
+
+    @Test
+    void a_move_that_is_killed_after_any_change_is_finished_by_the_same_command() throws Exception {
+        List<String> calls;
+        try (RestoreFixture account = survivorMoved()) {
+            account.restore(move(sinceMove(account))).mustEnd("done", 0);
+            calls = account.proxy().calls();
+        }
+        for (int call = 1; call <= calls.size(); call++) {
+            if (!RestoreProxy.isChange(calls.get(call - 1))) {
+                continue;
+            }
+            try (RestoreFixture account = survivorMoved();
+                    RestoreProxy again = account.newProxy()) {
+                String[] move = move(sinceMove(account));
+                RestoreKillMatrixTest.killed(account, call, RestoreProxy.Stop.AFTER, move);
+                assertEquals(
+                        0, account.through(again, C, move).code(), "killed after call " + call);
+                assertEquals(1, account.made().size());
+                assertEquals("c/a,b,c", account.made().get(0).tags().get("k8s.io/etcd/main"));
+            }
+        }
+    }
+
+    /** The page then has a person name the zone. */
+    @Test
+    void where_nodes_wait_in_two_zones_a_person_is_asked_which_is_that_of_the_lost_member() {
+        World lost =
+                plusNode(withoutC(THREE))
+                        .without(TruthTable.vol("main", "c"))
+                        .without(TruthTable.vol("events", "c"));
+        World.Instance waiting = lost.instance(Worlds.id("i", "moved"));
+        World.Instance another =
+                new World.Instance(
+                        Worlds.id("i", "another"),
+                        B,
+                        "running",
+                        waiting.rootDevice(),
+                        waiting.tags(),
+                        waiting.launchedAt());
+        try (RestoreFixture account = RestoreFixture.start(lost.plus(another))) {
+            account.snapshotAll("s1");
+            assertEquals(
+                    "# Read runbooks/volumes-not-mounted.md, No node in the zone of a volume: in"
+                            + " which zone the missing member of main will have its node",
+                    account.verify().next().get(0));
+            account.restore("--member", "c", "--empty", "--zone", B, "--yes").mustEnd("done", 0);
+            assertEquals(List.of(B, B), account.made().stream().map(World.Volume::zone).toList());
         }
     }
 

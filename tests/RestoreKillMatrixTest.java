@@ -161,7 +161,7 @@ class RestoreKillMatrixTest {
      * Runs the command through the proxy of the account, which stops at this call. Its thread is interrupted as well, which
      * ends every pause. Whatever the command still tries gets no answer.
      */
-    private static Harness.Ran killed(RestoreFixture account, int call, RestoreProxy.Stop stop, String... args)
+    static Harness.Ran killed(RestoreFixture account, int call, RestoreProxy.Stop stop, String... args)
             throws Exception {
         AtomicReference<Harness.Ran> ran = new AtomicReference<>();
         String[] all = RestoreFixture.with(new String[] {"--cluster", C}, args);

@@ -90,6 +90,19 @@ class WayHomeTest {
     }
 
     @Test
+    void a_restore_names_the_newer_volume_of_a_member_that_was_removed() {
+        MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
+        Volume left = add(volume("main", "a", "", 300));
+        Optional<Membership> its = Optional.of(new Membership("main", "a"));
+        contents.put(left.id(), new Content(Content.Kind.SOUND, "1", its, List.of("b", "c"), 2, 9));
+        MEMBERS.forEach(this::node);
+        Facts facts = new Facts(List.of(left), nodes, snapshots).withContents(contents);
+        List<SnapshotSet> sets = SnapshotSets.withOtherTools(CLUSTER, facts, Optional.empty());
+        List<Problem> said = new Proposals(facts, CLUSTER, sets).givenUp("daily");
+        assertEquals(List.of(left.id()), said.stream().map(Problem::resource).toList());
+    }
+
+    @Test
     void no_node_starts_that_could_take_the_oldest_data() {
         isOneZone = true;
         restoreAll();
@@ -171,6 +184,35 @@ class WayHomeTest {
         assertTrue(way().toString().contains(copy.id() + " --retire"), way()::toString);
         contents.put(copy.id(), log("a", 30));
         assertFalse(way().toString().contains(copy.id() + " --retire"), way()::toString);
+    }
+
+    @Test
+    void a_new_set_follows_once_members_have_their_own_names_again() {
+        add(held(volume("main", "c", "", 900), "c"));
+        for (Map.Entry<String, String> swap : Map.of("a", "b", "b", "a").entrySet()) {
+            Volume own = held(volume("main", swap.getKey(), "", 900), swap.getKey());
+            add(own.withTags(tags("main", swap.getValue())));
+            contents.put(own.id(), log(swap.getKey(), 20));
+        }
+        List<String> way = way();
+        assertEquals(
+                List.of("restart_etcd i-a i-b", "snapshot-all --cluster " + CLUSTER),
+                way.subList(way.size() - 2, way.size()));
+    }
+
+    @Test
+    void beside_a_quorum_the_question_is_about_the_tags_that_cannot_be_fixed() {
+        MEMBERS.forEach(member -> add(held(volume("main", member, "", 900), member)));
+        Volume full = without(volumes.get("vol-main-a-900"), LiveTags.NAME);
+        Map<String, String> tags = new HashMap<>(full.tags());
+        while (tags.size() < 50) {
+            tags.put("label-" + tags.size(), "");
+        }
+        add(full.withTags(tags));
+        assertEquals(
+                "runbooks/volumes-not-mounted.md Steps which tags vol-main-a-900 should have, since"
+                        + " fix-tags refuses",
+                way().get(way().size() - 1));
     }
 
     private static Content log(String member, long index) {

@@ -265,6 +265,17 @@ public final class Clusters {
         return areOfNode(cluster, volume.tags()) && !isEtcd(volume);
     }
 
+    /**
+     * Whether it has the tags of a node, and may have been an etcd volume until its node went. Nothing tells of which etcd cluster. A
+     * node's own disk comes from an image.
+     */
+    public static boolean isLeftByNode(Facts facts, String cluster, Volume volume) {
+        boolean isFromImage = !volume.snapshot().isEmpty() && !volume.snapshot().startsWith("vol-")
+                && facts.originOf(volume).filter(origin -> !SnapshotRecord.hidesItsAge(origin)).isEmpty();
+        boolean isOnNode = facts.holderOf(volume).filter(node -> isNodeOf(cluster, node)).isPresent();
+        return hasTagsOfNode(cluster, volume) && !isOnNode && (!isFromImage || volume.attachedTo().isPresent());
+    }
+
     private static boolean areOfNode(String cluster, Map<String, String> tags) {
         boolean named = cluster.equals(tags.get(LiveTags.KUBERNETES_CLUSTER))
                 || tags.containsKey(LiveTags.clusterKey(cluster));

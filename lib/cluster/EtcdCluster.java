@@ -201,6 +201,21 @@ public record EtcdCluster(
         return waiting.stream().anyMatch(node -> node.zone().equals(zone));
     }
 
+    /** The snapshots with all of a volume that is not in its node's zone, the newest first. */
+    public List<Snapshot> wholeOfStranded(String name, Facts facts) {
+        List<Snapshot> whole = new ArrayList<>();
+        for (Member member : members) {
+            boolean isStranded =
+                    member.name().equals(name) && member.hasOnly(Reason.Code.WRONG_ZONE);
+            if (isStranded && member.volume().isPresent()) {
+                whole.addAll(facts.snapshots().values());
+                whole.removeIf(s -> !Clusters.holdsAll(facts, cluster, s, member.volume().get()));
+            }
+        }
+        whole.sort(Comparator.comparing(Snapshot::startAt).reversed());
+        return whole;
+    }
+
     /**
      * Whether a running node holds the volume beside a quorum of other members. That quorum fills
      * it, if it is blank or has only missed some writes.

@@ -44,6 +44,7 @@ public final class Findings {
             startOrder(etcd);
             madeAnew(etcd);
             outlived(etcd);
+            passedOver(etcd, judged);
             oddities(etcd);
         }
         List<String> etcds = judged.stream().map(EtcdCluster::etcd).toList();
@@ -182,7 +183,10 @@ public final class Findings {
         boolean isGone = facts.isGone(SnapshotRecord.sourceVolume(snapshot));
         boolean isLater = snapshot.startAt().isAfter(claim.volume().createdAt())
                 && !facts.isSavedAfter(claim.volume().id(), snapshot.startAt());
-        boolean isOfMember = isOfEtcd && record.member().equals(Optional.of(claim.member()));
+        Optional<Membership> ofSource = facts.volume(SnapshotRecord.sourceVolume(snapshot))
+                .filter(source -> Clusters.evidence(source).contains(etcd.cluster())).map(source -> Trace.of(source).of());
+        boolean isOfMember = isOfEtcd && record.member().equals(Optional.of(claim.member()))
+                || ofSource.equals(Optional.of(new Membership(etcd.etcd(), claim.member())));
         boolean isOfSource = isUnusedClone(claim.volume())
                 && facts.sourceOf(claim.volume()).equals(Optional.of(SnapshotRecord.sourceVolume(snapshot)));
         boolean isOfLaterVolume = isOfMember && isLater;
@@ -191,6 +195,28 @@ public final class Findings {
 
     private boolean isUnusedClone(Volume volume) {
         return facts.isStaleClone(volume) && !facts.wasOnNode(volume);
+    }
+
+    /** A node may have gone on with a younger volume, of which no tag tells. A quorum that forms without it loses its writes. */
+    private void passedOver(EtcdCluster etcd, List<EtcdCluster> judged) {
+        if (etcd.running(facts).size() >= etcd.quorum()) {
+            return;
+        }
+        List<Volume> left = new ArrayList<>(facts.volumes());
+        left.removeIf(volume -> !volume.isReadable() || !Clusters.isLeftByNode(facts, etcd.cluster(), volume));
+        judged.forEach(each -> each.claims().forEach(claim -> left.remove(claim.volume())));
+        for (Volume volume : left) {
+            Optional<Claim> older = etcd.claimsNotRetired().stream().filter(claim -> isOlderThan(volume, claim.volume())).findFirst();
+            older.ifPresent(claim -> problems.add(new Problem(ProblemCode.NEWEST_SET.word(), Severity.WARNING, volume.id(),
+                    etcd.etcd() + " of " + etcd.cluster() + ": the volume has the tags of a node, and may hold newer data than "
+                    + claim.volume().id(), "before a node starts, compare snapshots of both: inspect-snapshot")));
+        }
+    }
+
+    /** Whether the member's volume began with data from before the other one was made. */
+    private boolean isOlderThan(Volume other, Volume ofMember) {
+        boolean isInSameZone = ofMember.zone().equals(other.zone()) || facts.beganWith(ofMember).isPresent();
+        return isInSameZone && facts.beganWith(ofMember).orElse(ofMember.createdAt()).isBefore(other.createdAt());
     }
 
     private void oddities(EtcdCluster etcd) {

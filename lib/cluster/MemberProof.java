@@ -36,6 +36,8 @@ final class MemberProof {
 
     private static final String OF_RECORD = "the other etcd clusters or snapshots' records";
 
+    private static final String OF_QUORUM = "the data of a quorum";
+
     private final Facts facts;
     private final Clusters clusters;
     private final Ledger ledger;
@@ -53,6 +55,37 @@ final class MemberProof {
     }
 
     Members members() {
+        Members members = ofTagsAndData();
+        Optional<String> alone = servedAlone(members.names());
+        if (!members.areProven() || alone.isEmpty()) {
+            return members;
+        }
+        return unproven(Known.UNDECIDED, List.of(members.names(), List.of(alone.get())));
+    }
+
+    /**
+     * A member that is none of these, and whose data lists nobody else. A restore from S3 makes a
+     * cluster of whatever volume the node has taken, also of one that a removed member has left.
+     */
+    private Optional<String> servedAlone(List<String> names) {
+        Optional<String> alone = Optional.empty();
+        for (Volume volume : ledger.volumes()) {
+            if (!isOfEtcd(volume) || Trace.of(volume).isParked()) {
+                continue;
+            }
+            String member = facts.memberByData(volume).orElseThrow().member();
+            if (names.contains(member) && ledger.isHeldByNode(volume)) {
+                return Optional.empty();
+            }
+            boolean isAlone = facts.contents().get(volume.id()).members().equals(List.of(member));
+            if (isAlone && !names.contains(member) && !ledger.isHeldByNode(volume)) {
+                alone = Optional.of(member);
+            }
+        }
+        return alone;
+    }
+
+    private Members ofTagsAndData() {
         if (listed.isEmpty()) {
             return ofData().orElseGet(() -> unproven(Known.UNNAMED, List.of()));
         }
@@ -71,7 +104,7 @@ final class MemberProof {
         }
         Optional<List<String>> most = majority(held);
         if (most.isEmpty()) {
-            return unproven(Known.DISPUTED, List.of());
+            return disputed();
         }
         Set<List<String>> later = writtenLater(most.get());
         boolean isQuorum = held.size() > most.get().size() / 2;
@@ -79,6 +112,16 @@ final class MemberProof {
             return undecided(most.get(), later);
         }
         return proven(most.get(), "the volumes of " + etcd + " that nodes hold");
+    }
+
+    /** The volumes that nodes hold have different lists. The data may bear one of them out. */
+    private Members disputed() {
+        for (Listed each : listed) {
+            if (isListedByQuorum(each.members())) {
+                return proven(each.members(), OF_QUORUM);
+            }
+        }
+        return unproven(Known.DISPUTED, List.of());
     }
 
     /**
@@ -278,7 +321,7 @@ final class MemberProof {
 
     private Members undecided(List<String> most, Set<List<String>> others) {
         if (isListedByQuorum(most)) {
-            return proven(most, "the data of a quorum");
+            return proven(most, OF_QUORUM);
         }
         List<List<String>> possible = new ArrayList<>(others);
         possible.add(most);
@@ -301,22 +344,23 @@ final class MemberProof {
     }
 
     /**
-     * Whether a quorum of these members list them in their data today. Raft removes nobody without
-     * a quorum, so one of them would know.
+     * Whether a quorum of these members list them in their data today, and only older logs list
+     * others. Raft removes nobody without a quorum, so one of them would know.
      */
     private boolean isListedByQuorum(List<String> members) {
-        Set<Membership> listing = new HashSet<>();
+        List<Content> listing = new ArrayList<>();
+        List<Content> others = new ArrayList<>();
         for (Volume volume : ledger.volumes()) {
-            if (!isOfEtcd(volume)) {
-                continue;
+            if (isOfEtcd(volume)) {
+                Content read = facts.contents().get(volume.id());
+                (read.isCurrent() && read.members().equals(members) ? listing : others).add(read);
             }
-            Content read = facts.contents().get(volume.id());
-            if (!read.isCurrent() || !read.members().equals(members)) {
-                return false;
-            }
-            read.member().ifPresent(listing::add);
         }
-        return listing.size() > members.size() / 2;
+        for (Content newer : listing) {
+            others.removeIf(other -> other.isBehind(newer));
+        }
+        long voters = listing.stream().map(Content::member).distinct().count();
+        return others.isEmpty() && voters > members.size() / 2;
     }
 
     /** How many of these members have a volume that is left. */

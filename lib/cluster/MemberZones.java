@@ -15,7 +15,7 @@ import java.util.Set;
  * that the member moved.
  */
 final class MemberZones {
-    private record Sighting(String member, Volume volume, boolean isWhereNodeIs) {
+    private record Sighting(String member, Volume volume, boolean isWhereNodeIs, boolean isMixed) {
         boolean isOf(Volume other) {
             return volume.id().equals(other.id());
         }
@@ -29,9 +29,11 @@ final class MemberZones {
 
     /**
      * @param isWhereNodeIs whether the member's node holds it, or waits for it in the same zone
+     * @param isMixed whether the only node of its zone holds it beside a volume of another member.
+     *     One of the two is not what its tag says, so neither tells where other volumes belong
      */
-    void saw(String member, Volume volume, boolean isWhereNodeIs) {
-        sightings.add(new Sighting(member, volume, isWhereNodeIs));
+    void saw(String member, Volume volume, boolean isWhereNodeIs, boolean isMixed) {
+        sightings.add(new Sighting(member, volume, isWhereNodeIs, isMixed));
     }
 
     /**
@@ -42,7 +44,7 @@ final class MemberZones {
         int here = 0;
         int elsewhere = 0;
         for (Sighting seen : sightings) {
-            if (!seen.member.equals(member)) {
+            if (!seen.member.equals(member) || seen.isMixed && !seen.isOf(volume)) {
                 continue;
             }
             if (seen.isWhereNodeIs && seen.isOf(volume)) {

@@ -544,7 +544,8 @@ final class Origins {
         Comparator<Origin> newestFirst = Comparator.comparing(Origin::dataOf).reversed();
         restored.sort(newestFirst.thenComparing(Origin::member));
         Instant newest = restored.get(0).dataOf();
-        List<Origin> wentOn = origins.stream().filter(s -> s.wentOnAt(newest)).toList();
+        List<Origin> wentOn = new ArrayList<>(origins);
+        wentOn.removeIf(s -> !s.wentOnAt(newest) || s.volume.isInError());
         if (wentOn.contains(o)) {
             return false; // from an earlier restore
         }

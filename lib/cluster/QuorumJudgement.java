@@ -187,8 +187,20 @@ public final class QuorumJudgement {
 
     private void seeZones(String etcd) {
         for (Volume volume : ledger.tagged(etcd)) {
-            boolean isWhereNodeIs = ledger.isHeldByNode(volume) || OwnTags.isMadeEmpty(volume);
-            zones.saw(Ledger.claimedMember(volume, etcd), volume, isWhereNodeIs);
+            String member = Ledger.claimedMember(volume, etcd);
+            boolean isHeld = ledger.isHeldByNode(volume);
+            boolean isMixed = isHeld && isBesideAnother(volume, member);
+            zones.saw(member, volume, isHeld || OwnTags.isMadeEmpty(volume), isMixed);
         }
+    }
+
+    private boolean isBesideAnother(Volume held, String member) {
+        for (Volume other : ledger.volumes()) {
+            boolean isBeside = other.attachedTo().equals(held.attachedTo()) && EtcdTag.isOn(other);
+            if (isBeside && !Membership.isOfMember(other, member)) {
+                return ledger.nodes().runningByZone().get(held.zone()) == 1;
+            }
+        }
+        return false;
     }
 }

@@ -45,6 +45,7 @@ final class StartFirst {
         List<Start> starts = new ArrayList<>();
         for (Member member : etcd.members()) {
             member.volume()
+                    .filter(v -> !v.isInError())
                     .flatMap(v -> start(member.name(), v, newest.get()))
                     .ifPresent(starts::add);
         }

@@ -137,24 +137,13 @@ final class LeftBehind {
                         .flatMap(member -> member.claims().stream())
                         .anyMatch(claim -> claim.volume().id().equals(volume.id()));
         return isOfEtcd
-                && !isClaimed
+                && (!isClaimed || facts.isRemoved(volume))
                 && volume.isReadable()
                 && !facts.isKnown(volume, Content.Kind.BLANK);
     }
 
-    /** Nothing tells of which etcd cluster it is. A node's own disk comes from an image. */
     private boolean isCloneOfNode(Volume volume) {
-        boolean isFromVolume =
-                facts.originOf(volume)
-                        .filter(origin -> !SnapshotRecord.hidesItsAge(origin))
-                        .isPresent();
-        boolean isOnNode =
-                facts.holderOf(volume)
-                        .filter(node -> Clusters.isNodeOf(etcd.cluster(), node))
-                        .isPresent();
-        boolean mayBeOfEtcd =
-                isFromVolume || volume.snapshot().isEmpty() || volume.attachedTo().isPresent();
-        return Clusters.hasTagsOfNode(etcd.cluster(), volume) && mayBeOfEtcd && !isOnNode;
+        return Clusters.isLeftByNode(facts, etcd.cluster(), volume);
     }
 
     private boolean mayBeNewer(Volume volume) {

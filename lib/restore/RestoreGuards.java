@@ -3,6 +3,7 @@ package restore;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
+import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -10,6 +11,8 @@ import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.ReportCode;
 import cluster.Restores;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
 import cluster.Trace;
 import cluster.Volume;
 
@@ -190,7 +193,16 @@ final class RestoreGuards {
             return false;
         }
         return !judged.membersPossible().isEmpty()
-                || !request.members().containsAll(request.survivors().members());
+                || !request.members().containsAll(request.survivors().members())
+                || judged.claims().stream().anyMatch(this::listsFewer);
+    }
+
+    /** kops writes a shorter list to the volumes of the members that it keeps. */
+    private boolean listsFewer(Claim claim) {
+        Optional<EtcdTag> tag = EtcdTag.listed(claim.volume(), request.etcd());
+        return tag.isPresent()
+                && tag.get().members().size() < request.members().size()
+                && request.members().containsAll(tag.get().members());
     }
 
     private void refuseUndecided() {
@@ -275,7 +287,7 @@ final class RestoreGuards {
                     "bring the quorum back first: restore-volume --set");
         }
         boolean isOneOfSeveral = !request.isOfEmptyVolumes() && request.members().size() > 1;
-        if (isOneOfSeveral && others < request.quorum()) {
+        if (isOneOfSeveral && others < request.quorum() && !onlyMoves()) {
             refuse(
                     ProblemCode.FEWER_THAN_QUORUM,
                     request.etcd(),
@@ -285,6 +297,21 @@ final class RestoreGuards {
                             + request.quorum(),
                     "use a set: restore-volume --set");
         }
+    }
+
+    /** Whether the member gets all that it has now, in the zone that its node has moved to. */
+    private boolean onlyMoves() {
+        for (RestoreRequest.Piece piece : request.pieces()) {
+            Snapshot snapshot = piece.snapshot().orElseThrow();
+            Optional<Volume> source = facts.volume(SnapshotRecord.sourceVolume(snapshot));
+            if (source.filter(v -> Trace.of(v).isRetiredBy(request.restore())).isPresent()) {
+                return true; // an earlier run has begun with it
+            }
+            if (plan.judged().wholeOfStranded(piece.member(), facts).contains(snapshot)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether data from snapshots would come beside a quorum that serves. */

@@ -118,7 +118,7 @@ final class RestorePlan {
     private Optional<Volume> madeFor(Piece piece) {
         List<Volume> byTags = taggedFor(piece);
         for (Trace trace : ledger.restores().traces()) {
-            if (byTags.contains(trace.volume()) || isLiveFrom(piece, trace.volume())) {
+            if (byTags.contains(trace.volume()) || isLiveFrom(piece, trace)) {
                 return Optional.of(trace.volume());
             }
         }
@@ -131,9 +131,12 @@ final class RestorePlan {
         return ledger.restores().madeFor(request.restore(), member);
     }
 
-    private boolean isLiveFrom(Piece piece, Volume volume) {
+    /** A volume that is half retired still has its live tags, and may have gone on long since. */
+    private boolean isLiveFrom(Piece piece, Trace trace) {
+        Volume volume = trace.volume();
         return piece.isFrom(volume.snapshot())
                 && isLive(volume)
+                && !trace.isRetired()
                 && !volume.isInError()
                 && request.memberOf(volume).equals(piece.member());
     }

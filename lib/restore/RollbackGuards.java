@@ -2,6 +2,7 @@ package restore;
 
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
+import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.LiveTags;
@@ -43,6 +44,7 @@ final class RollbackGuards {
         madeSince();
         rollback.made().forEach(this::newVolume);
         membersRemoved();
+        rollback.retired().forEach(this::leftBehind);
         atItsEnd();
         return refusals;
     }
@@ -173,6 +175,34 @@ final class RollbackGuards {
         }
     }
 
+    /**
+     * A quorum that stays has served with the new volume of this member. The old one knows nothing
+     * of what the member acknowledged since, and may vote for a log that lacks it.
+     */
+    private void leftBehind(Trace old) {
+        boolean hasServed = false;
+        for (Trace made : rollback.made()) {
+            hasServed |= made.of().equals(old.of()) && facts.wasOnNode(made.volume());
+        }
+        if (!hasServed || !old.volume().isReadable()) {
+            return;
+        }
+        Set<String> etcds = Set.of(old.of().etcd());
+        for (EtcdCluster etcd : QuorumJudgement.judge(facts, cluster, Optional.empty(), etcds)) {
+            Set<String> staying = new TreeSet<>();
+            for (Member member : etcd.members()) {
+                member.volume().ifPresent(volume -> staying.add(volume.id()));
+            }
+            staying.removeAll(ids(rollback.made()));
+            staying.removeAll(ids(rollback.retired()));
+            if (staying.size() >= etcd.quorum()) {
+                Reason.Code code = Reason.Code.BEHIND_QUORUM;
+                String keepIt = "keep the new volume, and start the nodes: verify-quorum-volumes";
+                refusals.add(Problem.error(code, old.volume().id(), code.sentence(), keepIt));
+            }
+        }
+    }
+
     /** What the judge says against the old volumes once they have their tags back. */
     private void atItsEnd() {
         Set<String> etcds = new TreeSet<>();
@@ -189,6 +219,8 @@ final class RollbackGuards {
             refusals.addAll(end.refusals());
             // After a restore from S3 every old volume looks so, and only these have the data.
             refusals.removeIf(problem -> problem.code().equals(Reason.Code.BLANK_SUSPECT.word()));
+            // No node takes a volume in error, and the next restore retires it again.
+            refusals.removeIf(problem -> facts.isGone(problem.resource()));
         }
     }
 

@@ -97,13 +97,19 @@ final class NewTags {
     }
 
     /**
-     * One line at most, since nothing in EC2 would tell of a second one. A node that is stopped
-     * shows in EC2, and all nodes are started with it.
+     * One line for nodes at most, since nothing in EC2 would tell of a second one. A node that is
+     * stopped shows in EC2, and all nodes are started with it.
      */
     private List<Step> steps() {
+        String rereads = "has etcd-manager read the corrected tags";
+        if (!renamed.isEmpty() && stopped.isEmpty()) {
+            List<String> words = List.of("snapshot-all", "--cluster", ledger.cluster());
+            String saves =
+                    "takes a set with the right names: none with the wrong ones can be restored";
+            return List.of(step("restart_etcd", renamed, rereads), Step.command(words, saves, 60));
+        }
         if (!renamed.isEmpty()) {
-            String function = stopped.isEmpty() ? "restart_etcd" : "stop_etcd";
-            return List.of(step(function, renamed, "has etcd-manager read the corrected tags"));
+            return List.of(step("stop_etcd", renamed, rereads));
         }
         if (!stopped.isEmpty()) {
             return List.of(

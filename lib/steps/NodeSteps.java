@@ -63,9 +63,23 @@ record NodeSteps(Way way) {
     /** Whether the quorum does without the volume, which never joins it. */
     private boolean isLeftBehind(EtcdCluster etcd, EtcdCluster.Claim claim) {
         boolean hasWayBack = etcd.hasSeveral(claim) || claim.has(Reason.Code.BEHIND_QUORUM);
+        boolean isInItsPlace = runsElsewhere(etcd, claim) && !mayUnfitServe(etcd);
         return hasWayBack
                 && etcd.cannotJoin(claim, way.facts())
-                && etcd.isBesideQuorum(claim, way.facts());
+                && (isInItsPlace || etcd.isBesideQuorum(claim, way.facts()));
+    }
+
+    /**
+     * Of two clusters, the one with fewer volumes is called unfit. It may be the one that serves.
+     */
+    private boolean mayUnfitServe(EtcdCluster etcd) {
+        int held = 0;
+        for (EtcdCluster.Claim claim : etcd.claims()) {
+            if (claim.has(Reason.Code.DATA_UNFIT) && way.ledger().isHeldByNode(claim.volume())) {
+                held++;
+            }
+        }
+        return held >= etcd.quorum();
     }
 
     private boolean isUseless(EtcdCluster etcd, EtcdCluster.Claim claim) {

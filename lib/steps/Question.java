@@ -22,6 +22,7 @@ enum Question {
     WHICH_MEMBERS("volumes-not-mounted.md", "A volume without tags, or of a member that is gone"),
     WHO_WORKS_WITH_IT("volumes-not-mounted.md", "A volume on another machine"),
     WHICH_ZONE("volumes-not-mounted.md", "No node in the zone of a volume"),
+    WHICH_TAGS("volumes-not-mounted.md", "Steps"),
     WHICH_BACKUP("quorum-lost.md", "Restore the backup"),
     WHICH_NODES_FIRST("quorum-lost.md", "Steps"),
     WHICH_WRITES("quorum-lost.md", "Steps"),
@@ -99,6 +100,14 @@ enum Question {
         if (has(refusals, ProblemCode.ZONE_UNKNOWN)) {
             return WHICH_ZONE.asked(
                     "in which zone the missing member of " + etcd.etcd() + " will have its node");
+        }
+        for (Claim claim : etcd.claimsNotRetired()) {
+            if (claim.reasons().stream().anyMatch(r -> r.code().tags() == Reason.Tags.MEND)) {
+                return WHICH_TAGS.asked(
+                        "which tags "
+                                + ids(List.of(claim))
+                                + " should have, since fix-tags refuses");
+            }
         }
         return WHICH_NODES_FIRST.asked("which nodes of " + etcd.etcd() + " start first");
     }

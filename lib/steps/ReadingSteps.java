@@ -92,7 +92,7 @@ record ReadingSteps(Way way) {
             return false;
         }
         Saved saved = new Saved(way.account(), way.judged());
-        Optional<Instant> settled = saved.tooEarlyUntil();
+        Optional<Instant> settled = saved.tooEarlyUntil(way::isAssumed);
         Set<String> all = new HashSet<>();
         way.facts().volumes().forEach(volume -> all.add(volume.id()));
         boolean isOutdated = settled.isPresent() || !isSaved() && saved.isOutdated(all);
@@ -153,20 +153,28 @@ record ReadingSteps(Way way) {
      */
     Optional<Step> lookAgain(List<PlannedChange> done) {
         Set<String> tagged = new HashSet<>();
+        boolean hasMade = false;
         for (PlannedChange change : done) {
-            if (change.isMaking()) {
-                return Optional.empty(); // etcd is stopped before a restore
+            if (change.isMaking() && !isLost(change.etcd())) {
+                return Optional.empty(); // the nodes are started next
             }
+            hasMade |= change.isMaking();
             tagged.add(change.resource());
         }
         List<String> etcds = way.judged().stream().map(EtcdCluster::etcd).toList();
         Facts after = way.nodes().started(etcds, way.nodes().running(), way.account().now());
         for (Volume volume : after.volumes()) {
-            if (tagged.contains(volume.id()) && !way.facts().volumes().contains(volume)) {
+            boolean isNew = hasMade || tagged.contains(volume.id());
+            if (isNew && !way.facts().volumes().contains(volume)) {
                 String does = "looks which volumes the nodes have taken";
                 return Optional.of(Step.command(verifying("--wait", "1m"), does, 60));
             }
         }
         return Optional.empty();
+    }
+
+    private boolean isLost(String name) {
+        return way.judged().stream()
+                .anyMatch(etcd -> etcd.etcd().equals(name) && etcd.verdict() == Verdict.LOST);
     }
 }

@@ -9,6 +9,7 @@ import cluster.OwnTags;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
+import cluster.Snapshot;
 import cluster.Trace;
 import cluster.Verdict;
 import cluster.Volume;
@@ -48,7 +49,7 @@ record RestoreSteps(Way way, boolean mayStop) {
 
     /** Whether it has taken one. */
     boolean restore() {
-        return restoreSets() || restoreRest() || restoreEmpty();
+        return restoreSets() || restoreRest() || restoreEmpty() || mayStop && moveSurvivor();
     }
 
     /** Brings back each etcd cluster that is lost, from the newest set that can. */
@@ -71,6 +72,37 @@ record RestoreSteps(Way way, boolean mayStop) {
             }
         }
         return false;
+    }
+
+    /**
+     * No set has both a quorum and all that a survivor holds whose node has moved to another zone.
+     * A copy in that zone is a survivor, which an older set can join.
+     */
+    private boolean moveSurvivor() {
+        for (EtcdCluster etcd : way.judged()) {
+            boolean isDown = etcd.verdict() == Verdict.LOST && !way.account().mayServe(etcd);
+            for (Member member : etcd.members()) {
+                if (isDown && move(etcd, member.name())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean move(EtcdCluster etcd, String member) {
+        List<Snapshot> whole = etcd.wholeOfStranded(member, way.facts());
+        if (whole.isEmpty()) {
+            return false;
+        }
+        Proposal proposal = way.proposals().ofSnapshot(whole.get(0), etcd.etcd(), member);
+        String does = "copies the volume of member " + member + " to the zone of its node";
+        if (!way.take(proposal, does, 30)) {
+            return false;
+        }
+        Nodes nodes = way.nodes();
+        way.standAt(nodes.started(Set.of(etcd.etcd()), nodes.running(), way.account().now()));
+        return true;
     }
 
     /** Whether one set is the newest of these etcd clusters, so that no writes are left behind. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Whether snapshots hold what the volumes do. */
 final class Saved {
@@ -139,8 +140,10 @@ final class Saved {
     /**
      * From when on a snapshot would tell whether the volumes are blank of which the reading told
      * nothing, since nodes had just taken them. Empty where there is no such volume.
+     *
+     * @param isAssumed whether the way only goes on as if a volume were blank
      */
-    Optional<Instant> tooEarlyUntil() {
+    Optional<Instant> tooEarlyUntil(Predicate<String> isAssumed) {
         Facts facts = account.facts();
         List<Instant> times = new ArrayList<>();
         for (SnapshotPlan.Source source :
@@ -149,7 +152,9 @@ final class Saved {
             List<Snapshot> own = new ArrayList<>(account.snapshots());
             own.removeIf(snapshot -> !snapshot.volume().equals(volume.id()));
             boolean areTooEarly = own.stream().allMatch(s -> Content.isTooEarly(s, volume, facts));
-            if (!own.isEmpty() && areTooEarly && !facts.contents().containsKey(volume.id())) {
+            boolean isTold =
+                    facts.contents().containsKey(volume.id()) && !isAssumed.test(volume.id());
+            if (!own.isEmpty() && areTooEarly && !isTold) {
                 facts.joiningSince(volume).ifPresent(at -> times.add(at.plus(Content.JOINING)));
             }
         }

@@ -1,5 +1,6 @@
 package steps;
 
+import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
@@ -91,7 +92,10 @@ final class Spares {
     /** Whether the volume has data of the etcd cluster that nodes run now. */
     private boolean isOfToday(EtcdCluster etcd, EtcdCluster.Claim claim) {
         Facts facts = account.facts();
-        boolean isHeld = facts.runningHolderOf(claim.volume()).isPresent();
+        boolean isHeld =
+                facts.holderOf(claim.volume())
+                        .filter(node -> Clusters.isNodeOf(etcd.cluster(), node))
+                        .isPresent();
         boolean isSound = facts.isKnown(claim.volume(), Content.Kind.SOUND);
         return isSound && (isHeld || etcd.isBesideQuorum(claim, facts));
     }

@@ -139,8 +139,8 @@ final class Starts {
         waiting.removeIf(member -> !canStart(etcd, member, isServing));
         waiting.removeIf(member -> account.runsOnAnother(etcd, member.name()));
         waiting.removeIf(member -> isOutdone(etcd, member.volume().orElseThrow()));
+        waiting.removeIf(member -> areNodesTaken(etcd, member.volume().orElseThrow()));
         if (isServing) {
-            waiting.removeIf(member -> areNodesTaken(etcd, member.volume().orElseThrow()));
             return waiting;
         }
         List<String> first = etcd.startFirst(account.facts());

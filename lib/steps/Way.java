@@ -216,7 +216,7 @@ final class Way {
         List<String> words = new ArrayList<>(proposal.words());
         // The data tells which members have the newest writes, and whose volume is whose.
         boolean restsOnData = account.isRead() && !account.facts().contents().isEmpty();
-        if (words.contains("--set") || restsOnData) {
+        if (words.contains("--set") || words.contains("--snapshot") || restsOnData) {
             words.add("--inspect");
         }
         take(Step.command(words, does, seconds), after, judgement);
