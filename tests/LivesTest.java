@@ -195,7 +195,7 @@ class LivesTest {
                     12002323 | home     | a restore is killed that has retired a volume in error
                     12070004 | decision | a backup was restored to what a removed member had left
                     12010867 | zone     | a zone is lost, and its member's tag is on another node
-                    12013336 | home     | a node has only just taken a blank twin of a member that runs
+                    12013336 | home     | a node has only just taken a blank duplicate of a member that runs
                     12026140 | home     | a node runs a clone of the cluster that was there before
                     12017034 | home     | such a clone is free, and all nodes are stopped
                     12005431 | home     | two nodes hold different lists, and the data bears one out
@@ -203,6 +203,9 @@ class LivesTest {
                     12073450 | home     | no quorum counts, and the node that seems to wait is taken
                     10040533 | home     | the newest data is on a clone of a clone that is gone
                     12046757 | decision | the newest data is in a snapshot of a volume in error
+                    13022419 | decision | nodes have served on both sides of a restore
+                    13005753 | decision | a member serves alone, and a volume is on another machine
+                    13012577 | home     | a restored volume has lost its Name and its etcd tag
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);
@@ -225,6 +228,7 @@ class LivesTest {
                     9006656 | the former volumes of two members that were made anew are left
                     12019947 | a node has taken an old copy, and the clone with the data is free
                     12068714 | a copy with the tags of a node has gone on, and its original has not
+                    13000237 | most volumes are from before a restore from S3
                     """)
     void a_wrong_verdict_leads_to_no_loss_and_in_no_circle(long seed, String what) {
         for (String fault : Lives.from(seed, 1).faults()) {

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import cluster.Content;
 import cluster.EtcdTag;
 import cluster.Facts;
+import cluster.Findings;
 import cluster.Generation;
 import cluster.Instance;
 import cluster.LiveTags;
 import cluster.Membership;
 import cluster.Problem;
+import cluster.QuorumJudgement;
 import cluster.Snapshot;
 import cluster.Volume;
 
@@ -100,6 +102,50 @@ class WayHomeTest {
         List<SnapshotSet> sets = SnapshotSets.withOtherTools(CLUSTER, facts, Optional.empty());
         List<Problem> said = new Proposals(facts, CLUSTER, sets).givenUp("daily");
         assertEquals(List.of(left.id()), said.stream().map(Problem::resource).toList());
+    }
+
+    @Test
+    void a_snapshot_without_tags_is_named_that_has_the_data_of_a_volume_in_error() {
+        MEMBERS.forEach(member -> add(volume("main", member, "", 900)));
+        Volume broken =
+                new Volume(
+                        "vol-broken",
+                        "error",
+                        zone("a"),
+                        ago(500),
+                        20,
+                        "gp3",
+                        3000,
+                        125,
+                        false,
+                        "",
+                        "",
+                        List.of(),
+                        tags("main", "a"));
+        add(broken);
+        snapshots.put(
+                "snap-x",
+                new Snapshot(
+                        "snap-x",
+                        broken.id(),
+                        "completed",
+                        100,
+                        ago(100),
+                        20,
+                        false,
+                        "",
+                        "standard",
+                        "1",
+                        Map.of()));
+        Facts facts = new Facts(List.copyOf(volumes.values()), nodes, snapshots);
+        List<Problem> said =
+                Findings.of(
+                        QuorumJudgement.judge(facts, CLUSTER, Optional.empty(), Set.of()),
+                        Set.of(),
+                        facts);
+        assertTrue(
+                said.stream().anyMatch(problem -> problem.resource().equals("snap-x")),
+                said::toString);
     }
 
     @Test
@@ -198,6 +244,20 @@ class WayHomeTest {
         assertEquals(
                 List.of("restart_etcd i-a i-b", "snapshot-all --cluster " + CLUSTER),
                 way.subList(way.size() - 2, way.size()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'a,b,c', true", "a, false"})
+    void a_survivor_is_stopped_unless_its_data_says_that_it_serves_alone(
+            String listed, boolean isStopped) {
+        MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
+        Volume left = add(held(volume("main", "a", "", 900), "a"));
+        MEMBERS.forEach(this::node);
+        Optional<Membership> its = Optional.of(new Membership("main", "a"));
+        contents.put(
+                left.id(),
+                new Content(Content.Kind.SOUND, "1", its, List.of(listed.split(",")), 2, 9));
+        assertEquals(isStopped, way().toString().contains("stop_etcd"), way()::toString);
     }
 
     @Test

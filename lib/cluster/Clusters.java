@@ -241,7 +241,7 @@ public final class Clusters {
      */
     public static boolean isUntagged(Volume v) {
         for (String key : v.tags().keySet()) {
-            if (key.contains("etcd")) {
+            if (key.contains("etcd") && (!OwnTags.isOwn(key) || OwnTags.isParkedEtcdKey(key))) {
                 return false;
             }
         }

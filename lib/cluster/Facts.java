@@ -194,6 +194,11 @@ public record Facts(
         return false;
     }
 
+    /** Whether its data lists no member but its own, which is a quorum then, whatever tags say. */
+    public boolean servesAlone(Volume volume) {
+        return memberByData(volume).filter(of -> contents.get(volume.id()).members().equals(List.of(of.member()))).isPresent();
+    }
+
     private boolean areOfOneMember(Volume volume, Volume other) {
         return memberByData(volume).isPresent() && memberByData(volume).equals(memberByData(other));
     }

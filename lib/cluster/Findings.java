@@ -1,10 +1,8 @@
 package cluster;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -43,8 +41,7 @@ public final class Findings {
             undecided(etcd);
             startOrder(etcd);
             madeAnew(etcd);
-            outlived(etcd);
-            passedOver(etcd, judged);
+            problems.addAll(NewerData.of(etcd, judged, facts));
             oddities(etcd);
         }
         List<String> etcds = judged.stream().map(EtcdCluster::etcd).toList();
@@ -155,68 +152,6 @@ public final class Findings {
                     + "volumes at " + facts.served().get(etcd.etcd()) + ", as a backup shows. They were made empty before",
                     "see that the data is yours: kubectl get namespaces"));
         }
-    }
-
-    /** A free volume may have been left behind long ago, and a clone is older than its source. The member went on with another one, which is gone. */
-    private void outlived(EtcdCluster etcd) {
-        if (etcd.running(facts).size() >= etcd.quorum()) {
-            return;
-        }
-        for (Claim claim : etcd.claimsNotRetired()) {
-            Volume volume = claim.volume();
-            boolean mayBeOld = volume.attachedTo().isEmpty() || isUnusedClone(volume);
-            if (!mayBeOld || !volume.isReadable()) {
-                continue;
-            }
-            Optional<Snapshot> newest = facts.snapshots().values().stream().filter(snapshot -> isOfSuccessor(snapshot, etcd, claim))
-                    .max(Comparator.comparing(Snapshot::startAt));
-            String who = etcd.etcd() + "/" + claim.member() + " of " + etcd.cluster();
-            newest.ifPresent(snapshot -> problems.add(new Problem(ProblemCode.NEWEST_SET.word(), Severity.WARNING, snapshot.id(),
-                    who + ": the snapshot is of a volume that is gone, and may hold newer data than " + volume.id(),
-                    "before a node starts on the volume, compare a snapshot of it with this one: inspect-snapshot " + snapshot.id())));
-        }
-    }
-
-    private boolean isOfSuccessor(Snapshot snapshot, EtcdCluster etcd, Claim claim) {
-        SnapshotRecord record = SnapshotRecord.of(snapshot);
-        boolean isOfEtcd = record.cluster().equals(Optional.of(etcd.cluster())) && record.etcd().equals(Optional.of(etcd.etcd()));
-        boolean isGone = facts.isGone(SnapshotRecord.sourceVolume(snapshot));
-        boolean isLater = snapshot.startAt().isAfter(claim.volume().createdAt())
-                && !facts.isSavedAfter(claim.volume().id(), snapshot.startAt());
-        Optional<Membership> ofSource = facts.volume(SnapshotRecord.sourceVolume(snapshot))
-                .filter(source -> Clusters.evidence(source).contains(etcd.cluster())).map(source -> Trace.of(source).of());
-        boolean isOfMember = isOfEtcd && record.member().equals(Optional.of(claim.member()))
-                || ofSource.equals(Optional.of(new Membership(etcd.etcd(), claim.member())));
-        boolean isOfSource = isUnusedClone(claim.volume())
-                && facts.sourceOf(claim.volume()).equals(Optional.of(SnapshotRecord.sourceVolume(snapshot)));
-        boolean isOfLaterVolume = isOfMember && isLater;
-        return isGone && (isOfSource || isOfLaterVolume);
-    }
-
-    private boolean isUnusedClone(Volume volume) {
-        return facts.isStaleClone(volume) && !facts.wasOnNode(volume);
-    }
-
-    /** A node may have gone on with a younger volume, of which no tag tells. A quorum that forms without it loses its writes. */
-    private void passedOver(EtcdCluster etcd, List<EtcdCluster> judged) {
-        if (etcd.running(facts).size() >= etcd.quorum()) {
-            return;
-        }
-        List<Volume> left = new ArrayList<>(facts.volumes());
-        left.removeIf(volume -> !volume.isReadable() || !Clusters.isLeftByNode(facts, etcd.cluster(), volume));
-        judged.forEach(each -> each.claims().forEach(claim -> left.remove(claim.volume())));
-        for (Volume volume : left) {
-            Optional<Claim> older = etcd.claimsNotRetired().stream().filter(claim -> isOlderThan(volume, claim.volume())).findFirst();
-            older.ifPresent(claim -> problems.add(new Problem(ProblemCode.NEWEST_SET.word(), Severity.WARNING, volume.id(),
-                    etcd.etcd() + " of " + etcd.cluster() + ": the volume has the tags of a node, and may hold newer data than "
-                    + claim.volume().id(), "before a node starts, compare snapshots of both: inspect-snapshot")));
-        }
-    }
-
-    /** Whether the member's volume began with data from before the other one was made. */
-    private boolean isOlderThan(Volume other, Volume ofMember) {
-        boolean isInSameZone = ofMember.zone().equals(other.zone()) || facts.beganWith(ofMember).isPresent();
-        return isInSameZone && facts.beganWith(ofMember).orElse(ofMember.createdAt()).isBefore(other.createdAt());
     }
 
     private void oddities(EtcdCluster etcd) {

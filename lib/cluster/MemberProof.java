@@ -77,8 +77,9 @@ final class MemberProof {
             if (names.contains(member) && ledger.isHeldByNode(volume)) {
                 return Optional.empty();
             }
-            boolean isAlone = facts.contents().get(volume.id()).members().equals(List.of(member));
-            if (isAlone && !names.contains(member) && !ledger.isHeldByNode(volume)) {
+            if (facts.servesAlone(volume)
+                    && !names.contains(member)
+                    && !ledger.isHeldByNode(volume)) {
                 alone = Optional.of(member);
             }
         }

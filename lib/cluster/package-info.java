@@ -17,6 +17,7 @@
 //SOURCES Members.java
 //SOURCES Membership.java
 //SOURCES MovedNodes.java
+//SOURCES NewerData.java
 //SOURCES Origins.java
 //SOURCES OwnTags.java
 //SOURCES Plan.java

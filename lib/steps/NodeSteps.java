@@ -5,7 +5,6 @@ import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
 import cluster.Instance;
-import cluster.Membership;
 import cluster.Reason;
 import cluster.Volume;
 
@@ -118,7 +117,7 @@ record NodeSteps(Way way) {
                 Optional<String> node = way.facts().runningHolderOf(claim.volume());
                 boolean isOfRemoved =
                         claim.hasCode(Reason.Code.MEMBER_NOT_IN_LIST)
-                                && !servesAlone(claim.volume());
+                                && !way.facts().servesAlone(claim.volume());
                 if (node.isPresent() && isOfRemoved && waitsIn(etcd, claim.volume().zone())) {
                     String does = "frees the volume of a member that the cluster no longer has";
                     way.stop(Set.of(etcd.etcd()), List.of(node.get()), does);
@@ -127,17 +126,6 @@ record NodeSteps(Way way) {
             }
         }
         return false;
-    }
-
-    /** A restore from S3 makes a cluster of whatever volume the node has. */
-    private boolean servesAlone(Volume volume) {
-        Optional<Membership> member = way.facts().memberByData(volume);
-        return member.isPresent()
-                && way.facts()
-                        .contents()
-                        .get(volume.id())
-                        .members()
-                        .equals(List.of(member.get().member()));
     }
 
     private static boolean waitsIn(EtcdCluster etcd, String zone) {

@@ -22,6 +22,7 @@ import sets.SnapshotSets;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -335,17 +336,7 @@ record RestoreSteps(Way way, boolean mayStop) {
         if (way.take(proposal, does, seconds)) {
             return true;
         }
-        boolean isHeld = false;
-        for (Problem refusal : proposal.refusals()) {
-            boolean isAttached = refusal.code().equals(ProblemCode.STILL_ATTACHED.word());
-            isHeld |=
-                    isAttached
-                            && way.facts()
-                                    .volume(refusal.resource())
-                                    .filter(way.ledger()::isHeldByNode)
-                                    .isPresent();
-        }
-        if (!mayStop || !isHeld || wereStopped(etcds)) {
+        if (!mayStop || !isHeldByNodes(proposal) || wereStopped(etcds)) {
             return false;
         }
         if (mayServe(etcds)) {
@@ -360,6 +351,19 @@ record RestoreSteps(Way way, boolean mayStop) {
         String what = "stops etcd " + String.join(" and ", etcds) + ", and frees the volumes";
         way.stop(etcds, nodes, what);
         return true;
+    }
+
+    /** A volume on another machine would stand in the way all the same. */
+    private boolean isHeldByNodes(Proposal refused) {
+        List<Volume> held = new ArrayList<>();
+        for (Problem refusal : refused.refusals()) {
+            if (refusal.code().equals(ProblemCode.STILL_ATTACHED.word())) {
+                way.facts().volume(refusal.resource()).ifPresent(held::add);
+            }
+        }
+        return !held.isEmpty()
+                && held.stream().allMatch(way.ledger()::isHeldByNode)
+                && held.stream().noneMatch(way.facts()::servesAlone);
     }
 
     private boolean wereStopped(Set<String> etcds) {

@@ -1,0 +1,166 @@
+package cluster;
+
+import cluster.EtcdCluster.Claim;
+import cluster.EtcdCluster.Member;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Volumes and snapshots that may hold writes which the members' volumes lack. A quorum that forms
+ * without them loses these writes, so each is named before.
+ */
+final class NewerData {
+    private final Facts facts;
+    private final EtcdCluster etcd;
+    private final List<Problem> warnings = new ArrayList<>();
+
+    private NewerData(Facts facts, EtcdCluster etcd) {
+        this.facts = facts;
+        this.etcd = etcd;
+    }
+
+    /**
+     * @param judged all etcd clusters of the kops cluster that are judged
+     */
+    static List<Problem> of(EtcdCluster etcd, List<EtcdCluster> judged, Facts facts) {
+        NewerData found = new NewerData(facts, etcd);
+        if (etcd.running(facts).size() < etcd.quorum()) {
+            etcd.claimsNotRetired().forEach(found::inSnapshotOfSuccessor);
+            found.onVolumesOfNodes(judged);
+        }
+        etcd.claimsNotRetired().forEach(found::inLaterCluster);
+        etcd.members().forEach(found::onBothSidesOfRestore);
+        return found.warnings;
+    }
+
+    /**
+     * A free volume may have been left behind long ago, and a clone is older than its source. The
+     * member went on with another one, which is gone.
+     */
+    private void inSnapshotOfSuccessor(Claim claim) {
+        Volume volume = claim.volume();
+        boolean mayBeOld = volume.attachedTo().isEmpty() || isUnusedClone(volume);
+        if (!mayBeOld || !volume.isReadable()) {
+            return;
+        }
+        facts.snapshots().values().stream()
+                .filter(snapshot -> isOfSuccessor(snapshot, claim))
+                .max(Comparator.comparing(Snapshot::startAt))
+                .ifPresent(
+                        newest ->
+                                warn(
+                                        newest.id(),
+                                        "the snapshot is of a volume that is gone",
+                                        claim));
+    }
+
+    private boolean isOfSuccessor(Snapshot snapshot, Claim claim) {
+        Volume volume = claim.volume();
+        String source = SnapshotRecord.sourceVolume(snapshot);
+        if (!facts.isGone(source)) {
+            return false;
+        }
+        if (isUnusedClone(volume) && facts.sourceOf(volume).equals(Optional.of(source))) {
+            return true;
+        }
+        return isOfMember(snapshot, new Membership(etcd.etcd(), claim.member()))
+                && snapshot.startAt().isAfter(volume.createdAt())
+                && !facts.isSavedAfter(volume.id(), snapshot.startAt());
+    }
+
+    /** By its record, or by the tags of its volume, which stays in EC2 while it is in error. */
+    private boolean isOfMember(Snapshot snapshot, Membership member) {
+        SnapshotRecord record = SnapshotRecord.of(snapshot);
+        if (record.cluster().equals(Optional.of(etcd.cluster()))) {
+            return record.etcd().equals(Optional.of(member.etcd()))
+                    && record.member().equals(Optional.of(member.member()));
+        }
+        return facts.volume(SnapshotRecord.sourceVolume(snapshot))
+                .filter(source -> Clusters.evidence(source).contains(etcd.cluster()))
+                .filter(source -> Trace.of(source).of().equals(member))
+                .isPresent();
+    }
+
+    private boolean isUnusedClone(Volume volume) {
+        return facts.isStaleClone(volume) && !facts.wasOnNode(volume);
+    }
+
+    /** A node may have gone on with a younger volume, which has only the tags of the node. */
+    private void onVolumesOfNodes(List<EtcdCluster> judged) {
+        List<Volume> left = new ArrayList<>(facts.volumes());
+        left.removeIf(v -> !v.isReadable() || !Clusters.isLeftByNode(facts, etcd.cluster(), v));
+        judged.forEach(each -> each.claims().forEach(claim -> left.remove(claim.volume())));
+        for (Volume volume : left) {
+            etcd.claimsNotRetired().stream()
+                    .filter(claim -> mayHaveReplaced(volume, claim.volume()))
+                    .findFirst()
+                    .ifPresent(
+                            older -> warn(volume.id(), "the volume has the tags of a node", older));
+        }
+    }
+
+    /** A copy may be in any zone. What takes the place of an original is in the same one. */
+    private boolean mayHaveReplaced(Volume other, Volume ofMember) {
+        Optional<Instant> copiedAt = facts.beganWith(ofMember);
+        boolean isNear = copiedAt.isPresent() || ofMember.zone().equals(other.zone());
+        return isNear && copiedAt.orElse(ofMember.createdAt()).isBefore(other.createdAt());
+    }
+
+    /** More volumes may be left from before a restore from S3 than of the cluster since. */
+    private void inLaterCluster(Claim unfit) {
+        Volume volume = unfit.volume();
+        if (!unfit.has(Reason.Code.DATA_UNFIT) || !volume.snapshot().isEmpty()) {
+            return;
+        }
+        Content read = facts.contents().get(volume.id());
+        for (Claim claim : etcd.claimsNotRetired()) {
+            Volume other = claim.volume();
+            if (facts.isKnown(other, Content.Kind.SOUND)
+                    && other.createdAt().isBefore(volume.createdAt())
+                    && !read.isOfSameCluster(facts.contents().get(other.id()))) {
+                warn(volume.id(), "the volume has data of another etcd cluster", claim);
+                return;
+            }
+        }
+    }
+
+    /** Terraform gives a retired volume its tags back. Nodes may have gone on with either one. */
+    private void onBothSidesOfRestore(Member member) {
+        for (Claim restored : member.claims()) {
+            Trace made = Trace.of(restored.volume());
+            for (Claim former : member.claims()) {
+                if (made.isOfDiscard() && made.isInPlaceOf(former.volume())) {
+                    warn(
+                            made.volume().id(),
+                            "the volume is of a restore that went back in time",
+                            former);
+                    warn(
+                            former.volume().id(),
+                            "the volume was given up, has its tags again",
+                            restored);
+                }
+            }
+        }
+    }
+
+    private void warn(String resource, String because, Claim older) {
+        String who = etcd.etcd() + "/" + older.member() + " of " + etcd.cluster();
+        String named = resource.startsWith("snap-") ? " " + resource : "";
+        warnings.add(
+                new Problem(
+                        ProblemCode.NEWEST_SET.word(),
+                        Problem.Severity.WARNING,
+                        resource,
+                        who
+                                + ": "
+                                + because
+                                + ", and may hold newer data than "
+                                + older.volume().id(),
+                        "before a node starts, compare snapshots of both: inspect-snapshot"
+                                + named));
+    }
+}
