@@ -104,8 +104,7 @@ final class NewTags {
         String rereads = "has etcd-manager read the corrected tags";
         if (!renamed.isEmpty() && stopped.isEmpty()) {
             List<String> words = List.of("snapshot-all", "--cluster", ledger.cluster());
-            String saves =
-                    "takes a set with the right names: none with the wrong ones can be restored";
+            String saves = "takes a new set, since earlier ones may have the wrong names";
             return List.of(step("restart_etcd", renamed, rereads), Step.command(words, saves, 60));
         }
         if (!renamed.isEmpty()) {

@@ -353,7 +353,10 @@ record RestoreSteps(Way way, boolean mayStop) {
         return true;
     }
 
-    /** A volume on another machine would stand in the way all the same. */
+    /**
+     * Whether to stop etcd would help. It frees nothing on another machine, and ends a member that
+     * serves alone.
+     */
     private boolean isHeldByNodes(Proposal refused) {
         List<Volume> held = new ArrayList<>();
         for (Problem refusal : refused.refusals()) {
