@@ -273,7 +273,8 @@ public final class Clusters {
         boolean isFromImage = !volume.snapshot().isEmpty() && !volume.snapshot().startsWith("vol-")
                 && facts.originOf(volume).filter(origin -> !SnapshotRecord.hidesItsAge(origin)).isEmpty();
         boolean isOnNode = facts.holderOf(volume).filter(node -> isNodeOf(cluster, node)).isPresent();
-        return hasTagsOfNode(cluster, volume) && !isOnNode && (!isFromImage || volume.attachedTo().isPresent());
+        boolean mayBeOfEtcd = !isFromImage || volume.attachedTo().isPresent();
+        return hasTagsOfNode(cluster, volume) && !isOnNode && mayBeOfEtcd;
     }
 
     private static boolean areOfNode(String cluster, Map<String, String> tags) {

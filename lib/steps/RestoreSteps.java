@@ -50,7 +50,10 @@ record RestoreSteps(Way way, boolean mayStop) {
 
     /** Whether it has taken one. */
     boolean restore() {
-        return restoreSets() || restoreRest() || restoreEmpty() || mayStop && moveSurvivor();
+        if (restoreSets() || restoreRest() || restoreEmpty()) {
+            return true;
+        }
+        return mayStop && moveSurvivor();
     }
 
     /** Brings back each etcd cluster that is lost, from the newest set that can. */
