@@ -240,8 +240,11 @@ public final class Clusters {
      * them too, but comes from an image.
      */
     public static boolean isUntagged(Volume v) {
+        // What a restore has left on a volume that it made live names it to no reader.
+        boolean isRestored = v.hasTag(OwnTags.STATE, OwnTags.LIVE) && v.tag(OwnTags.RETIRED_BY).isEmpty();
         for (String key : v.tags().keySet()) {
-            if (key.contains("etcd") && (!OwnTags.isOwn(key) || OwnTags.isParkedEtcdKey(key))) {
+            boolean isOfRestore = isRestored && OwnTags.isOwn(key);
+            if (key.contains("etcd") && !isOfRestore) {
                 return false;
             }
         }
