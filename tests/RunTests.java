@@ -47,8 +47,8 @@ import java.util.List;
  * failed.
  */
 public final class RunTests {
-    /** Ten times what the longest test takes on a busy machine. */
-    static final Duration LONGEST = Duration.ofMinutes(20);
+    /** Beside all other tests on two processors, one that builds a catalog has taken 20 minutes. */
+    static final Duration LONGEST = Duration.ofMinutes(40);
 
     static final int NONE_RAN = 2;
 
