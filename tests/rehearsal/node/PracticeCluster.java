@@ -3,6 +3,7 @@ package node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor.Version;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import disk.BlockDisks;
 import disk.Disks;
@@ -41,6 +43,8 @@ public final class PracticeCluster implements AutoCloseable {
     private static final String OWN_FOLDER = "etcd-ops-practice";
     private static final Duration FIRST_START = Duration.ofMinutes(5);
     private static final Duration FIRST_REAL_START = Duration.ofMinutes(10);
+    private static final int LAST_LINES = 5;
+    private static final int LONGEST_LINE = 250;
 
     private final Cloud cloud;
     private final Disks disks;
@@ -50,6 +54,7 @@ public final class PracticeCluster implements AutoCloseable {
     private Optional<Thread> onSignal = Optional.empty();
     private volatile Runnable atEnd = () -> { };
     private volatile Runnable whenSignalled = () -> { };
+    private boolean hasFormed;
     private boolean closed;
 
     private PracticeCluster(Cloud cloud, Disks disks, Optional<Nodes> nodes, Optional<Path> ownFolder) {
@@ -101,7 +106,7 @@ public final class PracticeCluster implements AutoCloseable {
 
     /**
      * With an etcd of the PATH, in a folder that is deleted at the end. Returns when every member serves, or after a
-     * time limit.
+     * time limit. A cluster of the real etcd-manager that has not formed by then is made anew, once.
      *
      * @param tier    empty for the best tier that works here
      * @param manager the etcd-manager to run on the nodes; empty for an imitation of it
@@ -110,6 +115,17 @@ public final class PracticeCluster implements AutoCloseable {
      */
     public static PracticeCluster withEtcd(World world, Settings settings, Optional<Tier> tier, Optional<Path> manager,
                                            String version, Consumer<String> say) throws IOException {
+        PracticeCluster first = formed(world, settings, tier, manager, version, say);
+        if (first.hasFormed || !first.nodes().areReal() || Thread.currentThread().isInterrupted()) {
+            return first;
+        }
+        first.close();
+        say.accept("The cluster is made anew");
+        return formed(world, settings, tier, manager, version, say);
+    }
+
+    private static PracticeCluster formed(World world, Settings settings, Optional<Tier> tier, Optional<Path> manager,
+                                          String version, Consumer<String> say) throws IOException {
         EtcdProgram etcd = named(version, manager.isPresent()).orElseThrow(() -> new IOException("etcd "
                 + (version.isEmpty() ? "" : version + " ") + "is not installed: apt-get install etcd-server"));
         Leftovers.clear(temporary(), OWN_FOLDER);
@@ -133,15 +149,32 @@ public final class PracticeCluster implements AutoCloseable {
                     : new ImitatedNodes(cloud.endpoint(), world, disks, folder, etcd),
                     Optional.of(ownFolder));
             cluster.closeOnSignal();
-            boolean serving = until(lacks.isEmpty() ? FIRST_REAL_START : FIRST_START,
+            cluster.hasFormed = until(lacks.isEmpty() ? FIRST_REAL_START : FIRST_START,
                     () -> cluster.nodes().specified().stream().allMatch(PracticeCluster::answers));
             cluster.sync();
-            say.accept("etcd " + etcd.version() + (serving ? " serves" : " does not serve; its logs") + " in " + folder);
+            say.accept("etcd " + etcd.version() + (cluster.hasFormed ? " serves" : " does not serve; its logs") + " in " + folder);
+            if (!cluster.hasFormed) {
+                lastWords(folder).forEach(say);
+            }
             return cluster;
         } catch (IOException | RuntimeException cannot) {
             WorkFolder.delete(ownFolder);
             throw cannot;
         }
+    }
+
+    /** The ends of all logs, which are deleted with the cluster. */
+    private static List<String> lastWords(Path folder) throws IOException {
+        List<String> words = new ArrayList<>();
+        try (Stream<Path> logs = Files.find(folder, 3, (file, its) -> file.toString().endsWith(".log"))) {
+            for (Path log : logs.sorted().toList()) {
+                List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+                for (String line : lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())) {
+                    words.add(folder.relativize(log) + ": " + line.substring(0, Math.min(line.length(), LONGEST_LINE)));
+                }
+            }
+        }
+        return words;
     }
 
     /**
