@@ -99,6 +99,7 @@ class IamPolicyTest {
         World two = Worlds.named("two-volumes-gone");
         String main = single.snapshots().stream().filter(s -> "main".equals(s.tags().get("etcd-ops/etcd"))).findFirst()
                 .orElseThrow().id();
+        World takenDuringRollback = FixTagsFixture.mainC(v -> v.tag("etcd-ops/run", "s1.1").tag("etcd-ops/state", "rolled-back"));
         World sets = THREE;
         for (int hours = 1; hours < 5; hours++) {
             sets = sets.plus(Worlds.set("h" + hours, THREE, Instant.now().minus(Duration.ofHours(hours))));
@@ -122,7 +123,10 @@ class IamPolicyTest {
                 new Row("verify snapshots, inspect", List.of(taken, doomed), harness -> { }, Harness::verifySnapshots,
                         "--inspect"),
                 row("restore, inspect", lost, Harness::restoreVolume, "--cluster", C, "--set", "s1", "--inspect"),
-                row("fix", FixTagsFixture.threeCalls(), Harness::fixTags, "--cluster", C, "--yes"),
+                new Row("fix", List.of(FixTagsFixture.threeCalls(), takenDuringRollback), harness -> { }, Harness::fixTags,
+                        "--cluster", C, "--yes"),
+                row("retire", SpareVolumeTest.withCopy(), Harness::fixTags, "--cluster", C, "--volume", SpareVolumeTest.COPY,
+                        "--retire", "--yes"),
                 row("restore", lost, Harness::restoreVolume, "--cluster", C, "--set", "s1", "--yes", "--discard-survivors",
                         "--state-store", STORE),
                 row("restore, plan", lost, Harness::restoreVolume, "--cluster", C),

@@ -13,10 +13,10 @@ import java.util.List;
 class SpareVolumeTest {
     private static final String C = Worlds.CLUSTER;
     private static final String MAIN_A = TruthTable.vol("main", "a");
-    private static final String COPY = "vol-0123456789abcdef0";
+    static final String COPY = "vol-0123456789abcdef0";
 
     /** Somebody has made a volume from a snapshot of main a, with all tags. */
-    private static World withCopy() {
+    static World withCopy() {
         World three = Worlds.named("three-masters");
         World.Volume original = three.volume(MAIN_A);
         Instant at = Instant.now().minusSeconds(3600);

@@ -142,7 +142,7 @@ public final class Permissions {
                     "kms:Decrypt", "kms:DescribeKey", "kms:GenerateDataKeyWithoutPlaintext", "kms:ReEncrypt*"),
 
             row("FixTags", t -> changes(t, FIX), t -> named(t, "volume", "*", t.values("--volume")), List.of(HAS_KEYS,
-                    new If("ForAllValues:String", "aws:TagKeys", Permissions::liveKeys)), "ec2:CreateTags", "ec2:DeleteTags"),
+                    new If("ForAllValues:String", "aws:TagKeys", Permissions::fixedKeys)), "ec2:CreateTags", "ec2:DeleteTags"),
 
             row("MakeVolumes", Permissions::makesVolumes, t -> List.of(t.arn("ec2", "*:volume/*")), List.of(TO_BE_OURS),
                     "ec2:CreateVolume"),
@@ -271,6 +271,12 @@ public final class Permissions {
                 t.is(SNAPSHOT) ? Stream.of("kops-version.txt")
                         : t.is(INSPECT) ? Stream.of("backups/etcd/*/*Z-*/etcd.backup.gz") : Stream.of())
                 .map(file -> bucket(t) + "/" + cluster(t).get(0) + "/" + file).toList();
+    }
+
+    /** A rolled-back volume with which a node has gone on is marked as live again. */
+    private static List<String> fixedKeys(Task t) {
+        List<String> own = t.has("--retire") ? List.of(OwnTags.parked(ANY), OwnTags.RETIRED_BY) : List.of(OwnTags.STATE);
+        return Stream.concat(liveKeys(t).stream(), own.stream()).toList();
     }
 
     private static List<String> liveKeys(Task t) {
