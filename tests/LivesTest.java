@@ -206,6 +206,23 @@ class LivesTest {
                     13022419 | decision | nodes have served on both sides of a restore
                     13005753 | decision | a member serves alone, and a volume is on another machine
                     13012577 | home     | a restored volume has lost its Name and its etcd tag
+                    14017941 | decision | clones have missed an election, and an original is on another machine
+                    15015267 | home     | a node runs a copy, and the clone with the data is in error
+                    14018687 | decision | a restored volume has gone on, and has another member's tags
+                    14068877 | decision | the same, in the zone that its node had moved to
+                    14023875 | home     | a restore was killed, and a node runs a clone of a later cluster
+                    14089923 | home     | the survivor is a young clone, and was last saved without tags
+                    14096532 | decision | the volumes of two clusters have lost their etcd tags
+                    14041505 | home     | a rollback is killed, and nodes take the new volumes again
+                    15028923 | decision | a rollback is killed, and the only member has served since
+                    14024990 | home     | only one of two etcd clusters can be rolled back
+                    14068519 | home     | a restore is killed, and only its rollback lets other commands go on
+                    14044786 | home     | a restore is killed, and kops makes volumes for retired ones
+                    14096317 | home     | a set was taken with swapped tags, and one of the volumes is free
+                    14018389 | home     | only stopped nodes show which tags they look for
+                    14017879 | home     | the only member has lost its tags beside its copy
+                    12090054 | home     | a volume that was left behind has the tag of a removed member
+                    15015907 | home     | Terraform tags what was given up, and our own tags are lost
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);
@@ -229,6 +246,8 @@ class LivesTest {
                     12019947 | a node has taken an old copy, and the clone with the data is free
                     12068714 | a copy with the tags of a node has gone on, and its original has not
                     13000237 | most volumes are from before a restore from S3
+                    11013160 | nodes have gone back to the cluster from before a restore from S3
+                    14000914 | members are on both sides of a restore, each with one volume
                     """)
     void a_wrong_verdict_leads_to_no_loss_and_in_no_circle(long seed, String what) {
         for (String fault : Lives.from(seed, 1).faults()) {

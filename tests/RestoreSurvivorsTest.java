@@ -191,6 +191,8 @@ class RestoreSurvivorsTest {
                 row("it lacks its etcd tag", v -> v.untag("k8s.io/etcd/main"), "SURVIVOR_UNCLEAR"),
                 row("it is in another zone than its siblings", v -> v.zone("eu-central-1b"), "SURVIVOR_UNCLEAR"),
                 row("it came from another member's snapshot", v -> v.fromSnapshot(ofB), "retired"),
+                row("it has another member's snapshot and zone, and only its tags are wrong",
+                        v -> v.fromSnapshot(ofB).zone("eu-central-1b"), "SURVIVOR_UNCLEAR"),
                 Arguments.of("another volume claims the member", LOST.plus(LOST.volume(MAIN_A).id(Worlds.id("vol", "second"))),
                         "SURVIVOR_UNCLEAR"));
     }

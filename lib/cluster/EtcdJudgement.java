@@ -296,12 +296,21 @@ final class EtcdJudgement {
         }
         int displaced = 0;
         for (Member member : members) {
-            if (member.counted() && left.getOrDefault(member.zone(), 0) > 0) {
+            if (member.counted() && isOutdated(member)) {
+                displaced++;
+            } else if (member.counted() && left.getOrDefault(member.zone(), 0) > 0) {
                 left.merge(member.zone(), -1, Integer::sum);
                 displaced++;
             }
         }
         return displaced;
+    }
+
+    /** Whether a restart takes an old copy, since the member's own volume has lost its tags. */
+    private boolean isOutdated(Member member) {
+        Optional<Volume> free = member.volume().filter(volume -> volume.attachedTo().isEmpty());
+        return free.isPresent()
+                && ledger.isInTheWay(free.get(), new Membership(etcd, member.name()));
     }
 
     /** A node may have gone on with a volume that lost its tags, while an old copy has them. */

@@ -199,6 +199,11 @@ public record Facts(
         return memberByData(volume).filter(of -> contents.get(volume.id()).members().equals(List.of(of.member()))).isPresent();
     }
 
+    /** Of two volumes that were read. */
+    public boolean areOfOneCluster(Volume volume, Volume other) {
+        return contents.get(volume.id()).isOfSameCluster(contents.get(other.id()));
+    }
+
     private boolean areOfOneMember(Volume volume, Volume other) {
         return memberByData(volume).isPresent() && memberByData(volume).equals(memberByData(other));
     }

@@ -89,7 +89,7 @@ public final class Ledger {
                 live.add(volume.tags());
             }
         }
-        facts.runningNodes(cluster).forEach(node -> live.add(node.tags()));
+        facts.nodes(cluster).forEach(node -> live.add(node.tags()));
         return live.isEmpty() ? Optional.empty() : Optional.of(Generation.detect(cluster, live));
     }
 

@@ -1,7 +1,6 @@
 package cluster;
 
 import cluster.EtcdCluster.Claim;
-import cluster.EtcdCluster.Member;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,8 +31,10 @@ final class NewerData {
             etcd.claimsNotRetired().forEach(found::inSnapshotOfSuccessor);
             found.onVolumesOfNodes(judged);
         }
-        etcd.claimsNotRetired().forEach(found::inLaterCluster);
-        etcd.members().forEach(found::onBothSidesOfRestore);
+        etcd.claimsNotRetired().forEach(found::inOtherCluster);
+        if (!etcd.isAtHome(facts)) {
+            found.onBothSidesOfRestore();
+        }
         return found.warnings;
     }
 
@@ -110,41 +111,65 @@ final class NewerData {
         return isNear && copiedAt.orElse(ofMember.createdAt()).isBefore(other.createdAt());
     }
 
-    /** More volumes may be left from before a restore from S3 than of the cluster since. */
-    private void inLaterCluster(Claim unfit) {
+    /**
+     * More volumes may be left from before a restore from S3 than of the cluster since. And nodes
+     * may have gone back to the former cluster.
+     */
+    private void inOtherCluster(Claim unfit) {
         Volume volume = unfit.volume();
         if (!unfit.has(Reason.Code.DATA_UNFIT) || !volume.snapshot().isEmpty()) {
             return;
         }
-        Content read = facts.contents().get(volume.id());
         for (Claim claim : etcd.claimsNotRetired()) {
             Volume other = claim.volume();
+            boolean mayBeNewer =
+                    other.createdAt().isBefore(volume.createdAt())
+                            || volume.attachedTo().isPresent();
             if (facts.isKnown(other, Content.Kind.SOUND)
-                    && other.createdAt().isBefore(volume.createdAt())
-                    && !read.isOfSameCluster(facts.contents().get(other.id()))) {
+                    && mayBeNewer
+                    && !facts.areOfOneCluster(volume, other)) {
                 warn(volume.id(), "the volume has data of another etcd cluster", claim);
                 return;
             }
         }
     }
 
-    /** Terraform gives a retired volume its tags back. Nodes may have gone on with either one. */
-    private void onBothSidesOfRestore(Member member) {
-        for (Claim restored : member.claims()) {
-            Trace made = Trace.of(restored.volume());
-            for (Claim former : member.claims()) {
-                if (made.isOfDiscard() && made.isInPlaceOf(former.volume())) {
-                    warn(
-                            made.volume().id(),
-                            "the volume is of a restore that went back in time",
-                            former);
-                    warn(
-                            former.volume().id(),
-                            "the volume was given up, has its tags again",
-                            restored);
-                }
-            }
+    /** Terraform gives retired volumes their tags back. Nodes may have gone on with either side. */
+    private void onBothSidesOfRestore() {
+        List<Claim> restored = new ArrayList<>(etcd.claimsNotRetired());
+        restored.removeIf(claim -> !hasGoneBack(claim.volume()));
+        List<Claim> former = new ArrayList<>(etcd.claimsNotRetired());
+        former.removeIf(claim -> Trace.of(claim.volume()).isRetired());
+        for (Claim made : restored) {
+            Instant madeAt = made.volume().createdAt();
+            former.removeIf(claim -> !claim.volume().createdAt().isBefore(madeAt));
         }
+        if (restored.isEmpty() || former.isEmpty()) {
+            return;
+        }
+        for (Claim made : restored) {
+            warn(made.volume().id(), "the volume has gone back in time to a set", former.get(0));
+        }
+        for (Claim old : former) {
+            warn(
+                    old.volume().id(),
+                    "the volume is from before others went back in time",
+                    restored.get(0));
+        }
+    }
+
+    /**
+     * By its own tag. Where that is lost: it came from a set, a node has run it, and its original
+     * is back.
+     */
+    private boolean hasGoneBack(Volume volume) {
+        if (Trace.of(volume).isOfDiscard()) {
+            return true;
+        }
+        return facts.originOf(volume).filter(SnapshotRecord::isOwn).isPresent()
+                && facts.wasOnNode(volume)
+                && etcd.claimsNotRetired().stream()
+                        .anyMatch(claim -> facts.copiedAt(volume, claim.volume()).isPresent());
     }
 
     private void warn(String resource, String because, Claim older) {

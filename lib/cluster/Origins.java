@@ -526,6 +526,11 @@ final class Origins {
         Optional<String> set = last.flatMap(record -> SnapshotRecord.of(record).set());
         others.removeIf(record -> set.isPresent() && SnapshotRecord.of(record).set().equals(set));
         others.removeIf(SnapshotRecord::hidesItsAge);
+        // A volume that is another member's today had this member's tags by mistake.
+        for (Origin sibling : origins) {
+            others.removeIf(
+                    record -> SnapshotRecord.sourceVolume(record).equals(sibling.volume.id()));
+        }
         return others;
     }
 

@@ -118,6 +118,9 @@ public final class HalfDiscarded {
         if (isGoingForward && hasServed(made, waiting)) {
             return true;
         }
+        if (!Rollback.madeAnew(ledger, restore, judged.etcd()).isEmpty()) {
+            return true;
+        }
         List<Volume> others = liveWithout(restore, made);
         Instant begun = firstMade(waiting);
         return !others.isEmpty() && others.stream().allMatch(v -> v.createdAt().isAfter(begun));
@@ -155,12 +158,18 @@ public final class HalfDiscarded {
     }
 
     /**
-     * The volumes that claim a member, without those that the restore made or is about to retire.
+     * The volumes that claim a member or that nodes run without tags, but for those that the
+     * restore made or is about to retire.
      */
     private List<Volume> liveWithout(String restore, List<Trace> made) {
         List<Volume> live = new ArrayList<>();
         for (Member member : judged.members()) {
             for (Claim claim : member.claims()) {
+                live.add(claim.volume());
+            }
+        }
+        for (Claim claim : judged.nearMisses()) {
+            if (claim.isUntold() && ledger.isHeldByNode(claim.volume())) {
                 live.add(claim.volume());
             }
         }

@@ -13,7 +13,9 @@ import cluster.Trace;
 import cluster.Volume;
 import cluster.VolumeName;
 
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,10 +47,43 @@ public final class Rollback {
             }
         }
         retired.addAll(ledger.restores().retiredBy(restore));
+        retired.removeIf(
+                old ->
+                        !old.isFound()
+                                && madeAnew(ledger, restore, old.of().etcd()).contains(old.of()));
         if (!etcds.isEmpty()) {
             made.removeIf(trace -> !etcds.contains(trace.of().etcd()));
             retired.removeIf(trace -> !etcds.contains(trace.of().etcd()));
         }
+    }
+
+    /**
+     * The members that kops has given another volume since, while no new volume is live and a
+     * quorum runs on the old ones. That quorum fills them, and their old volumes stay retired.
+     */
+    static Set<Membership> madeAnew(Ledger ledger, String restore, String etcd) {
+        Instant begun = Instant.MAX;
+        for (Trace made : ledger.restores().madeBy(restore)) {
+            Volume volume = made.volume();
+            if (volume.tag(EtcdTag.key(etcd)).isPresent()) {
+                return Set.of();
+            }
+            begun = volume.createdAt().isBefore(begun) ? volume.createdAt() : begun;
+        }
+        Set<Membership> anew = new HashSet<>();
+        Set<Membership> running = new HashSet<>();
+        for (Trace trace : ledger.restores().traces()) {
+            Volume volume = trace.volume();
+            if (volume.tag(EtcdTag.key(etcd)).isEmpty()) {
+                continue;
+            }
+            if (volume.snapshot().isEmpty() && volume.createdAt().isAfter(begun)) {
+                anew.add(trace.of());
+            } else if (ledger.isHeldByNode(volume) && volume.createdAt().isBefore(begun)) {
+                running.add(trace.of());
+            }
+        }
+        return running.size() > ledger.members(etcd).names().size() / 2 ? anew : Set.of();
     }
 
     /**

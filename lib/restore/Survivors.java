@@ -87,7 +87,11 @@ final class Survivors {
                     isSaved |= snapshot.filter(s -> holdsAll(s, claim, judged)).isPresent();
                     isSaved |= snapshot.filter(s -> holdsMore(s, read, volume)).isPresent();
                 }
-                if (pieces.contains(volume.snapshot())) {
+                boolean isOfPiece = pieces.contains(volume.snapshot());
+                if (isOfPiece && isUnderOtherName(claim)) {
+                    Reason mismatch = Reason.of(Reason.Code.RECORD_MISMATCH);
+                    addUnclear(judged, member, volume, List.of(mismatch));
+                } else if (isOfPiece) {
                     restoredBefore.add(volume);
                 } else if (!isSaved) {
                     add(judged, member, claim);
@@ -105,6 +109,20 @@ final class Survivors {
                 add(judged, vacant.get(claim.member()), claim);
             }
         }
+    }
+
+    /**
+     * Whether the volume came from another member's snapshot, and that member may have gone on with
+     * it before tags were mixed up. It is in that member's zone, or was saved on a node since.
+     */
+    private boolean isUnderOtherName(Claim claim) {
+        Volume volume = claim.volume();
+        Optional<Snapshot> origin = facts.originOf(volume);
+        if (origin.isEmpty() || !claim.has(Reason.Code.RECORD_MISMATCH)) {
+            return false;
+        }
+        return SnapshotRecord.of(origin.get()).zone().equals(Optional.of(volume.zone()))
+                || facts.isSavedAfter(volume.id(), origin.get().startAt().plus(Content.ONE_SET));
     }
 
     /** Whether the snapshot holds all that a volume does which cannot stay in its zone. */
@@ -169,6 +187,11 @@ final class Survivors {
         if (against.stream().anyMatch(reason -> dataBehind(reason, volume) == Data.NONE)) {
             return;
         }
+        addUnclear(judged, member, volume, against);
+    }
+
+    private void addUnclear(
+            EtcdCluster judged, Member member, Volume volume, List<Reason> against) {
         withWrites.put(volume, member.name());
         Reason first = against.get(0);
         boolean mayBeBlank = against.contains(Reason.of(Reason.Code.BLANK_SUSPECT));

@@ -40,7 +40,8 @@ final class Doubts {
             doubtful.putAll(maybeUsed());
         }
         for (EtcdCluster etcd : judged) {
-            for (EtcdCluster.Claim claim : etcd.claims()) {
+            // No reading would confirm a guess about a retired volume.
+            for (EtcdCluster.Claim claim : etcd.claimsNotRetired()) {
                 boolean isElsewhere = claim.has(Reason.Code.FOREIGN_ATTACHMENT);
                 if (!isElsewhere && mayBeEmpty(etcd, claim)) {
                     doubtful.put(claim.volume().id(), new Content(Content.Kind.BLANK, ""));

@@ -80,6 +80,22 @@ final class OldQuorum {
         return read.stream().anyMatch(other -> logOf(other).hasDropped(logOf(volume)));
     }
 
+    /**
+     * Whether its member may have gone on with the original, which is gone or cannot be read. What
+     * tools put in the place of a volume is made from a snapshot, and takes part in every election.
+     *
+     * @param newer has a newer log
+     */
+    private boolean mayBeOldClone(Volume volume, Volume newer) {
+        if (volume.snapshot().startsWith("vol-")) {
+            return true;
+        }
+        boolean isClone = !volume.snapshot().isEmpty() && !Trace.of(volume).isOfRestore();
+        return isClone
+                && newer.createdAt().isBefore(volume.createdAt())
+                && logOf(newer).term() > logOf(volume).term();
+    }
+
     private Content logOf(Volume volume) {
         return facts.contents().get(volume.id());
     }
@@ -100,6 +116,7 @@ final class OldQuorum {
                     }
                     isAnyCopy |=
                             isDropped(voter)
+                                    || mayBeOldClone(voter, newer)
                                     || read.stream()
                                             .anyMatch(other -> facts.hasNewerLog(other, voter));
                 }

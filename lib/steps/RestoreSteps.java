@@ -2,6 +2,7 @@ package steps;
 
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
+import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Generation;
 import cluster.Instance;
@@ -9,6 +10,7 @@ import cluster.OwnTags;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
+import cluster.Restores;
 import cluster.Snapshot;
 import cluster.Trace;
 import cluster.Verdict;
@@ -30,10 +32,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The steps that make volumes.
+ * The steps of restore-volume.
  *
  * @param mayStop whether an etcd that stands in their way is stopped
  */
@@ -54,6 +57,63 @@ record RestoreSteps(Way way, boolean mayStop) {
             return true;
         }
         return mayStop && moveSurvivor();
+    }
+
+    /**
+     * A restore may have stopped half-way, and cannot go on. What it retired has the newest writes.
+     * An etcd cluster for which it came to its end may have served since, and stays. A rollback
+     * that was stopped is finished too.
+     */
+    boolean rollBack() {
+        for (Map.Entry<String, Set<String>> begun : unfinished().entrySet()) {
+            List<Set<String>> choices = new ArrayList<>(List.of(begun.getValue()));
+            begun.getValue().forEach(etcd -> choices.add(Set.of(etcd)));
+            for (Set<String> etcds : new LinkedHashSet<>(choices)) {
+                Proposal proposal = way.proposals().ofRollback(begun.getKey(), etcds);
+                String does = "gives back the volumes that an unfinished restore has retired";
+                if (!mayHaveGoneOn(begun.getKey(), etcds)
+                        && takeOrStop(proposal, etcds, does, 10)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether nodes hold or find a quorum of the restore's volumes, which may have served. */
+    private boolean mayHaveGoneOn(String restore, Set<String> etcds) {
+        for (EtcdCluster etcd : way.judged()) {
+            int usable = 0;
+            for (Trace made : way.ledger().restores().madeBy(restore)) {
+                Volume volume = made.volume();
+                boolean isUsable = EtcdTag.isOn(volume) || volume.attachedTo().isPresent();
+                if (isUsable && made.of().etcd().equals(etcd.etcd())) {
+                    usable++;
+                }
+            }
+            if (etcds.contains(etcd.etcd()) && usable >= etcd.quorum()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** By restore, the etcd clusters in which it or its rollback has not come to an end. */
+    private Map<String, Set<String>> unfinished() {
+        Map<String, Set<String>> begun = new TreeMap<>();
+        Restores restores = way.ledger().restores();
+        Set<String> meant = way.account().etcds();
+        for (Trace trace : restores.traces()) {
+            String etcd = trace.of().etcd();
+            boolean isHalfBack =
+                    trace.isRolledBack()
+                            && restores.retiredBy(trace.madeBy()).stream()
+                                    .anyMatch(old -> old.of().etcd().equals(etcd));
+            if ((trace.isInert() || isHalfBack) && (meant.isEmpty() || meant.contains(etcd))) {
+                begun.computeIfAbsent(trace.madeBy(), name -> new TreeSet<>()).add(etcd);
+            }
+        }
+        return begun;
     }
 
     /** Brings back each etcd cluster that is lost, from the newest set that can. */

@@ -58,6 +58,12 @@ final class Saved {
                 }
             }
         }
+        List<SnapshotPlan.Source> sources = sources();
+        for (SnapshotPlan.Source source : sources) {
+            if (source.member().isEmpty()) {
+                leftBehind.remove(source.volume()); // a further set would record no member either
+            }
+        }
         Set<String> saved = new HashSet<>();
         for (Snapshot snapshot : account.snapshots()) {
             boolean isRecent = snapshot.startAt().isAfter(account.now().minus(RECENT));
@@ -76,7 +82,7 @@ final class Saved {
                 saved.add(snapshot.volume());
             }
         }
-        for (SnapshotPlan.Source source : sources()) {
+        for (SnapshotPlan.Source source : sources) {
             Volume volume = source.volume();
             boolean isNeeded = leftBehind.contains(volume) || !isNew(volume);
             if (volume.isReadable() && isNeeded && !saved.contains(volume.id())) {
@@ -94,9 +100,9 @@ final class Saved {
         SnapshotRecord record = SnapshotRecord.of(snapshot);
         boolean isLost = false;
         for (EtcdCluster etcd : judged) {
-            isLost |=
-                    etcd.verdict() == Verdict.LOST
-                            && record.etcd().equals(Optional.of(etcd.etcd()));
+            // Nothing is recorded of a volume that had no tags then.
+            boolean mayBeOf = record.etcd().orElse(etcd.etcd()).equals(etcd.etcd());
+            isLost |= etcd.verdict() == Verdict.LOST && mayBeOf;
         }
         if (!isLost || record.set().isEmpty()) {
             return false;
@@ -113,9 +119,9 @@ final class Saved {
 
     /** Whether a restore made it from a snapshot, and little or nothing was written since. */
     private boolean isNew(Volume volume) {
-        boolean isMade =
-                account.facts().originOf(volume).isPresent()
-                        || volume.hasTag(OwnTags.STATE, OwnTags.LIVE);
+        Optional<String> set =
+                account.facts().originOf(volume).flatMap(origin -> SnapshotRecord.of(origin).set());
+        boolean isMade = set.isPresent() || volume.hasTag(OwnTags.STATE, OwnTags.LIVE);
         return isMade && volume.createdAt().isAfter(account.now().minus(RECENT));
     }
 

@@ -4,7 +4,7 @@ import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.Trace;
+import cluster.Membership;
 import cluster.Volume;
 
 import restore.Proposal;
@@ -12,10 +12,8 @@ import restore.Proposals;
 import restore.TagFixes;
 import restore.TagFixes.ByHand;
 
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
@@ -69,7 +67,9 @@ record TagSteps(Way way) {
                 continue;
             }
             boolean isUnread = isFree && isToBeRead(etcd, fix.volume());
-            if (isUnread || isOutdoneBySnapshot(etcd, fix.volume())) {
+            if (isUnread
+                    || isOutdoneBySnapshot(etcd, fix.volume())
+                    || isFree && isOfFormerCluster(etcd, fix.volume())) {
                 return true;
             }
             for (EtcdCluster.Claim claim : etcd.claims()) {
@@ -94,6 +94,23 @@ record TagSteps(Way way) {
             return true;
         }
         return !way.nodes().running().isEmpty() && !etcd.isAwaitedIn(free.zone(), way.facts());
+    }
+
+    /** Whether a younger volume has data of another etcd cluster, as after a restore from S3. */
+    private boolean isOfFormerCluster(EtcdCluster etcd, Volume volume) {
+        Facts facts = way.facts();
+        Optional<String> its = facts.memberByData(volume).map(Membership::etcd);
+        for (EtcdCluster.Claim claim : etcd.claimsNotRetired()) {
+            Volume other = claim.volume();
+            boolean isLater =
+                    other.snapshot().isEmpty() && other.createdAt().isAfter(volume.createdAt());
+            boolean isOfEtcd =
+                    its.isPresent() && its.equals(facts.memberByData(other).map(Membership::etcd));
+            if (isLater && isOfEtcd && !facts.areOfOneCluster(volume, other)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the clone would serve alone, while a snapshot of its lost source has more. */
@@ -147,29 +164,5 @@ record TagSteps(Way way) {
                 (etcd, claim) ->
                         !unread.contains(claim.volume().id())
                                 && way.spares().isInTheWay(etcd, claim));
-    }
-
-    /**
-     * A restore may have stopped half-way, and cannot go on. What it retired has the newest writes.
-     * An etcd cluster for which it came to its end may have served since, and stays.
-     */
-    boolean rollBack() {
-        Map<String, Set<String>> begun = new TreeMap<>();
-        for (Trace trace : way.ledger().restores().traces()) {
-            boolean isMeant =
-                    way.account().etcds().isEmpty()
-                            || way.account().etcds().contains(trace.of().etcd());
-            if (trace.isInert() && isMeant) {
-                begun.computeIfAbsent(trace.madeBy(), name -> new TreeSet<>())
-                        .add(trace.of().etcd());
-            }
-        }
-        for (String restore : begun.keySet()) {
-            String does = "gives back the volumes that an unfinished restore has retired";
-            if (way.take(way.proposals().ofRollback(restore, begun.get(restore)), does, 10)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

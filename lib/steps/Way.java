@@ -207,7 +207,7 @@ final class Way {
         int left = after.distance(judgement.judge(after.etcds()));
         // Right tags are nearer, also where they bring a worse verdict to light.
         boolean isOfTags = proposal.words().get(0).equals("fix-tags");
-        if (!isOfTags && left >= account.distance(judged)) {
+        if (!isOfTags && !clearsTheWay(proposal) && left >= account.distance(judged)) {
             return false;
         }
         if (!proposal.words().contains("--retire") && forgets(after.facts())) {
@@ -222,6 +222,13 @@ final class Way {
         take(Step.command(words, does, seconds), after, judgement);
         steps.addAll(NewTags.steps(proposal.plan().changes(), ledger()));
         return true;
+    }
+
+    /** Whether it rolls back a restore beside whose rest every other command is refused. */
+    private boolean clearsTheWay(Proposal proposal) {
+        String begun = ProblemCode.DISCARD_BEGUN.word();
+        return proposal.words().contains("--rollback")
+                && refusals.stream().anyMatch(refusal -> refusal.code().equals(begun));
     }
 
     /** Whether the first step would retire a volume that the reading did not prove to be blank. */

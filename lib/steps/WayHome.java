@@ -71,11 +71,12 @@ public final class WayHome {
                         nodes::joinInTurn,
                         new RestoreSteps(way, false)::restore,
                         tags::retire,
-                        tags::rollBack,
+                        new RestoreSteps(way, false)::rollBack,
                         nodes::freeRemoved,
                         nodes::start,
                         new RestoreSteps(way, true)::restore,
                         nodes::freeUseless,
+                        new RestoreSteps(way, true)::rollBack,
                         data::readBeforeAsking);
         for (BooleanSupplier step : inOrder) {
             if (step.getAsBoolean()) {

@@ -232,7 +232,7 @@ final class Restart {
             return "a restart brings the quorum back";
         }
         boolean isSafe = isWhole(etcd.name) && !isInDanger && !isMisnamed(etcd.name);
-        if (verdict.equals("at_risk") && isSafe) {
+        if (verdict.equals("at_risk") && isSafe && !loses(etcd)) {
             return "a quorum serves after a restart";
         }
         return "";
