@@ -47,8 +47,12 @@ import java.util.List;
  * failed.
  */
 public final class RunTests {
-    /** Beside all other tests on two processors, one that builds a catalog has taken 20 minutes. */
-    static final Duration LONGEST = Duration.ofMinutes(40);
+    /**
+     * Beside all other tests on two processors, one that builds a catalog has taken 20 minutes.
+     * Whoever sets LIVES may want a run that takes a night.
+     */
+    static final Duration LONGEST =
+            System.getenv("LIVES") == null ? Duration.ofMinutes(40) : Duration.ofDays(1);
 
     static final int NONE_RAN = 2;
 
