@@ -221,6 +221,7 @@ class LivesTest {
                     14096317 | home     | a set was taken with swapped tags, and one of the volumes is free
                     14018389 | home     | only stopped nodes show which tags they look for
                     14017879 | home     | the only member has lost its tags beside its copy
+                    16057756 | home     | the later one of two copies has no tags
                     12090054 | home     | a volume that was left behind has the tag of a removed member
                     15015907 | home     | Terraform tags what was given up, and our own tags are lost
                     """)
@@ -247,6 +248,7 @@ class LivesTest {
                     12068714 | a copy with the tags of a node has gone on, and its original has not
                     13000237 | most volumes are from before a restore from S3
                     11013160 | nodes have gone back to the cluster from before a restore from S3
+                    16066456 | a copy is all that is left of a member, and its node comes by itself
                     14000914 | members are on both sides of a restore, each with one volume
                     """)
     void a_wrong_verdict_leads_to_no_loss_and_in_no_circle(long seed, String what) {

@@ -1,6 +1,7 @@
 package cluster;
 
 import cluster.EtcdCluster.Claim;
+import cluster.EtcdCluster.Member;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ final class NewerData {
         NewerData found = new NewerData(facts, etcd);
         if (etcd.running(facts).size() < etcd.quorum()) {
             etcd.claimsNotRetired().forEach(found::inSnapshotOfSuccessor);
+            etcd.claimsNotRetired().forEach(found::onLaterCopy);
+            etcd.claimsNotRetired().forEach(found::onOtherMembers);
             found.onVolumesOfNodes(judged);
         }
         etcd.claimsNotRetired().forEach(found::inOtherCluster);
@@ -88,6 +91,40 @@ final class NewerData {
 
     private boolean isUnusedClone(Volume volume) {
         return facts.isStaleClone(volume) && !facts.wasOnNode(volume);
+    }
+
+    /** Several copies may be left of a volume that is gone, and the latest may have no tags. */
+    private void onLaterCopy(Claim claim) {
+        Optional<String> source = facts.sourceOf(claim.volume()).filter(facts::isGone);
+        if (source.isEmpty() || Trace.of(claim.volume()).isOfRestore()) {
+            return;
+        }
+        Instant copiedAt = facts.beganWith(claim.volume()).orElseThrow();
+        for (Volume other : facts.volumes()) {
+            boolean isCopy = other.isReadable() && other.snapshot().equals(source.get());
+            if (isCopy && other.createdAt().isAfter(copiedAt)) {
+                warn(other.id(), "the volume is a later copy of one that is gone", claim);
+            }
+        }
+    }
+
+    /**
+     * A copy by CopyVolumes knows nothing of what its member has acknowledged since. It votes for a
+     * log that lacks this, unless the members that have it start first.
+     */
+    private void onOtherMembers(Claim copy) {
+        Volume volume = copy.volume();
+        boolean isOfGone = volume.snapshot().startsWith("vol-") && facts.isGone(volume.snapshot());
+        if (!isOfGone || !etcd.hasData(copy.member())) {
+            return;
+        }
+        for (Member member : etcd.members()) {
+            Optional<Volume> other = member.volume().filter(its -> !its.equals(volume));
+            if (member.counted() && other.isPresent()) {
+                String because = "the volume of " + member.name() + " can be outvoted with a copy";
+                warn(other.get().id(), because, copy);
+            }
+        }
     }
 
     /** A node may have gone on with a younger volume, which has only the tags of the node. */
