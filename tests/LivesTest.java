@@ -213,8 +213,9 @@ class LivesTest {
                     14023875 | home     | a restore was killed, and a node runs a clone of a later cluster
                     14089923 | home     | the survivor is a young clone, and was last saved without tags
                     14096532 | decision | the volumes of two clusters have lost their etcd tags
-                    14041505 | home     | a rollback is killed, and nodes take the new volumes again
+                    12004122 | home     | a rollback is killed, and the old volumes were blank
                     15028923 | decision | a rollback is killed, and the only member has served since
+                    17089487 | decision | a rollback is killed, a quorum serves on, and then loses a member
                     14024990 | home     | only one of two etcd clusters can be rolled back
                     14068519 | home     | a restore is killed, and only its rollback lets other commands go on
                     14044786 | home     | a restore is killed, and kops makes volumes for retired ones
@@ -249,6 +250,7 @@ class LivesTest {
                     13000237 | most volumes are from before a restore from S3
                     11013160 | nodes have gone back to the cluster from before a restore from S3
                     16066456 | a copy is all that is left of a member, and its node comes by itself
+                    17096733 | the same, and all volumes lack a tag
                     14000914 | members are on both sides of a restore, each with one volume
                     """)
     void a_wrong_verdict_leads_to_no_loss_and_in_no_circle(long seed, String what) {

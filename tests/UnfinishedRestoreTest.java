@@ -1,4 +1,5 @@
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -7,10 +8,11 @@ import practice.World;
 import practice.Worlds;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A restore was killed while it retired volumes, nodes went on with the old ones, and kops ran. */
+/** A restore or its rollback was killed, and nodes or kops have gone on since. */
 class UnfinishedRestoreTest {
     private static final String C = Worlds.CLUSTER;
     private static final String MAIN_A = TruthTable.vol("main", "a");
@@ -84,6 +86,19 @@ class UnfinishedRestoreTest {
             Harness.Ran ran = account.rollBack("s1.1").mustEnd("refused", 20);
             assertTrue(ran.errors().contains("MADE_SINCE"), ran.shown());
             account.mustBeUnchanged();
+        }
+    }
+
+    /** Both new volumes still had their tags, and may have served until one of them was deleted. */
+    @Test
+    void nobody_is_told_to_finish_a_rollback_while_nodes_find_one_of_its_new_volumes() {
+        try (RestoreFixture account = RestoreFixture.start(RestoreFixture.nodesGone(THREE))) {
+            account.restoreKeeping("--etcd", "main", "--discard-survivors").mustEnd("done", 0);
+            List<World.Volume> made = account.made();
+            account.tag(made.get(0).id(), "etcd-ops/state", "rolled-back");
+            account.deleteVolumes(List.of(made.get(1).id()));
+            Harness.Ran ran = account.verify().mustEnd("lost", 20);
+            assertFalse(ran.next().toString().contains("--rollback"), ran.shown());
         }
     }
 }

@@ -115,12 +115,12 @@ final class NewerData {
     private void onOtherMembers(Claim copy) {
         Volume volume = copy.volume();
         boolean isOfGone = volume.snapshot().startsWith("vol-") && facts.isGone(volume.snapshot());
-        if (!isOfGone || !etcd.hasData(copy.member())) {
+        if (!isOfGone) {
             return;
         }
         for (Member member : etcd.members()) {
             Optional<Volume> other = member.volume().filter(its -> !its.equals(volume));
-            if (member.counted() && other.isPresent()) {
+            if (other.filter(Volume::isReadable).isPresent()) {
                 String because = "the volume of " + member.name() + " can be outvoted with a copy";
                 warn(other.get().id(), because, copy);
             }

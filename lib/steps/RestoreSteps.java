@@ -61,8 +61,8 @@ record RestoreSteps(Way way, boolean mayStop) {
 
     /**
      * A restore may have stopped half-way, and cannot go on. What it retired has the newest writes.
-     * An etcd cluster for which it came to its end may have served since, and stays. A rollback
-     * that was stopped is finished too.
+     * An etcd cluster for which it came to its end may have served since, and stays. A rollback is
+     * finished too, once no node finds a new volume.
      */
     boolean rollBack() {
         for (Map.Entry<String, Set<String>> begun : unfinished().entrySet()) {
@@ -71,8 +71,7 @@ record RestoreSteps(Way way, boolean mayStop) {
             for (Set<String> etcds : new LinkedHashSet<>(choices)) {
                 Proposal proposal = way.proposals().ofRollback(begun.getKey(), etcds);
                 String does = "gives back the volumes that an unfinished restore has retired";
-                if (!mayHaveGoneOn(begun.getKey(), etcds)
-                        && takeOrStop(proposal, etcds, does, 10)) {
+                if (!mayHaveGoneOn(begun.getKey(), etcds) && way.take(proposal, does, 10)) {
                     return true;
                 }
             }
@@ -80,18 +79,26 @@ record RestoreSteps(Way way, boolean mayStop) {
         return false;
     }
 
-    /** Whether nodes hold or find a quorum of the restore's volumes, which may have served. */
+    /**
+     * Whether nodes hold or find a quorum of the restore's volumes, which may have served. Where a
+     * rollback has begun, one is enough: it may be all that is left of such a quorum.
+     */
     private boolean mayHaveGoneOn(String restore, Set<String> etcds) {
         for (EtcdCluster etcd : way.judged()) {
             int usable = 0;
+            int enough = etcd.quorum();
             for (Trace made : way.ledger().restores().madeBy(restore)) {
-                Volume volume = made.volume();
-                boolean isUsable = EtcdTag.isOn(volume) || volume.attachedTo().isPresent();
-                if (isUsable && made.of().etcd().equals(etcd.etcd())) {
+                if (!made.of().etcd().equals(etcd.etcd())) {
+                    continue;
+                }
+                if (EtcdTag.isOn(made.volume()) || made.volume().attachedTo().isPresent()) {
                     usable++;
                 }
+                if (made.isRolledBack()) {
+                    enough = 1;
+                }
             }
-            if (etcds.contains(etcd.etcd()) && usable >= etcd.quorum()) {
+            if (etcds.contains(etcd.etcd()) && usable >= enough) {
                 return true;
             }
         }

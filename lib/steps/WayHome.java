@@ -76,7 +76,6 @@ public final class WayHome {
                         nodes::start,
                         new RestoreSteps(way, true)::restore,
                         nodes::freeUseless,
-                        new RestoreSteps(way, true)::rollBack,
                         data::readBeforeAsking);
         for (BooleanSupplier step : inOrder) {
             if (step.getAsBoolean()) {
