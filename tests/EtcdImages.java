@@ -85,9 +85,10 @@ final class EtcdImages implements AutoCloseable {
         return "etcd-" + member + ".internal." + Worlds.CLUSTER;
     }
 
-    private static int freePort() throws IOException {
+    /** The kernel may hand out a port twice. One member would not start then, and another one would answer for it. */
+    private int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+            return ports.containsValue(socket.getLocalPort()) ? freePort() : socket.getLocalPort();
         }
     }
 

@@ -49,7 +49,7 @@ import java.util.List;
 public final class RunTests {
     /**
      * Beside all other tests on two processors, one that builds a catalog has taken 20 minutes.
-     * Whoever sets LIVES may want a run that takes a night.
+     * Whoever sets LIVES may want a run that takes many hours.
      */
     static final Duration LONGEST =
             System.getenv("LIVES") == null ? Duration.ofMinutes(40) : Duration.ofDays(1);
