@@ -17,6 +17,9 @@ import org.w3c.dom.Element;
 /** The calls to EC2 that the programs on a node make. The node has only the rights of its instance's role. */
 final class NodeEc2 {
 
+    /** aws-sdk-go-v2 in etcd-manager v3.0.20260707, aws/retry/standard.go. */
+    private static final int ATTEMPTS = 3;
+
     private final UnsignedEc2 ec2;
     private final String instance;
 
@@ -46,8 +49,18 @@ final class NodeEc2 {
         return volumes(ec2.ask("DescribeVolumes", Map.of("VolumeId.1", id))).get(0);
     }
 
+    /** The SDK of etcd-manager repeats a throttled call, so that this seldom costs the node one of its device names. */
     void attach(String volume, String device) throws IOException, InterruptedException {
-        ec2.ask("AttachVolume", Map.of("VolumeId", volume, "InstanceId", instance, "Device", device));
+        for (int attempt = 1; ; attempt++) {
+            try {
+                ec2.ask("AttachVolume", Map.of("VolumeId", volume, "InstanceId", instance, "Device", device));
+                return;
+            } catch (UnsignedEc2.ErrorReply error) {
+                if (!error.code().equals("RequestLimitExceeded") || attempt == ATTEMPTS) {
+                    throw error;
+                }
+            }
+        }
     }
 
     boolean isRunning() throws IOException, InterruptedException {
