@@ -112,11 +112,14 @@ record RestoreSteps(Way way, boolean mayStop) {
         Set<String> meant = way.account().etcds();
         for (Trace trace : restores.traces()) {
             String etcd = trace.of().etcd();
+            if (!meant.isEmpty() && !meant.contains(etcd)) {
+                continue;
+            }
             boolean isHalfBack =
                     trace.isRolledBack()
                             && restores.retiredBy(trace.madeBy()).stream()
                                     .anyMatch(old -> old.of().etcd().equals(etcd));
-            if ((trace.isInert() || isHalfBack) && (meant.isEmpty() || meant.contains(etcd))) {
+            if (trace.isInert() || isHalfBack) {
                 begun.computeIfAbsent(trace.madeBy(), name -> new TreeSet<>()).add(etcd);
             }
         }
