@@ -59,7 +59,7 @@ class EtcdManagerDaysTest {
     @MethodSource("days")
     void with_the_real_etcd_manager_each_scenario_comes_to_its_end(String scenario, String version) throws Exception {
         assumeTrue(!scenario.isEmpty(), "ETCD_MANAGER_DAYS=all runs every scenario with the real etcd-manager, for an hour");
-        Path manager = EtcdManagers.needs(version, folder);
+        Path manager = EtcdManagers.needs(version);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = new GameDay().run(new String[] {"--scenario", scenario, "--etcd-manager", manager.toString(),
@@ -79,7 +79,7 @@ class EtcdManagerDaysTest {
     @ValueSource(strings = {EtcdManagers.NEWEST, EtcdManagers.OLDER})
     void the_page_quorum_lost_restores_a_backup_to_all_members(String version) throws Exception {
         assumeTrue(isWished("backup"), "ETCD_MANAGER_DAYS=backup restores a backup of etcd-manager");
-        Path manager = EtcdManagers.needs(version, folder);
+        Path manager = EtcdManagers.needs(version);
         Path ctl = EtcdManagers.ctl(version, folder);
         Matcher line = Pattern.compile("\n(restore_backup )\\S+\n").matcher(
                 RepositoryTest.read(Checkout.root().resolve("runbooks/quorum-lost.md")));

@@ -82,7 +82,7 @@ class EtcdManagerLivesTest {
         assumeTrue(
                 EtcdProgram.installed().stream().anyMatch(e -> e.version().startsWith("3.5")),
                 "etcd 3.5 is not on the PATH");
-        Path manager = EtcdManagers.needs(EtcdManagers.NEWEST, folder);
+        Path manager = EtcdManagers.needs(EtcdManagers.NEWEST);
         Duration quick = Duration.ofMillis(300);
         Settings settings =
                 Settings.defaults()

@@ -56,7 +56,7 @@ abstract class EtcdManagerNodes {
         assumeTrue(
                 EtcdProgram.installed().stream().anyMatch(e -> e.version().startsWith(VERSION)),
                 "etcd " + VERSION + " is not on the PATH");
-        Path manager = EtcdManagers.needs(EtcdManagers.NEWEST, folder);
+        Path manager = EtcdManagers.needs(EtcdManagers.NEWEST);
         StringBuilder said = new StringBuilder();
         cluster =
                 Optional.of(

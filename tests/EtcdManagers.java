@@ -7,7 +7,7 @@ import java.util.Optional;
 
 import node.Programs;
 
-/** The programs of etcd-manager that tests run: {@code etcd-manager-VERSION} on the PATH, or packed beside the checkout. */
+/** The programs of etcd-manager that tests run: {@code etcd-manager-VERSION} on the PATH. */
 final class EtcdManagers {
     /** Of kops 1.36. */
     static final String NEWEST = "20260707";
@@ -23,35 +23,25 @@ final class EtcdManagers {
     }
 
     /** Skips the test where there is none, and where a node cannot be a machine of its own. */
-    static Path needs(String version, Path folder) throws IOException, InterruptedException {
+    static Path needs(String version) throws IOException {
         String lacks = Programs.lacks();
         assumeTrue(lacks.isEmpty(), lacks);
-        return program("etcd-manager-" + version, folder);
+        return program("etcd-manager-" + version);
     }
 
     /** A folder with {@code etcd-manager-ctl} of this version, for the PATH. */
-    static Path ctl(String version, Path folder) throws IOException, InterruptedException {
-        Path program = program("etcd-manager-ctl-" + version, folder);
+    static Path ctl(String version, Path folder) throws IOException {
+        Path program = program("etcd-manager-ctl-" + version);
         Path tools = Files.createDirectories(folder.resolve("ctl-" + version));
         Files.deleteIfExists(tools.resolve("etcd-manager-ctl"));
         Files.createSymbolicLink(tools.resolve("etcd-manager-ctl"), program);
         return tools;
     }
 
-    /** Skips the test where there is no such program, for example {@code etcd-manager-ctl-20260707}. */
-    static Path program(String name, Path folder) throws IOException, InterruptedException {
+    /** Skips the test if this program, for example {@code etcd-manager-ctl-20260707}, is not on the PATH. */
+    static Path program(String name) {
         Optional<Path> installed = Programs.onPath(name);
-        if (installed.isPresent()) {
-            return installed.get();
-        }
-        Path packed = Checkout.root().resolve("../shared/bin/" + name + ".xz");
-        assumeTrue(Files.exists(packed), name + " is not on the PATH: build it from its source");
-        Path program = folder.resolve(name);
-        if (!Files.exists(program)) {
-            Process unpacking = new ProcessBuilder("xz", "--decompress", "--stdout", packed.toString())
-                    .redirectOutput(program.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-            assumeTrue(unpacking.waitFor() == 0 && program.toFile().setExecutable(true), "unpacking " + packed);
-        }
-        return program;
+        assumeTrue(installed.isPresent(), name + " is not on the PATH");
+        return installed.get();
     }
 }

@@ -103,7 +103,7 @@ class RunbookTest {
             return Optional.empty();
         }
         try {
-            Optional<Path> manager = Optional.of(EtcdManagers.needs(EtcdManagers.NEWEST, folder));
+            Optional<Path> manager = Optional.of(EtcdManagers.needs(EtcdManagers.NEWEST));
             assumeTrue(EtcdProgram.installed().stream().anyMatch(etcd -> etcd.version().startsWith(part.version())),
                     "etcd " + part.version() + " is not on the PATH");
             return manager;

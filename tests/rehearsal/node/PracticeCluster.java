@@ -219,7 +219,8 @@ public final class PracticeCluster implements AutoCloseable {
     /** The environment variables by which a command finds etcd; none for a cloud alone. */
     public Map<String, String> environment(String cluster) {
         return nodes.map(n -> Map.of("ETCDCTL_API", "3", "ETCDCTL_ENDPOINTS",
-                String.join(",", n.specified(cluster, "main")), LOGS, n.folder().toString())).orElse(Map.of());
+                String.join(",", n.specified(cluster, "main")),
+                "PRACTICE_EVENTS_ENDPOINTS", String.join(",", n.specified(cluster, "events")), LOGS, n.folder().toString())).orElse(Map.of());
     }
 
     /** Whether all these members answer a linearizable read within this time. An open port alone would prove nothing. */
