@@ -1,5 +1,5 @@
 # Commands of the runbooks, for the machine that you work from. In bash, zsh or sh: . runbooks/commands.sh
-# ssh must reach the control-plane nodes: put user, key and bastion into ~/.ssh/config. A node is named by its instance id.
+# A node is named by its instance id. node-access.md shows how to let ssh reach the control-plane nodes.
 # The commands are for etcd main. For another etcd cluster, say so first: ETCD=events
 # One command alone, in any shell: sh runbooks/commands.sh start_etcd i-...
 
@@ -7,8 +7,8 @@
 # the blocks of the pages need it too.
 [ -z "${ZSH_VERSION:-}" ] || setopt sh_word_split interactive_comments no_nomatch
 
-# The pages keep reports and copies here. Each page begins with an empty EVIDENCE, and so with a folder of its own: no command finds
-# the plan of an earlier incident there.
+# Reports and copies of one incident are kept here. The runbook that opens an incident empties EVIDENCE and so gets a new folder: no
+# command finds the plan of an earlier incident there.
 [ -n "${EVIDENCE:-}" ] || EVIDENCE=${INCIDENTS:-$HOME}/incident-$(date -u +%Y-%m-%d-%H%M%S)
 export EVIDENCE
 
@@ -27,39 +27,91 @@ addresses() { # node...
     aws ec2 describe-instances --output text --instance-ids "$@" --query "Reservations[].Instances[].[${ADDRESS:-PrivateIpAddress}]"
 }
 
+# Prints INSTANCE=HOST for each node. The host is the instance id if ssh has a ProxyCommand for it, and otherwise the address. The
+# ProxyCommand may be meant for other instances, so it is tried first. ADDRESS overrides the choice.
+ssh_targets() ( # node...
+    for node; do
+        [ "${ADDRESS:-}" != InstanceId ] || { echo "$node=$node" && continue; }
+        if [ -z "${ADDRESS:-}" ] && ssh -G "$node" </dev/null 2>/dev/null | grep -q '^proxycommand '; then
+            if ssh "$node" true </dev/null >&2; then echo "$node=$node" && continue; fi
+            echo "$node: the login by instance id failed. Trying the private address" >&2
+        fi
+        address=$(addresses "$node") || exit
+        echo "$node=$address"
+    done
+)
+
 # Runs a command of on-a-node.sh, or any other command, as root on a node.
 on_node() { # node, command...
-    address=$(addresses "$1") || return
+    target=$(ssh_targets "$1") || return
     shift
-    at_address "$address" "$@"
+    at_address "$target" "$@"
 }
 
-at_address() { # address, command...
-    address=$1 && shift
-    { cat runbooks/on-a-node.sh && echo "ETCD=${ETCD:-main}; $*"; } | ssh "$address" sudo sh
-}
+at_address() ( # [instance=]address, command...
+    instance=${1%%=*} address=${1#*=} && shift
+    [ "$address" != None ] || { echo "$instance has no address. It may be terminated: list the nodes again" >&2 && exit 255; }
+    { echo "INSTANCE=$instance" && cat runbooks/on-a-node.sh && echo "ETCD=${ETCD:-main}; $*"; } |
+        ssh "$address" ${connect_seconds:+-oConnectTimeout=$connect_seconds} sudo sh
+)
 
 # Prints what the first node answers that can. etcd answers a read only when it has a leader.
 on_any_node() { # command...
-    all=$(nodes) && found=$(addresses $all) || return
-    for address in $found; do ! at_address "$address" "$@" || return 0; done
+    all=$(nodes) && found=$(ssh_targets $all) || return
+    for target in $found; do ! at_address "$target" "$@" || return 0; done
     return 1
 }
 
-# Copies the data of the members on these nodes to $EVIDENCE. A member that was started after the loss of quorum answers nobody
-# until there is a leader. Then the files on its volume are copied.
-save_members() { # node...
-    mkdir -p "$EVIDENCE"
+# Checks that ssh and sudo work on all these nodes. It changes nothing.
+check_access() ( # node...
+    are_named "$@" && targets=$(ssh_targets "$@") || exit
+    failed=0
+    for target in $targets; do
+        # Without a limit, ssh waits for minutes for an address that it cannot reach.
+        answer=$(connect_seconds=30 at_address "$target" echo logged-in)
+        case $?:$answer in
+            0:*logged-in) echo "${target%%=*}: ssh and sudo work" ;;
+            255:*) echo "${target%%=*}: cannot log in with: ssh ${target#*=}" >&2 && failed=1 ;;
+            *) echo "${target%%=*}: logged in, but sudo sh does not run.${answer:+ The node says: $answer}" >&2 && failed=1 ;;
+        esac
+    done
+    [ $failed = 0 ] || echo "Nothing was changed. A failed login does not mean that the node is broken: see runbooks/node-access.md" >&2
+    exit $failed
+)
+
+# A folder that exists keeps its mode: it may be one that others use.
+make_evidence_folder() (
+    umask 077 && mkdir -p "$EVIDENCE"
+)
+
+# Copies the data of the members on these nodes to $EVIDENCE. Fails if a node cannot be asked, or a running member cannot be copied.
+save_members() ( # node...
+    are_named "$@" && make_evidence_folder || exit
+    umask 077
+    failed=0 saved=
     for node; do
-        copy=$EVIDENCE/$node-${ETCD:-main}
-        if on_node "$node" save_data >"$copy.db"; then
-            echo "saved $copy.db"
-        elif rm -f "$copy.db" && on_node "$node" save_files >"$copy.tar"; then
-            echo "saved $copy.tar"
+        if ! process=$(on_node "$node" etcd_process); then
+            echo "$node: ${ETCD:-main} is NOT saved, because the node cannot be asked. See runbooks/node-access.md" >&2 && failed=1
+        elif [ -z "$process" ]; then
+            echo "$node: etcd ${ETCD:-main} is not running, so there is nothing to copy"
+        # A member that was started after the loss of quorum answers nobody until there is a leader. Then its files are copied.
+        elif save_copy "$node" save_data db || save_copy "$node" save_files tar; then
+            saved=yes
         else
-            rm -f "$copy.tar"
+            echo "$node: ${ETCD:-main} is NOT saved" >&2 && failed=1
         fi
     done
+    [ -z "$saved" ] || echo "WARNING: these copies contain every Secret of the cluster. Delete them when the incident is over." >&2
+    exit $failed
+)
+
+# An earlier copy is never replaced: it may hold writes that the member has lost since.
+save_copy() { # node, command, extension
+    part=$(mktemp "$EVIDENCE/.part.XXXXXX") || return
+    on_node "$1" "$2" >"$part" && [ -s "$part" ] || { rm -f "$part" && return 1; }
+    copy=$EVIDENCE/$1-${ETCD:-main}.$3
+    [ ! -e "$copy" ] || copy=${copy%.*}-$(date -u +%H%M%S)-${part##*.}.$3
+    mv "$part" "$copy" && echo "saved $copy"
 }
 
 # Without a node, AWS was not asked or has none. Then a command must not look as if it had done its work.
@@ -83,10 +135,14 @@ read_plan() { # report of verify-quorum-volumes, report with the plan
     NODE=$(printf '%s\n' "$found" | grep -v -x -F "$LIVING") && echo "$LOST of $NODE wait for volumes"
 }
 
-# Prints where etcd-manager keeps its backups, as the cluster's spec says. kops writes a comment before the JSON.
+# kops writes a comment before the JSON.
+cluster_spec() {
+    kops get cluster "$KOPS_CLUSTER_NAME" --full --output json | grep -v '^//'
+}
+
+# Prints where etcd-manager keeps its backups, as the cluster's spec says.
 backup_store() {
-    kops get cluster "$KOPS_CLUSTER_NAME" --full --output json | grep -v '^//' |
-        jq -er --arg etcd "${ETCD:-main}" '.spec.etcdClusters[] | select(.name == $etcd).backups.backupStore'
+    cluster_spec | jq -er --arg etcd "${ETCD:-main}" '.spec.etcdClusters[] | select(.name == $etcd).backups.backupStore'
 }
 
 # Copies the newest backup to a name without a time. etcd-manager deletes all but the first backup of each hour, and after a week all
@@ -97,16 +153,10 @@ keep_backup() {
     aws s3 cp --recursive --only-show-errors "$store/$newest" "$store/0-kept-$newest" && echo "kept as 0-kept-$newest"
 }
 
-# Has etcd-manager restore a backup to all members, and waits until they serve its data. etcd-manager moves the data of all members
-# away before it reads the backup (v3.0.20260707, pkg/controller/controller.go). So this looks first whether it can be read.
-restore_backup() { # backup
-    store=$(backup_store) && all=$(nodes) && are_named $all || return
-    version=$(aws s3 cp "$store/$1/_etcd_backup.meta" - | jq -r .etcdVersion) && [ -n "$version" ] &&
-        aws s3 cp "$store/$1/etcd.backup.gz" - | gzip -t || { echo "$store/$1 cannot be read. Nothing was changed" >&2 && return 1; }
-    for node in $all; do
-        on_node "$node" etcd_versions | grep -q "^${version%.*}\." ||
-            { echo "$node has no etcd ${version%.*} to read the backup with. Nothing was changed" >&2 && return 1; }
-    done
+# Has etcd-manager restore a backup to all members, waits until they serve its data, and starts the API servers.
+restore_backup() { # backup, [backup store]
+    store=${2:-$(backup_store)} && all=$(nodes) && check_access $all >/dev/null || return
+    check_backup "$store" "$1" $all || { echo "Nothing was changed" >&2 && return 1; }
     before=$(statuses $all | jq -c 'map(.header.cluster_id)') || return
     waiting=$(etcd-manager-ctl --backup-store="$store" list-commands 2>/dev/null | grep backup:)
     case $waiting in
@@ -114,22 +164,60 @@ restore_backup() { # backup
         *"\"$1\""*) ;; # a second command would restore the backup once more, over what was written since
         *) echo "another restore waits in $store. Nothing was changed" >&2 && return 1 ;;
     esac
-    start_etcd $all
-    for node in $all; do on_node "$node" end_pods "etcd-manager-${ETCD:-main}"; done # a leader reads commands when it starts
-    wait_until 900 is_restored "$store" "$before" $all
+    if ! { reload_managers $all && wait_until 900 is_restored "$store" "$before" $all; }; then
+        echo "The restore of ${ETCD:-main} has not finished, and its command may still be pending. Do not write to the cluster." >&2
+        echo "See runbooks/quorum-lost.md, Restore the backup" >&2
+        return 1
+    fi
+    # Once the API servers write to main, a restore of main that is still under way can no longer be rolled back.
+    if [ "${ETCD:-main}" = main ] || (ETCD=main && same_data $all) >/dev/null 2>&1; then
+        start_api_servers $all
+    else
+        echo "The API servers were not started, because main is not complete. When it is, run: start_api_servers \$(nodes)" >&2
+    fi
 }
+
+# etcd-manager moves the data of all members away before it reads the backup (v3.0.20260707, pkg/controller/controller.go).
+check_backup() ( # backup store, backup, node...
+    store=$1 backup=$1/$2 && shift 2
+    version=$(aws s3 cp "$backup/_etcd_backup.meta" - | jq -r .etcdVersion) && [ -n "$version" ] &&
+        aws s3 cp "$backup/etcd.backup.gz" - | gzip -t || { echo "$backup cannot be read" >&2 && exit 1; }
+    case $version in 3.[0-5].*) ;; *) check_kops_version "$store" "$version" || exit ;; esac
+    for node; do on_node "$node" can_restore "${version%.*}" || exit; done
+)
+
+# These versions of kops have etcd 3.6, and an etcd-manager that restores with `etcdctl snapshot restore`, which etcd 3.6 has
+# removed (etcd-manager v3.0.20260227, pkg/etcd/etcdprocess.go).
+check_kops_version() { # backup store, etcd version
+    kops_version=$(aws s3 cp "${1%/backups/etcd/*}/kops-version.txt" - 2>/dev/null) ||
+        kops_version=$(base=$(cluster_spec | jq -er .spec.configBase) && aws s3 cp "$base/kops-version.txt" -)
+    case ${kops_version%%[-+]*} in
+        '') echo "kops-version.txt cannot be read, so it is unknown whether the nodes can restore etcd $2" >&2 ;;
+        1.34.[012] | 1.35.0) echo "kops $kops_version cannot restore a backup of etcd $2. Restore from snapshots instead" >&2 ;;
+        *) return 0 ;;
+    esac
+    return 1
+}
+
+# A leader reads commands only when it starts.
+reload_managers() ( # node...
+    for node; do on_node "$node" "end_pods etcd-manager-${ETCD:-main} >/dev/null && start_here etcd" || exit; done
+)
 
 # Deletes a restore command of etcd-manager. Its leader may have begun: the data of all members is moved away then, and the next
 # leader would open an empty etcd to the API servers, since no command tells it to go on. So etcd is stopped first.
 cancel_restore() { # backup
-    store=$(backup_store) && all=$(nodes) && are_named $all || return
-    moved=$(for node in $all; do on_node "$node" log_here 9999; done | grep 'archiving etcd data')
-    stop_etcd $all && etcd-manager-ctl --backup-store="$store" delete-command "$1" || return
+    store=$(backup_store) && all=$(nodes) && stop_etcd $all || return
+    # Only now are the logs final: a leader can begin the restore until it is stopped.
+    moved=$(for node in $all; do on_node "$node" moved_data || exit; done) ||
+        { echo "A log cannot be read, so it is unknown whether the restore has begun. Do not start etcd" >&2 && return 1; }
+    etcd-manager-ctl --backup-store="$store" delete-command "$1" || return
     # A wrong name deletes nothing, and is no error.
-    ! etcd-manager-ctl --backup-store="$store" list-commands 2>/dev/null | grep backup: || return
+    waiting=$(etcd-manager-ctl --backup-store="$store" list-commands 2>&1) || { printf '%s\n' "$waiting" >&2 && return 1; }
+    ! printf '%s\n' "$waiting" | grep backup: || return
     [ -n "$moved" ] || { echo "Nothing was restored. The volumes hold what they held" && return; }
     printf '%s\n' "$moved" | tail -n 3 >&2
-    echo "Data was moved away. If that was after the command, START NO ETCD: the volumes hold an empty one" >&2
+    echo "Data was moved away. If that was after the command, DO NOT START ETCD: the volumes hold an empty one" >&2
     return 1
 }
 
@@ -155,19 +243,32 @@ wait_until() { # seconds, command...
     printf '%s\n' "$said"
 }
 
-# Stops etcd and the API server on these nodes, and detaches the volumes of etcd. Detaches none while a node is not stopped.
+# Stops etcd and the API server on these nodes, and detaches the volumes of etcd. It stops no node unless it can log in to all of
+# them, and detaches no volume unless all of them are stopped.
 stop_etcd() { # node...
-    are_named "$@" || return
-    volumes=$(aws ec2 describe-volumes --output text --query 'Volumes[].[VolumeId]' --filters \
-        "Name=attachment.instance-id,Values=$(printf %s "$*" | tr ' ' ,)" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}") || return
-    failed=0
-    for node; do on_node "$node" stop_here $volumes || { echo "$node is NOT stopped" >&2 && failed=1; }; done
-    [ $failed = 0 ] || return
-    for volume in $volumes; do
-        # EC2 refuses to detach a volume that an earlier run has detached already.
-        aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' || is_free "$volume" || return
-        wait_until 300 is_free "$volume" || return
+    are_named "$@" && volumes=$(attached_volumes "$@") || return
+    check_access "$@" >/dev/null || return
+    # etcd-manager attaches a free volume at any time until it is stopped, so the list is read again afterwards.
+    for _round in 1 2 3; do
+        failed=0
+        for node; do on_node "$node" stop_here $volumes || { echo "$node is NOT stopped" >&2 && failed=1; }; done
+        [ $failed = 0 ] || return
+        for volume in $volumes; do
+            # EC2 refuses to detach a volume that an earlier run has detached already.
+            aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' || is_free "$volume" || return
+            wait_until 300 is_free "$volume" || return
+        done
+        volumes=$(attached_volumes "$@") || return
+        [ -n "$volumes" ] || return 0
     done
+    echo "Volumes of ${ETCD:-main} keep being attached to the stopped nodes:" $volumes >&2
+    return 1
+}
+
+# Prints the volumes of etcd $ETCD that are attached to these nodes.
+attached_volumes() { # node...
+    aws ec2 describe-volumes --output text --query 'Volumes[].[VolumeId]' --filters \
+        "Name=attachment.instance-id,Values=$(printf %s "$*" | tr ' ' ,)" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}"
 }
 
 is_free() { # volume
@@ -183,17 +284,55 @@ start_api_servers() { # node...
     start_there kube-apiserver "$@"
 }
 
+# Restarts the API servers of these nodes, one after the other.
+restart_api_servers() { # node...
+    restart_there kube-apiserver "$@"
+}
+
 # Starts etcd on these nodes, and waits until they have a leader. Their API servers stay off.
 start_quorum() { # node...
-    start_etcd "$@" && wait_until 300 has_leader "$@"
+    are_named "$@" && check_quorum "$@" && start_etcd "$@" && wait_for_leader "$@"
+}
+
+# Fails if these nodes cannot form a quorum, even together with the other nodes that hold a volume. The members are listed in the tags.
+check_quorum() ( # node...
+    tags=$(aws ec2 describe-volumes --output text --query "Volumes[].Tags[?Key=='k8s.io/etcd/${ETCD:-main}'][].[Value]" \
+        --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME") || exit
+    members=$(printf '%s\n' "$tags" | awk -F , '{ print NF }' | sort -n | head -n 1) # if the tags disagree, refuse the least
+    named=$(printf '%s\n' "$@" | sort -u)
+    count=$(($(printf '%s\n' "$named" | wc -l))) quorum=$((members / 2 + 1))
+    [ $count -lt $quorum ] || exit 0
+    all=$(nodes) || exit
+    for node in $(printf '%s\n' "$all" | grep -v -x -F "$named"); do
+        volumes=$(attached_volumes "$node") || exit
+        [ -z "$volumes" ] || count=$((count + 1))
+    done
+    [ $count -lt $quorum ] || exit 0
+    echo "${ETCD:-main} needs $quorum of $members members for a leader, but only $count would run. Nothing was started." >&2
+    echo "Name the nodes of at least $quorum members. verify-quorum-volumes shows which ones must start first." >&2
+    exit 1
+)
+
+wait_for_leader() { # node...
+    wait_until 300 has_leader "$@" && return
+    echo "Do not issue restore-backup, even if the log asks for it. Read the log of each node, for example:" >&2
+    echo "  ETCD=${ETCD:-main} sh runbooks/commands.sh on_node $1 log_here" >&2
+    return 1
 }
 
 # Succeeds when one of these nodes answers a read. etcd does so only when it has a leader.
-has_leader() { # node...
-    found=$(addresses "$@") || return
-    for address in $found; do ! at_address "$address" etcdctl get --prefix --keys-only --limit 1 / || return 0; done
-    return 1
-}
+has_leader() ( # node...
+    are_named "$@" && targets=$(ssh_targets "$@") || exit
+    errors=
+    for target in $targets; do
+        if answer=$(at_address "$target" answers_read 2>&1); then
+            echo "${ETCD:-main} has a leader: $(printf '%s\n' "$answer" | tail -n 1) answers a read" && exit
+        fi
+        errors=$(printf '%s\n' ${errors:+"$errors"} "$answer")
+    done
+    printf '%s\n' "$errors" "${ETCD:-main}: none of these nodes answers a read, so no leader is known" >&2
+    exit 1
+)
 
 # Starts etcd on all these nodes, and the API servers once all members have the same data.
 start_all() { # node...
@@ -203,15 +342,13 @@ start_all() { # node...
 # Of several members with empty volumes, etcd-manager lets none in. So each of these nodes starts when the one before has joined.
 join_in_turn() { # node...
     stop_etcd "$@" || return
-    for joining; do start_quorum "$joining" || return; done
+    for joining; do start_etcd "$joining" && wait_for_leader "$joining" || return; done
     start_api_servers "$@"
 }
 
 # etcd-manager reads the tags of its volume when it starts, and keeps a wrong member name until then. So it starts anew on these nodes.
 restart_etcd() { # node...
-    are_named "$@" || return
-    for node; do on_node "$node" end_pods "etcd-manager-${ETCD:-main}" || return; done
-    all=$(nodes) || return
+    restart_there etcd "$@" && all=$(nodes) || return
     wait_until 300 same_data $all
 }
 
@@ -257,8 +394,7 @@ runs_node() { # zone
 # other nodes of its zone take them.
 detach_unused() { # node
     are_named "$@" || return
-    held=$(aws ec2 describe-volumes --output text --query 'Volumes[].[VolumeId]' --filters \
-        "Name=attachment.instance-id,Values=$1" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}") || return
+    held=$(attached_volumes "$1") || return
     mounts=$(on_node "$1" cat /proc/mounts) || return
     for volume in $held; do
         case $mounts in *"master-$volume "*) echo "$volume is in use" && continue ;; esac
@@ -274,9 +410,16 @@ start_there() { # etcd or kube-apiserver, node...
     return $failed
 }
 
+# It ends at the first failure, so that the other nodes keep running.
+restart_there() { # etcd or kube-apiserver, node...
+    program=$1 && shift
+    check_access "$@" >/dev/null || return
+    for node; do on_node "$node" restart_here "$program" || return; done
+}
+
 # Prints what the members on these nodes say of themselves, as a list in JSON. Those that do not answer are missing.
 statuses() { # node...
-    found=$(addresses "$@") && statuses_at $found
+    found=$(ssh_targets "$@") && statuses_at $found
 }
 
 statuses_at() { # address...
@@ -287,18 +430,21 @@ statuses_at() { # address...
 # the lowest of their revisions. Hashes of members that have compacted up to different revisions cannot be compared.
 same_data() { # node...
     are_named "$@" || return
-    found=$(addresses "$@") || return
+    found=$(ssh_targets "$@") || return
     members=$(statuses_at $found)
     revision=$(echo "$members" | jq 'map(.header.revision) | min // 0')
     for address in $found; do at_address "$address" hash_data "$revision"; done | jq -rs --argjson status "$members" \
-        --argjson members $# 'map(.[].HashKV) | def different(f): map(f) | unique | length > 1;
+        --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'map(.[].HashKV)
+        | def different(f): map(f) | unique | length > 1; def fail: "\($etcd): \(.)\n" | halt_error;
         if length < $members or ($status | length) < $members then
-            "only \([length, ($status | length)] | min) of \($members) members answer\n" | halt_error
-        elif $status | different(.header.cluster_id) then "the members belong to different clusters\n" | halt_error
-        elif $status | different(.leader) or any(.[]; (.leader // 0) == 0) then "the members have no common leader\n" | halt_error
-        elif different(.compact_revision) then "a compaction is going on\n" | halt_error
-        elif different(.hash) then "the members have DIFFERENT DATA at revision '"$revision"'\n" | halt_error
-        else "\(length) members have the same data at revision '"$revision"'" end'
+            "only \([length, ($status | length)] | min) of \($members) members answer" | fail
+        elif $status | different(.header.cluster_id) then "the members belong to different clusters" | fail
+        elif $status | different(.leader) or any(.[]; (.leader // 0) == 0) then "the members have no common leader" | fail
+        elif different(.compact_revision) then "a compaction is going on" | fail
+        elif different(.hash) then "the members have DIFFERENT DATA at revision \($revision)" | fail
+        elif length == 1 then "\($etcd): 1 member has a leader and data at revision \($revision)"
+        else "\($etcd): \(length) members have the same data at revision \($revision)" end' || return
+    for address in $found; do echo "  $(at_address "$address" node_name)"; done
 }
 
 # Runs a command on nodes. A zone stands for its nodes, which may not have been there when the line was printed.
@@ -314,7 +460,7 @@ run_on() { # command, node or zone...
 
 # `sh runbooks/commands.sh COMMAND...` runs one command, whatever shell the line is pasted into and wherever. ETCD may name several.
 case $#:$0 in
-    0:*) mkdir -p "$EVIDENCE" ;;
+    0:*) make_evidence_folder ;;
     *commands.sh)
         cd "$(dirname "$0")/.." || exit
         case $1 in stop_etcd | start_quorum | start_all | restart_etcd | join_in_turn) set -- run_on "$@" ;; esac

@@ -1,21 +1,68 @@
 # Commands that run on a control-plane node, as root. `on_node` of commands.sh sends this file to the node with one command.
 # Without ssh, log in to the node in some other way, become root, paste this file, and type the commands there.
 # The commands are for etcd main. For another etcd cluster, say so first: ETCD=events
+# A command succeeds only after it has checked its result on the node. Otherwise it prints the reason and fails.
 
 PATH=$PATH:/usr/local/bin:/opt/kops/bin:/home/kubernetes/bin # here nodeup puts crictl, and sudo may not look here
 MANIFESTS=/etc/kubernetes/manifests
 ASIDE=/etc/kubernetes/stopped
+ETCD=${ETCD:-main}
+INSTANCE=${INSTANCE:-$(uname -n)}
+
+fail() { # reason
+    echo "$INSTANCE: $*" >&2
+    return 1
+}
+
+# Repeats a command once a second until it succeeds.
+within() ( # seconds, command...
+    left=$1 && shift
+    until "$@"; do
+        [ $((left -= 1)) -gt 0 ] || exit 1
+        sleep 1
+    done
+)
+
+# Like pgrep, but finding nothing is not a failure.
+processes() { # option...
+    pgrep "$@" || [ $? = 1 ]
+}
+
+variable_of() { # process, name
+    tr '\0' '\n' 2>/dev/null <"/proc/$1/environ" | sed -n "s/^$2=//p"
+}
+
+# Prints the client port of etcd $ETCD, then the port that it uses instead while etcd-manager forms or restores the cluster
+# (kops v1.36.2, pkg/wellknownports/wellknownports.go).
+etcd_ports() {
+    case $ETCD in main) echo 4001 3994 ;; events) echo 4002 3995 ;; cilium) echo 4003 3992 ;; leases) echo 4004 4005 ;; esac
+}
+
+# Prints the process of etcd $ETCD, or nothing if it is not running.
+etcd_process() (
+    all=$(processes -x etcd) || exit
+    for pid in $all; do
+        for port in $(etcd_ports); do
+            case $(variable_of "$pid" ETCD_LISTEN_CLIENT_URLS) in *":$port") echo "$pid" ;; esac
+        done
+    done
+)
+
+# Prints the instance, and the member of etcd $ETCD if it is running.
+node_name() (
+    for pid in $(etcd_process); do name=$(variable_of "$pid" ETCD_NAME) && name=${name#etcd-}; done
+    echo "$INSTANCE${name:+ (member ${name#"$ETCD"-})}"
+)
 
 # Finds the process of etcd $ETCD by its port: sets PID and URL. Other members cannot be asked from here. Only the container
 # of etcd-manager knows their names, and their certificates name no address but 127.0.0.1.
 find_etcd() {
-    case ${ETCD:=main} in main) port=4001 ;; events) port=4002 ;; cilium) port=4003 ;; leases) port=4004 ;; esac
-    for PID in $(pgrep -x etcd); do
-        URL=$(tr '\0' '\n' <"/proc/$PID/environ" | sed -n "s|^ETCD_LISTEN_CLIENT_URLS=\(https*\)://[^,]*:$port\$|\1://127.0.0.1:$port|p")
+    port=$(etcd_ports) && port=${port% *}
+    for PID in $(etcd_process); do
+        URL=$(variable_of "$PID" ETCD_LISTEN_CLIENT_URLS | sed -n "s|^\(https*\)://[^,]*:$port\$|\1://127.0.0.1:$port|p")
         [ -z "$URL" ] || return 0
     done
-    echo "no etcd $ETCD runs on $(uname -n)" >&2
-    return 1
+    fail "etcd $ETCD is not listening on port $port"
 }
 
 # The etcdctl beside the running etcd, with the certificates of the API server. nodeup puts these into /srv/kubernetes
@@ -34,17 +81,24 @@ etcdctl() {
     "$bin/etcdctl" "$@" </dev/null
 }
 
+# Prints the name of this node if its member answers a linearizable read, which needs a leader.
+answers_read() {
+    etcdctl get --prefix --keys-only --limit 1 / >/dev/null && node_name
+}
+
 # Prints everything that this member holds. Needs no leader, but a member that was started without one answers nobody. etcdctl
 # would wait for it for ever, so it is asked for its status first.
-save_data() {
-    rm -f /var/tmp/etcd.db
-    etcdctl endpoint status >&2 && etcdctl snapshot save /var/tmp/etcd.db >&2 && cat /var/tmp/etcd.db && rm /var/tmp/etcd.db
-}
+save_data() (
+    folder=$(mktemp -d /var/tmp/etcd.XXXXXX) || exit
+    trap 'rm -r "$folder"' EXIT # the copy contains every Secret
+    { etcdctl endpoint status && etcdctl snapshot save "$folder/db"; } >"$folder/log" 2>&1 || { cat "$folder/log" >&2 && exit 1; }
+    cat "$folder/db"
+)
 
 # Prints the files of this member as an archive. Only for a member without a leader, whose files stand still.
 save_files() {
     find_etcd || return
-    tar -cf - -C "/proc/$PID/root$(tr '\0' '\n' <"/proc/$PID/environ" | sed -n 's/^ETCD_DATA_DIR=//p')" .
+    tar -cf - -C "/proc/$PID/root$(variable_of "$PID" ETCD_DATA_DIR)" .
 }
 
 # Prints a hash of what this member holds at a revision, in the form of `etcdctl endpoint hashkv`, which came with etcd 3.3.
@@ -60,6 +114,21 @@ etcd_versions() {
     done | sed -n 's/^etcd-v\([0-9]*\.[0-9]*\.[0-9]*\).*/\1/p' | sort -uV
 }
 
+# Succeeds if etcd-manager has the program that restores a backup of this minor version: etcdctl, or etcdutl from etcd 3.6 on
+# (v3.0.20260512, pkg/etcd/etcdprocess.go). kops provides etcdutl only with image volumes (v1.36.2, etcdmanager/model.go).
+can_restore() ( # minor version
+    case $1 in 3.[0-5]) program=etcdctl ;; *) program=etcdutl ;; esac
+    managers=$(processes -x etcd-manager) || exit
+    [ -n "$managers" ] || fail "etcd-manager is not running, so its etcd versions are unknown" || exit
+    for pid in $managers; do
+        for file in "/proc/$pid/root/opt/etcd-v$1".*/"$program"; do
+            # A link leads to a path in the container, which does not exist out here.
+            if [ -e "$file" ] || [ -L "$file" ]; then exit 0; fi
+        done
+    done
+    fail "etcd-manager has no $program $1 to read the backup with"
+)
+
 # Removes the keys and certificates that a snapshot caught before they were on the disk, always both of a pair. etcd-manager makes
 # new ones. It starts with neither an empty key nor an empty certificate (v3.0.20260707, pkg/pki/fs.go).
 remove_empty_keys() {
@@ -68,54 +137,201 @@ remove_empty_keys() {
     done
 }
 
-# Ends the pods whose names begin so. The kubelet starts them anew if their manifests are there.
-end_pods() { # name...
+# Sets RUNTIME to the client that manages the pods of this node. kops 1.34 and newer install only ctr. A node can have several
+# clients, such as ctr next to Docker, so the one that lists a running pod is preferred.
+find_runtime() {
+    answering=
+    for RUNTIME in crictl ctr docker; do
+        command -v $RUNTIME >/dev/null && listed=$(pod_containers '') || continue
+        [ -z "$listed" ] || return 0
+        answering=${answering:-$RUNTIME}
+    done
+    RUNTIME=$answering
+    [ -n "$RUNTIME" ] || fail "the container runtime does not answer crictl, ctr or docker. Check: systemctl status containerd"
+}
+
+# Prints the running containers of the pods whose names begin with this prefix. For crictl, a sandbox represents its pod.
+pod_containers() ( # prefix
+    case $RUNTIME in
+        crictl) timeout 30 crictl pods --quiet --state ready --name "^$1" ;;
+        docker) timeout 30 docker ps --quiet --filter "name=_$1" ;;
+        ctr)
+            all=$(timeout 30 ctr -n k8s.io containers ls -q "labels.\"io.kubernetes.pod.name\"~=\"^$1\"") &&
+                tasks=$(timeout 30 ctr -n k8s.io tasks ls) || exit
+            for id in $all; do printf '%s\n' "$tasks" | awk -v id="$id" '$1 == id && $3 != "STOPPED" { print id }'; done
+            ;;
+    esac
+)
+
+signal_container() { # TERM or KILL, container
+    case $RUNTIME in
+        crictl) timeout 30 crictl stopp "$2" ;;
+        docker) timeout 30 docker kill --signal "$1" "$2" ;;
+        ctr) timeout 30 ctr -n k8s.io tasks kill --all --signal "SIG$1" "$2" ;;
+    esac
+}
+
+# Prints the main processes of these pods, without asking the runtime: it lists no container for an etcd that hangs after its
+# etcd-manager has ended.
+pod_processes() ( # prefix
+    case $1 in
+        etcd-manager-?*)
+            ETCD=${1#etcd-manager-} && ETCD=${ETCD%%-*}
+            manager_processes && etcd_process
+            ;;
+        etcd*) for ETCD in main events cilium leases; do pod_processes "etcd-manager-$ETCD" || exit; done ;;
+        *) processes -x "$(printf %.15s "$1")" ;; # Linux keeps 15 characters of a process name
+    esac
+)
+
+manager_processes() {
+    processes -f -- "etcd-manager .*--volume-name-tag=k8s.io/etcd/$ETCD( |\$)"
+}
+
+# Compares with the old ids, because the kubelet starts new containers at once if the manifest is in place.
+have_ended() { # prefix, containers, processes
+    for pid in $3; do [ ! -e "/proc/$pid" ] || return 1; done
+    running=$(pod_containers "$1") || return
+    for id in $2; do case $running in *"$id"*) return 1 ;; esac; done
+}
+
+# Ends the pods whose names begin with these prefixes. The kubelet restarts a pod if its manifest is in place.
+end_pods() ( # prefix...
+    find_runtime || exit
     for pod; do
-        if command -v crictl >/dev/null; then
-            crictl pods --quiet --state ready --name "^$pod" | xargs -r crictl stopp
-        else # until kubernetes 1.19
-            docker ps --quiet --filter "name=_$pod" | xargs -r docker stop
-        fi
-    done >&2
-}
-
-# Stops etcd and the API server of this node, and unmounts these volumes. The kubelet ends a pod whose manifest is gone, but
-# not if no API server has answered since the kubelet started. So the pods are ended as well.
-stop_here() { # volume...
-    mkdir -p $ASIDE
-    for manifest in $MANIFESTS/kube-apiserver*.manifest "$MANIFESTS/etcd-${ETCD:=main}"*.manifest; do
-        [ ! -e "$manifest" ] || mv "$manifest" $ASIDE/ || return
-    done
-    for seconds in 0 5 10 15 20 25 30 35 40 45 50 55 60; do
-        end_pods kube-apiserver "etcd-manager-$ETCD"
-        mounted=
-        for volume; do
-            folder=$(sed -n "s|^[^ ]* \(/mnt/[^ ]*master-$volume\) .*|\1|p" /proc/mounts)
-            [ -z "$folder" ] || umount "$folder" || { mounted="$mounted $volume" && continue; }
-            # A container that was started after the mount keeps a copy of the mount, and EC2 then never detaches the volume.
-            # So the etcd-manager of the other etcd clusters is started anew.
-            ! grep -qs "/master-$volume " /proc/[0-9]*/mounts || { mounted="$mounted $volume" && end_pods etcd-manager; }
+        pids=$(pod_processes "$pod") && containers=$(pod_containers "$pod") || fail "cannot list pod $pod" || exit
+        [ -n "$pids$containers" ] || { echo "$INSTANCE: pod $pod is not running" && continue; }
+        for signal in TERM KILL; do
+            # A container may end by itself in between, so only the check decides.
+            errors=$(for id in $containers; do signal_container $signal "$id" 2>&1 >/dev/null; done)
+            if within 10 have_ended "$pod" "$containers" "$pids"; then echo "$INSTANCE: pod $pod has ended" && continue 2; fi
         done
-        [ -n "$mounted" ] || { echo "$(uname -n): etcd $ETCD and the API server are stopped" && return; }
-        echo "after $seconds s of 60 s, still in use:$mounted" >&2
-        sleep 5
+        [ -z "$errors" ] || printf '%s\n' "$errors" >&2
+        for pid in $pids; do ps -o pid=,stat=,comm= -p "$pid" >&2; done
+        fail "pod $pod is still running after SIGKILL" || exit
     done
-    return 1
+)
+
+has_booted() {
+    [ "$(systemctl is-active kops-configuration.service)" != activating ]
 }
 
-# A node that was launched since has its manifests in place. So it is no error when there is nothing to move. etcd-manager looks for
-# its volume when it starts, and one that has lost its volume never looks again. So where no etcd runs, its pod is ended.
-start_here() { # etcd or kube-apiserver
-    case $1 in etcd) set -- "etcd-${ETCD:=main}" ;; esac
-    moved=
-    for manifest in "$ASIDE/$1"*.manifest; do
-        [ ! -e "$manifest" ] || { mv "$manifest" $MANIFESTS/ && moved=yes; } || return
+# nodeup writes the manifests and starts the kubelet at every boot (kops v1.34.3, nodeup/pkg/model/manifests.go). Until it has
+# finished, it can start etcd on a node that was reported as stopped.
+check_manifest() { # name
+    has_booted || echo "$INSTANCE: the node is still booting. Waiting up to 5 minutes for kops-configuration.service" >&2
+    within 300 has_booted || fail "the node is still booting. Check: journalctl -u kops-configuration" || return
+    has_manifest $MANIFESTS "$1" || has_manifest $ASIDE "$1" ||
+        fail "no $1 manifest in $MANIFESTS or $ASIDE. If the node was just launched, try again in a minute"
+}
+
+has_manifest() { # folder, name
+    ls "$1/$2"*.manifest >/dev/null 2>&1
+}
+
+move_manifests() { # name, from, to
+    for manifest in "$2/$1"*.manifest; do
+        [ ! -e "$manifest" ] || mv "$manifest" "$3/" || return
     done
-    case $moved$1 in etcd*) find_etcd 2>/dev/null || end_pods "etcd-manager-$ETCD" ;; esac
-    ls "$MANIFESTS/$1"*.manifest >/dev/null && echo "$(uname -n): $1 starts"
+}
+
+# Runs a command while the kubelet is stopped; containers keep running. Until a kubelet has seen an API server, it ends no pod whose
+# manifest was removed, and starts none whose manifest was replaced. The restart also clears its back-off for crashed containers.
+without_kubelet() ( # command...
+    systemctl stop kubelet || fail "cannot stop the kubelet" || exit
+    "$@"
+    result=$?
+    start_kubelet && exit $result
+)
+
+start_kubelet() {
+    systemctl start kubelet || fail "cannot start the kubelet. Check: journalctl -u kubelet"
+}
+
+# Stops etcd and the API server of this node, and unmounts these volumes.
+stop_here() ( # volume...
+    check_manifest "etcd-$ETCD" && find_runtime || exit
+    name=$(node_name)
+    without_kubelet remove_pods || exit
+    for volume; do
+        within 30 unmount_volume "$volume" 2>/dev/null || unmount_volume "$volume" || exit
+    done
+    left=$(pod_processes kube-apiserver && pod_processes "etcd-manager-$ETCD") || exit
+    [ -z "$left" ] || fail "etcd $ETCD or the API server is still running, as process" $left || exit
+    echo "$name: etcd $ETCD and the API server are stopped"
+)
+
+remove_pods() {
+    mkdir -p $ASIDE && move_manifests kube-apiserver $MANIFESTS $ASIDE && move_manifests "etcd-$ETCD" $MANIFESTS $ASIDE &&
+        end_pods kube-apiserver "etcd-manager-$ETCD" >/dev/null
+}
+
+# A container that was started after the mount keeps a copy of the mount, and EC2 then never detaches the volume. The etcd-manager
+# of another etcd cluster is such a container, so it is restarted.
+unmount_volume() { # volume
+    folder=$(sed -n "s|^[^ ]* \(/mnt/[^ ]*master-$1\) .*|\1|p" /proc/mounts)
+    [ -z "$folder" ] || umount "$folder" || fail "cannot unmount $1" || return
+    for other in main events cilium leases; do
+        for pid in $(pod_processes "etcd-manager-$other"); do
+            ! grep -qs "/master-$1 " "/proc/$pid/mounts" || end_pods "etcd-manager-$other" >/dev/null || return
+        done
+    done
+    holders=$(grep -ls "/master-$1 " /proc/[0-9]*/mounts | cut -d / -f 3)
+    [ -z "$holders" ] || fail "$1 is still mounted by process" $holders
+}
+
+# Starts a pod and waits for its process. For etcd this is etcd-manager, which may then wait for a volume. etcd-manager looks for its
+# volume only until it has one, so it is restarted if etcd is not running.
+start_here() ( # etcd or kube-apiserver
+    select_pod "$1" && check_manifest "$MANIFEST" && server=$($FIND_SERVER) || exit
+    if [ -n "$server" ]; then
+        move_manifests "$MANIFEST" $ASIDE $MANIFESTS && start_kubelet || exit
+    else
+        find_runtime && without_kubelet replace_pod || exit
+    fi
+    wait_for_pod
+)
+
+# Restarts a pod, unless it was stopped on purpose.
+restart_here() ( # etcd or kube-apiserver
+    select_pod "$1" && check_manifest "$MANIFEST" || exit
+    has_manifest $MANIFESTS "$MANIFEST" || fail "$PROGRAM was stopped by stop_etcd, so it is not restarted" || exit
+    find_runtime && without_kubelet replace_pod && wait_for_pod
+)
+
+select_pod() { # etcd or kube-apiserver
+    case $1 in
+        etcd*)
+            MANIFEST=etcd-$ETCD POD=etcd-manager-$ETCD PROGRAM="etcd-manager for $ETCD"
+            FIND_SERVER=etcd_process FIND_STARTED=manager_processes
+            ;;
+        *)
+            MANIFEST=$1 POD=$1 PROGRAM=$1
+            FIND_SERVER="pod_processes $1" FIND_STARTED="pod_processes $1"
+            ;;
+    esac
+}
+
+replace_pod() {
+    end_pods "$POD" >/dev/null && move_manifests "$MANIFEST" $ASIDE $MANIFESTS
+}
+
+wait_for_pod() {
+    within 120 keeps_running $FIND_STARTED || fail "$PROGRAM did not start. Check: journalctl -u kubelet" || return
+    echo "$(node_name): $PROGRAM is running"
+}
+
+# A program that crashes at once also has a process for a moment.
+keeps_running() { # command that prints processes
+    first=$("$@" | head -n 1) && [ -n "$first" ] && sleep 2 && [ -e "/proc/$first" ]
 }
 
 log_here() { # lines
-    case ${ETCD:=main} in main) log=etcd ;; *) log=etcd-$ETCD ;; esac
+    case $ETCD in main) log=etcd ;; *) log=etcd-$ETCD ;; esac
     tail -n "${1:-20}" "/var/log/$log.log"
+}
+
+# Prints the log lines in which etcd-manager moved the member's data to data-trashcan (v3.0.20260707, pkg/etcd/etcdserver.go).
+moved_data() {
+    log_here 1 >/dev/null && log_here +1 | sed -n '/archiving etcd data/p'
 }

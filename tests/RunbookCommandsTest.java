@@ -8,8 +8,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,12 +28,7 @@ class RunbookCommandsTest {
     }
 
     private Processes.Ended shell(String shell, String line) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of(shell.split(" ")));
-        words.add(". runbooks/commands.sh\n" + line);
-        return Processes.run(Checkout.root(), Map.of("PATH", folder + File.pathSeparator + System.getenv("PATH"),
-                "KOPS_CLUSTER_NAME", "k8s.mycompany.tld", "CALLS", folder.resolve("calls").toString(),
-                "EVIDENCE", folder.resolve("evidence").toString(), "INCIDENTS", folder.toString()),
-                words.toArray(String[]::new));
+        return new StubShell(folder).run(shell, line);
     }
 
     /** In zsh, the shell of every Mac, a variable is one word, and a comment that is pasted is a command. */
@@ -48,12 +41,13 @@ class RunbookCommandsTest {
                     describe-instances*i-*) for word; do case $word in i-*) echo $word ;; esac; done ;;
                     describe-instances*) printf 'i-1\ni-2\n' ;;
                     describe-volumes*State*) echo available ;;
-                    describe-volumes*) printf 'vol-1\nvol-2\n' ;;
-                    detach-volume*) echo "$4 detaching" ;;
+                    describe-volumes*) [ -e "$CALLS" ] || printf 'vol-1\nvol-2\n' ;;
+                    detach-volume*) echo "$4 detaching" | tee "$CALLS" ;;
                 esac""");
-        program("ssh", """
-                case $(tail -n 1) in
+        ssh("""
+                case $typed in
                     *stop_here*) echo "$1 is stopped" ;;
+                    *node_name) echo "$1" ;;
                     *status*) printf '[{"Status":{"header":{"cluster_id":1,"revision":7},"leader":1}}]' ;;
                     *) printf '[{"HashKV":{"hash":1}}]' ;;
                 esac""");
@@ -65,7 +59,9 @@ class RunbookCommandsTest {
                 vol-1 available
                 vol-2 detaching
                 vol-2 available
-                2 members have the same data at revision 7
+                main: 2 members have the same data at revision 7
+                  i-1
+                  i-2
                 """, ended.out(), ended.err());
         assertFalse(ended.err().contains("not found") || ended.err().contains("no matches"), ended.err());
     }
@@ -75,12 +71,12 @@ class RunbookCommandsTest {
     void an_empty_member_starts_only_when_the_one_before_has_joined(String shell) throws Exception {
         assumeTrue(PracticeFixture.isInstalled(shell.split(" ")[0]), shell + " is not installed");
         program("aws", "case $2 in describe-instances) for word; do case $word in i-*) echo $word ;; esac; done ;; esac");
-        program("ssh", "echo \"$1 $(tail -n 1)\" >>\"$CALLS\"");
+        ssh("echo \"$1 $typed\" >>\"$CALLS\"");
         Processes.Ended ended = shell(shell, "join_in_turn i-1 i-2");
         assertEquals(0, ended.code(), ended.err());
         List<String> calls = Files.readAllLines(folder.resolve("calls")).stream()
-                .map(call -> call.replaceFirst(" .*(stop_here|start_here \\S+|get).*", " $1")).toList();
-        assertEquals(List.of("i-1 stop_here", "i-2 stop_here", "i-1 start_here etcd", "i-1 get", "i-2 start_here etcd", "i-2 get",
+                .map(call -> call.replaceFirst(" .*(stop_here|start_here \\S+|answers_read).*", " $1")).toList();
+        assertEquals(List.of("i-1 stop_here", "i-2 stop_here", "i-1 start_here etcd", "i-1 answers_read", "i-2 start_here etcd", "i-2 answers_read",
                 "i-1 start_here kube-apiserver", "i-2 start_here kube-apiserver"), calls);
     }
 
@@ -91,7 +87,7 @@ class RunbookCommandsTest {
         assertEquals(folders[0], folders[1]);
         assertNotEquals(folders[0], folders[2]);
         assertTrue(Files.isDirectory(Path.of(folders[0])) && Path.of(folders[0]).startsWith(folder), folders[0]);
-        RunbookPage.all().filter(page -> page.name().startsWith("runbooks/")).forEach(page -> {
+        RunbookPage.all().filter(page -> page.name().matches("runbooks/(?!after-a|roll-back|node-access).*")).forEach(page -> {
             String text = String.join("\n", page.lines());
             int loads = text.split("\n\\. runbooks/commands.sh", -1).length;
             assertEquals(loads, text.split(" EVIDENCE=\n\\. runbooks/commands.sh", -1).length, page.name());
@@ -101,10 +97,9 @@ class RunbookCommandsTest {
     /** etcd-manager moves the data of all members away before it looks at the backup. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            2026-12-01T00:00:00Z-000001 | 3.5.13 | ''                                 | true
-            2026-12-01T00:00:00Z-000002 | 3.5.13 | cannot be read                     | false
-            2026-12-01T00:00:00Z-000001 | 3.4.13 | i-2 has no etcd 3.5 to read        | false
-            2026-12-01T00:00:00Z-000001 | 3.51.1 | i-2 has no etcd 3.5 to read        | false
+            2026-12-01T00:00:00Z-000001 | 3.5 | ''                                 | true
+            2026-12-01T00:00:00Z-000002 | 3.5 | cannot be read                     | false
+            2026-12-01T00:00:00Z-000001 | 3.4 | i-2 has no etcd 3.5 to read        | false
             """)
     void a_backup_that_cannot_be_read_is_not_restored(String backup, String ofNode, String said, boolean isIssued) throws Exception {
         program("kops", "echo '{\"spec\":{\"etcdClusters\":[{\"name\":\"main\",\"backups\":{\"backupStore\":\"s3://b\"}}]}}'");
@@ -116,7 +111,8 @@ class RunbookCommandsTest {
                     *000001/etcd.backup.gz*) echo data | gzip ;;
                     *) echo 'An error occurred (404)' >&2 && exit 1 ;;
                 esac""");
-        program("ssh", "case \"$1 $(tail -n 1)\" in i-2*etcd_versions) echo " + ofNode + " ;; *etcd_versions) echo 3.5.9 ;; esac");
+        ssh("case \"$1 $typed\" in i-2*'can_restore " + ofNode + "') ;;"
+                + " i-2*can_restore*) echo \"$1 has no etcd ${typed##* } to read\" >&2; exit 1 ;; esac");
         program("etcd-manager-ctl", "echo \"$*\" >>\"$CALLS\"; exit 1");
         Processes.Ended ended = bash("restore_backup " + backup);
         assertTrue(ended.err().contains(said), ended.err());
@@ -127,11 +123,11 @@ class RunbookCommandsTest {
 
     /** A leader that finds the data moved away and no command would open an empty etcd to the API servers. */
     @ParameterizedTest
-    @CsvSource({"klog: archiving etcd data directory, START NO ETCD, 1", "klog: starting etcd, Nothing was restored, 0"})
+    @CsvSource({"klog: archiving etcd data directory, DO NOT START ETCD, 1", "'', Nothing was restored, 0"})
     void a_restore_command_is_deleted_with_etcd_stopped_and_what_it_did_is_said(String log, String said, int code) throws Exception {
         program("kops", "echo '{\"spec\":{\"etcdClusters\":[{\"name\":\"main\",\"backups\":{\"backupStore\":\"s3://b\"}}]}}'");
         program("aws", "case \"$*\" in *volumes*) ;; *i-1*) echo 10.0.1.10 ;; *) echo i-1 ;; esac");
-        program("ssh", "case $(tail -n 1) in *log_here*) echo '" + log + "' ;; *stop_here*) echo stop_here >>\"$CALLS\" ;; esac");
+        ssh("case $typed in *moved_data) echo '" + log + "' ;; *stop_here*) echo stop_here >>\"$CALLS\" ;; esac");
         program("etcd-manager-ctl", "echo \"$2 $3\" >>\"$CALLS\"");
         Processes.Ended ended = bash("cancel_restore B");
         assertEquals("stop_here\ndelete-command B\nlist-commands \n", Files.readString(folder.resolve("calls")), ended.err());
@@ -145,7 +141,7 @@ class RunbookCommandsTest {
     void a_backup_is_restored_once_its_command_is_gone_and_the_etcd_cluster_is_new(String control, int id, int code)
             throws Exception {
         program("aws", "case $1 in s3) echo " + control + " ;; *) echo 10.0.1.10 ;; esac");
-        program("ssh", "case $(tail -n 1) in *hash*) echo '[{\"HashKV\":{\"hash\":1}}]' ;; *)"
+        ssh("case $typed in *hash*) echo '[{\"HashKV\":{\"hash\":1}}]' ;; *)"
                 + " echo '[{\"Status\":{\"header\":{\"cluster_id\":" + id + ",\"revision\":7},\"leader\":1}}]' ;; esac");
         assertEquals(code, bash("is_restored s3://b '[1]' i-1").code());
     }
@@ -162,8 +158,11 @@ class RunbookCommandsTest {
     }
 
     private void program(String name, String script) throws IOException {
-        Path file = Files.writeString(folder.resolve(name), "#!/bin/sh\n" + script + "\n");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+        new StubShell(folder).program(name, script);
+    }
+
+    private void ssh(String script) throws IOException {
+        new StubShell(folder).ssh(script);
     }
 
     @Test
@@ -179,7 +178,7 @@ class RunbookCommandsTest {
     @Test
     void no_node_is_stopped_and_no_volume_detached_when_AWS_does_not_answer() throws Exception {
         program("aws", "echo \"$2\" >>\"$CALLS\"; exit 254");
-        program("ssh", "echo ssh >>\"$CALLS\"");
+        ssh("echo ssh >>\"$CALLS\"");
         assertEquals(254, bash("stop_etcd i-1 i-2").code());
         assertEquals("describe-volumes\n", Files.readString(folder.resolve("calls")));
     }
@@ -187,29 +186,29 @@ class RunbookCommandsTest {
     @Test
     void no_volume_is_detached_while_a_node_is_not_stopped() throws Exception {
         program("aws", "echo \"$2\" >>\"$CALLS\"; case $2 in describe-volumes) echo vol-1 ;; *) echo 10.0.1.10 ;; esac");
-        program("ssh", "cat >/dev/null; exit 255");
+        ssh("exit 1");
         Processes.Ended ended = bash("stop_etcd i-1 i-2");
         assertEquals(1, ended.code());
         assertEquals("i-1 is NOT stopped\ni-2 is NOT stopped\n", ended.err());
-        assertEquals("describe-volumes\ndescribe-instances\ndescribe-instances\n", Files.readString(folder.resolve("calls")));
+        assertFalse(Files.readString(folder.resolve("calls")).contains("detach-volume"));
     }
 
     /** EC2 shows a terminated node for an hour, without an address. */
     @Test
     void a_node_that_is_gone_keeps_no_other_node_from_starting() throws Exception {
         program("aws", "for word; do case $word in i-1) echo None ;; i-*) echo $word ;; esac; done");
-        program("ssh", "[ \"$1\" != None ] && echo \"$1: $(tail -n 1)\"");
+        ssh("[ \"$1\" != None ] && echo \"$1: $typed\"");
         Processes.Ended ended = bash("start_etcd i-1 i-2 i-3");
         assertEquals("i-2: ETCD=main; start_here etcd\ni-3: ETCD=main; start_here etcd\n", ended.out());
-        assertEquals("i-1 did NOT start etcd\n", ended.err());
+        assertEquals("i-1 has no address. It may be terminated: list the nodes again\ni-1 did NOT start etcd\n", ended.err());
         assertEquals(1, ended.code());
     }
 
     @Test
     void a_volume_that_is_detached_already_is_no_failure() throws Exception {
-        program("aws", "case $2 in detach-volume) echo IncorrectState >&2; exit 254 ;; describe-instances) echo 10.0.1.10 ;;"
-                + " *) case $* in *State*) echo available ;; *) echo vol-1 ;; esac ;; esac");
-        program("ssh", "cat >/dev/null");
+        program("aws", "case $2 in detach-volume) echo IncorrectState | tee \"$CALLS\" >&2; exit 254 ;; describe-instances) echo 10.0.1.10 ;;"
+                + " *) case $* in *State*) echo available ;; *) [ -e \"$CALLS\" ] || echo vol-1 ;; esac ;; esac");
+        ssh("cat >/dev/null");
         Processes.Ended ended = bash("stop_etcd i-1");
         assertEquals(0, ended.code(), ended.err());
     }
@@ -218,7 +217,7 @@ class RunbookCommandsTest {
     @Test
     void one_command_runs_from_any_folder_without_loading_the_file() throws Exception {
         program("aws", "for word; do case $word in i-*) echo $word ;; esac; done");
-        program("ssh", "echo \"$1: $(tail -n 1)\"");
+        ssh("echo \"$1: $typed\"");
         Processes.Ended ended = Processes.run(folder, Map.of("PATH", folder + File.pathSeparator + System.getenv("PATH"),
                 "ETCD", "main events", "EVIDENCE", folder.toString()), "sh", Checkout.root().resolve("runbooks/commands.sh").toString(),
                 "start_etcd", "i-1");
@@ -229,7 +228,7 @@ class RunbookCommandsTest {
     @Test
     void a_zone_stands_for_its_nodes() throws Exception {
         program("aws", "case $* in *availability-zone*) echo i-9 ;; *) for word; do case $word in i-*) echo $word ;; esac; done ;; esac");
-        program("ssh", "echo \"$1: $(tail -n 1)\"");
+        ssh("echo \"$1: $typed\"");
         Processes.Ended ended = Processes.run(folder, Map.of("PATH", folder + File.pathSeparator + System.getenv("PATH"),
                 "EVIDENCE", folder.toString(), "KOPS_CLUSTER_NAME", "c"), "sh",
                 Checkout.root().resolve("runbooks/commands.sh").toString(), "run_on", "start_etcd", "i-1", "eu-central-1b", "i-9");
@@ -240,7 +239,7 @@ class RunbookCommandsTest {
     void a_volume_that_the_node_uses_is_never_detached() throws Exception {
         program("aws", "case $2 in describe-instances) echo 10.0.1.10 ;; detach-volume) echo \"$4\" >>\"$CALLS\" ;;"
                 + " *) case $* in *State*) echo available ;; *) printf 'vol-1\\nvol-2\\n' ;; esac ;; esac");
-        program("ssh", "cat >/dev/null; echo '/dev/nvme1n1 /mnt/master-vol-1 ext4 rw 0 0'");
+        ssh("cat >/dev/null; echo '/dev/nvme1n1 /mnt/master-vol-1 ext4 rw 0 0'");
         assertEquals(0, bash("detach_unused i-1").code());
         assertEquals("vol-2\n", Files.readString(folder.resolve("calls")));
     }
@@ -284,9 +283,10 @@ class RunbookCommandsTest {
     @Test
     void every_member_that_answers_is_saved() throws Exception {
         program("aws", "for word; do case $word in i-*) echo $word ;; esac; done");
-        program("ssh", "case \"$1 $(tail -n 1)\" in i-2*save_data) echo data ;; i-3*save_files) echo files ;; *) exit 1 ;; esac");
+        ssh("case \"$1 $typed\" in i-1*etcd_process) ;; *etcd_process) echo 1 ;;"
+                + " i-2*save_data) echo data ;; i-3*save_files) echo files ;; *) exit 1 ;; esac");
         Processes.Ended ended = bash("EVIDENCE=" + folder + "; save_members i-1 i-2 i-3");
-        assertEquals("saved " + folder + "/i-2-main.db\nsaved " + folder + "/i-3-main.tar\n", ended.out());
+        assertEquals("i-1: etcd main is not running, so there is nothing to copy\nsaved " + folder + "/i-2-main.db\nsaved " + folder + "/i-3-main.tar\n", ended.out());
         String[] copies = folder.toFile().list((in, name) -> name.startsWith("i-"));
         assertEquals(Set.of("i-2-main.db", "i-3-main.tar"), Set.of(copies), "no empty copy is left");
         assertEquals("data\n", Files.readString(folder.resolve("i-2-main.db")));
@@ -312,15 +312,15 @@ class RunbookCommandsTest {
         "7 h 3 1, '', only 2 of 3 members answer, 5"})
     void data_is_compared_at_one_revision_and_one_compaction(String two, String third, String said, int code) throws Exception {
         program("aws", "for instance; do case $instance in i-*) echo $instance ;; esac; done");
-        program("ssh", """
+        ssh("""
                 [ "$1" = i-3 ] && set -- THIRD || set -- TWO
                 [ $# -gt 0 ] || exit 1
-                case $(tail -n 1) in
+                case $typed in
                     *status*) printf '[{"Status":{"header":{"cluster_id":1,"revision":%s},"leader":%s}}]' $1 $4 ;;
                     *'hash_data 7') printf '[{"HashKV":{"hash":"%s","compact_revision":%s}}]' $2 $3 ;;
                 esac""".replace("THIRD", third).replace("TWO", two));
         Processes.Ended ended = bash("same_data i-1 i-2 i-3");
-        assertEquals(said + "\n", ended.out() + ended.err());
+        assertEquals("main: " + said, (ended.out() + ended.err()).lines().findFirst().orElseThrow());
         assertEquals(code, ended.code());
     }
 
@@ -328,9 +328,9 @@ class RunbookCommandsTest {
     @Test
     void members_that_began_to_answer_in_between_are_asked_again() throws Exception {
         program("aws", "echo 10.0.1.10");
-        program("ssh", "case $(tail -n 1) in *hash_data*) printf '[{\"HashKV\":{\"hash\":1}}]' ;; *) exit 1 ;; esac");
+        ssh("case $typed in *hash_data*) printf '[{\"HashKV\":{\"hash\":1}}]' ;; *) exit 1 ;; esac");
         Processes.Ended ended = bash("same_data i-1 i-2 i-3");
-        assertEquals("only 0 of 3 members answer\n", ended.err());
+        assertEquals("main: only 0 of 3 members answer\n", ended.err());
         assertEquals(5, ended.code());
     }
 

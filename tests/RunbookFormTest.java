@@ -45,7 +45,7 @@ class RunbookFormTest {
     }
 
     static Stream<RunbookPage> runbooks() {
-        return pages().filter(page -> !page.name().endsWith("README.md"));
+        return pages().filter(page -> !page.name().matches(".*/(README|node-access)\\.md"));
     }
 
     private static String text(RunbookPage page) {

@@ -54,7 +54,11 @@ enum TestKind {
             "runbooks and other pages",
             false,
             Pace.WAITS,
-            "ReadmeTest RunbookCommandsTest RunbookTest");
+            """
+            NodeAccessTest ReadmeTest RunbookCommandsTest RunbookSafetyTest RunbookTest
+            SimulatedNodeTest
+            """),
+    KUBERNETES("real kubelets", false, Pace.ALONE, "KubernetesRecoveryTest RealNodeTest");
 
     /** What a class does most of the time. */
     enum Pace {

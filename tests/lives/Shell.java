@@ -2,7 +2,10 @@ package lives;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** What the functions of {@code runbooks/commands.sh} do to nodes. */
 final class Shell {
@@ -49,8 +52,11 @@ final class Shell {
                     etcds.forEach(etcd -> account.stopEtcd(node, etcd));
                 }
             }
-            case "start_etcd", "start_quorum", "start_all" ->
-                    named(arguments).forEach(this::startEtcd);
+            case "start_etcd", "start_all" -> named(arguments).forEach(this::startEtcd);
+            case "start_quorum" -> {
+                etcds.forEach(etcd -> checkQuorum(etcd, arguments));
+                run("start_etcd", arguments);
+            }
             case "restart_etcd" ->
                     named(arguments)
                             .forEach(node -> etcds.forEach(etcd -> account.endEtcd(node, etcd)));
@@ -72,6 +78,27 @@ final class Shell {
             default -> throw new Wrong("next: there is no function " + function);
         }
         return "";
+    }
+
+    /** As check_quorum: the named nodes and the other nodes with a volume must be a quorum. */
+    private void checkQuorum(String etcd, List<String> named) {
+        String key = "k8s.io/etcd/" + etcd;
+        Set<String> nodes = new HashSet<>(named);
+        List<Integer> sizes = new ArrayList<>();
+        for (Volume volume : account.volumes.values()) {
+            if (!volume.tags.containsKey(key)) {
+                continue;
+            }
+            if (account.nodes.containsKey(volume.node)) {
+                nodes.add(volume.node);
+            }
+            if (Account.CLUSTER.equals(volume.tags.get("KubernetesCluster"))) {
+                sizes.add(volume.tags.get(key).split(",").length);
+            }
+        }
+        if (!sizes.isEmpty() && nodes.size() <= Collections.min(sizes) / 2) {
+            throw new Wrong("refused: start_quorum, fewer nodes than a quorum");
+        }
     }
 
     /** Where no etcd runs any more, the etcd-manager is ended, and looks for a volume anew. */

@@ -188,8 +188,7 @@ final class RealSteps {
 
     private static boolean snapshotsUnwritten(ScenarioRun run, Nodes.Member member) {
         try {
-            run.onNode(member.instance(), "rm -rf /mnt/master-" + member.volume() + "/pki && crictl stop $(crictl ps --quiet "
-                    + "--name etcd-manager)");
+            run.onNode(member.instance(), "rm -rf /mnt/master-" + member.volume() + "/pki && pkill -KILL -x 'etcd|etcd-manager'");
             run.await("new keys of " + member.name(), () -> key(member).filter(file -> file.toFile().length() > 0).isPresent());
             // Syncing the folder commits ext4's journal, as every write of etcd does. The file is there then, without its bytes.
             Tool.SYNC.run(key(member).orElseThrow().getParent());

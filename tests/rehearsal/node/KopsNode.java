@@ -70,7 +70,7 @@ final class KopsNode {
                 return;
             }
             String link = "v" + instance.id().substring(instance.id().length() - 12);
-            ProcessBuilder builder = new ProcessBuilder("unshare", "--net", "--mount", "--pid", "--uts", "--fork", "--kill-child",
+            ProcessBuilder builder = new ProcessBuilder("unshare", "--net", "--mount", "--pid", "--uts", "--ipc", "--fork", "--kill-child",
                     "sh", "-c", NodeScripts.BOOT, "boot", all.toString(), folder.toString(), Long.toString(network), address,
                     "ip-" + address.replace('.', '-'), link);
             builder.environment().clear();

@@ -27,34 +27,29 @@ final class KopsNodes extends Nodes {
     private final String region;
     private final BlockDisks disks;
     private final Programs programs;
+    private final NodeServices services;
     private final NodeNetwork network;
     private final Map<String, KopsNode> byInstance = new TreeMap<>();
     private final Thread attaching = new Thread(this::attachVolumes, "volumes of nodes");
     private volatile boolean isClosed;
 
-    KopsNodes(Cloud cloud, World world, BlockDisks disks, Path folder, Programs programs) throws IOException {
+    KopsNodes(Cloud cloud, World world, BlockDisks disks, Path folder, Programs programs, NodeServices services)
+            throws IOException {
         super(world, folder, programs.etcd());
         this.cloud = cloud;
         this.region = world.region();
         this.disks = disks;
         this.programs = programs;
+        this.services = services;
         programs.install(this.folder.resolve("images"));
-        for (Map.Entry<String, String> tool : NodeScripts.TOOLS.entrySet()) {
-            script(this.folder.resolve("tools").resolve(tool.getKey()), tool.getValue());
-        }
-        script(this.folder.resolve("ssh"), NodeScripts.SSH);
+        NodeScripts.write(this.folder.resolve("tools"), NodeScripts.TOOLS);
+        NodeScripts.write(this.folder, Map.of("ssh", NodeScripts.SSH));
+        services.install(this.folder);
         KeyPairs.make(this.folder.resolve("pki"), specs.all().values().stream().flatMap(etcds -> etcds.keySet().stream())
                 .distinct().toList());
         this.network = new NodeNetwork(this.folder, cloud.endpoint(), this::address);
         attaching.setDaemon(true);
         attaching.start();
-    }
-
-    private static void script(Path file, String text) throws IOException {
-        Files.createDirectories(file.getParent());
-        if (!Files.writeString(file, text).toFile().setExecutable(true)) {
-            throw new IOException("making " + file + " executable");
-        }
     }
 
     @Override
@@ -179,6 +174,7 @@ final class KopsNodes extends Nodes {
             all = nodes();
             byInstance.clear();
         }
+        services.close();
         all.forEach(this::powerOff);
         network.close();
     }

@@ -15,6 +15,9 @@ import practice.World;
 /** The files that nodeup writes on a control-plane node, as far as etcd needs them (kops v1.36.2 nodeup/pkg/model). */
 record NodeFiles(World.Instance instance, String cluster, String region, Path pki) {
 
+    /** The image of every pod. Only a real kubelet reads it; the programs come by hostPath. */
+    static final String IMAGE = "localhost/practice:1";
+
     private static final String CLOUD = "http://" + Gateway.CLOUD_ADDRESS + ":" + Gateway.CLOUD_PORT;
 
     /** kops pkg/wellknownports/wellknownports.go. */
@@ -86,8 +89,6 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
                 "--quarantine-client-urls=https://__name__:" + ports.quarantined, "--v=6",
                 "--volume-name-tag=k8s.io/etcd/" + etcd, "--volume-provider=aws");
         return pod("etcd-manager-" + etcd, Stream.concat(flags, tags)) + """
-                    command:
-                    - /go-runner
                     env:
                     - name: AWS_REGION
                       value: %s
@@ -104,7 +105,13 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
                     - name: ETCD_MANAGER_DAILY_BACKUPS_RETENTION
                       value: 90d
                     name: etcd-manager
+                    securityContext:
+                      privileged: true
                     volumeMounts:
+                    - {mountPath: /usr, name: usr, readOnly: true}
+                    - {mountPath: /ko-app, name: programs}
+                    - {mountPath: /opt, name: opt}
+                    - {mountPath: /run, name: run}
                     - mountPath: /rootfs
                       name: rootfs
                     - mountPath: /etc/kubernetes/pki/etcd-manager
@@ -114,6 +121,10 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
                   hostNetwork: true
                   hostPID: true
                   volumes:
+                  - {hostPath: {path: /usr}, name: usr}
+                  - {hostPath: {path: /run/images}, name: programs}
+                  - {hostPath: {path: /run/images/opt}, name: opt}
+                  - {hostPath: {path: /run}, name: run}
                   - hostPath:
                       path: /
                     name: rootfs
@@ -122,20 +133,39 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
                     name: pki
                   - hostPath:
                       path: /var/log/%s.log
+                      type: FileOrCreate
                     name: varlogetcd
                 """.formatted(region, CLOUD, CLOUD, region, instance.id(), etcd, name);
     }
 
     private String apiServer() {
-        return pod("kube-apiserver", Stream.of("--etcd-cafile=/srv/kubernetes/kube-apiserver/etcd-ca.crt",
+        return pod("kube-apiserver", Stream.of("/ko-app/kube-apiserver", "--allow-privileged=true",
+                "--etcd-cafile=/srv/kubernetes/kube-apiserver/etcd-ca.crt",
                 "--etcd-certfile=/srv/kubernetes/kube-apiserver/etcd-client.crt",
                 "--etcd-keyfile=/srv/kubernetes/kube-apiserver/etcd-client.key",
-                "--etcd-servers-overrides=/events#https://127.0.0.1:4002", "--etcd-servers=https://127.0.0.1:4001"))
-                + "    name: kube-apiserver\n  hostNetwork: true\n";
+                "--etcd-servers-overrides=/events#https://127.0.0.1:4002", "--etcd-servers=https://127.0.0.1:4001",
+                "--secure-port=443", "--service-account-issuer=https://api.internal." + cluster,
+                "--service-account-key-file=/srv/kubernetes/kube-apiserver/server.crt",
+                "--service-account-signing-key-file=/srv/kubernetes/kube-apiserver/server.key",
+                "--service-cluster-ip-range=100.64.0.0/16", "--tls-cert-file=/srv/kubernetes/kube-apiserver/server.crt",
+                "--tls-private-key-file=/srv/kubernetes/kube-apiserver/server.key",
+                "--token-auth-file=/srv/kubernetes/kube-apiserver/tokens.csv")) + """
+                    name: kube-apiserver
+                    volumeMounts:
+                    - {mountPath: /usr, name: usr, readOnly: true}
+                    - {mountPath: /ko-app, name: programs}
+                    - {mountPath: /srv/kubernetes/kube-apiserver, name: srvkapi, readOnly: true}
+                  hostNetwork: true
+                  volumes:
+                  - {hostPath: {path: /usr}, name: usr}
+                  - {hostPath: {path: /run/images}, name: programs}
+                  - {hostPath: {path: /srv/kubernetes/kube-apiserver}, name: srvkapi}
+                """;
     }
 
     private static String pod(String name, Stream<String> args) {
         return "apiVersion: v1\nkind: Pod\nmetadata:\n  name: " + name + "\n  namespace: kube-system\nspec:\n  containers:\n"
-                + "  - args:\n" + args.map(arg -> "    - " + arg + "\n").collect(Collectors.joining());
+                + "  - args:\n" + args.map(arg -> "    - " + arg + "\n").collect(Collectors.joining())
+                + "    command:\n    - /go-runner\n    image: " + IMAGE + "\n    imagePullPolicy: Never\n";
     }
 }

@@ -115,17 +115,33 @@ public final class PracticeCluster implements AutoCloseable {
      */
     public static PracticeCluster withEtcd(World world, Settings settings, Optional<Tier> tier, Optional<Path> manager,
                                            String version, Consumer<String> say) throws IOException {
-        PracticeCluster first = formed(world, settings, tier, manager, version, say);
+        PracticeCluster first = formed(world, settings, tier, manager, version, new SimulatedServices(), say);
         if (first.hasFormed || !first.nodes().areReal() || Thread.currentThread().isInterrupted()) {
             return first;
         }
         first.close();
         say.accept("The cluster is made anew");
-        return formed(world, settings, tier, manager, version, say);
+        return formed(world, settings, tier, manager, version, new SimulatedServices(), say);
+    }
+
+    /** Like {@link #withEtcd}, but real kubelets run etcd-manager and kube-apiserver, and there is no second attempt. */
+    public static PracticeCluster withKubernetes(World world, Settings settings, Path manager, Consumer<String> say)
+            throws IOException {
+        return formed(world, settings, Optional.of(Tier.BLOCK), Optional.of(manager), "", new RealServices(), say);
+    }
+
+    /** Boots the nodes and returns at once, so the manager may be a stub that forms no cluster. */
+    public static PracticeCluster withNodes(World world, Programs programs, NodeServices services, Path folder)
+            throws IOException {
+        BlockDisks disks = BlockDisks.open(folder.resolve("disks"));
+        PracticeCluster cluster = open(world, Settings.defaults(), disks,
+                cloud -> new KopsNodes(cloud, world, disks, folder.resolve("nodes"), programs, services), Optional.empty());
+        cluster.closeOnSignal();
+        return cluster;
     }
 
     private static PracticeCluster formed(World world, Settings settings, Optional<Tier> tier, Optional<Path> manager,
-                                          String version, Consumer<String> say) throws IOException {
+                                          String version, NodeServices services, Consumer<String> say) throws IOException {
         EtcdProgram etcd = named(version, manager.isPresent()).orElseThrow(() -> new IOException("etcd "
                 + (version.isEmpty() ? "" : version + " ") + "is not installed: apt-get install etcd-server"));
         Leftovers.clear(temporary(), OWN_FOLDER);
@@ -145,7 +161,7 @@ public final class PracticeCluster implements AutoCloseable {
             say.accept("Tier " + disks.tier().name().toLowerCase(Locale.ROOT) + ": " + disks.tier().claim());
             World first = lacks.isEmpty() ? StateStore.unformed(world, etcd.version()) : world;
             PracticeCluster cluster = open(first, settings, disks, cloud -> lacks.isEmpty()
-                    ? new KopsNodes(cloud, world, (BlockDisks) disks, folder, new Programs(manager.get(), etcd))
+                    ? new KopsNodes(cloud, world, (BlockDisks) disks, folder, new Programs(manager.get(), etcd), services)
                     : new ImitatedNodes(cloud.endpoint(), world, disks, folder, etcd),
                     Optional.of(ownFolder));
             cluster.closeOnSignal();

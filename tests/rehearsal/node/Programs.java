@@ -71,7 +71,7 @@ public record Programs(Path manager, EtcdProgram etcd) {
         }
     }
 
-    private static void take(Path program, Path as) throws IOException {
+    static void take(Path program, Path as) throws IOException {
         try {
             Files.createLink(as, program.toRealPath());
         } catch (IOException otherFileSystem) {

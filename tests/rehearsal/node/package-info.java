@@ -1,5 +1,6 @@
 //SOURCES Addresses.java
 //SOURCES BackupStore.java
+//SOURCES Cgroups.java
 //SOURCES Controller.java
 //SOURCES EtcdClient.java
 //SOURCES EtcdLaunch.java
@@ -19,11 +20,15 @@
 //SOURCES NodeOptions.java
 //SOURCES NodeProgram.java
 //SOURCES NodeScripts.java
+//SOURCES NodeServices.java
 //SOURCES Nodes.java
 //SOURCES PracticeCluster.java
 //SOURCES Programs.java
 //SOURCES Protokube.java
+//SOURCES RealConfiguration.java
+//SOURCES RealServices.java
 //SOURCES Relay.java
+//SOURCES SimulatedServices.java
 //SOURCES UnsignedEc2.java
 //SOURCES VolumeSearch.java
 //SOURCES Writer.java
