@@ -29,9 +29,8 @@ import java.util.regex.Pattern;
 class EtcdManagerRemediesTest extends EtcdManagerNodes {
     private static final int KEYS = 60;
 
-    /** The line that a report ends with names the backup. */
-    private static final String RESTORED =
-            "restore_backup $(echo \"$next\" | grep -o 'restore-backup [^ ]*' | cut -d ' ' -f 2)";
+    /** The report of an export ends with the command that restores the backup. */
+    private static final String RESTORED = "eval \"$next\"";
 
     private static Map<String, String> environment = Map.of();
     private static Path tools;
@@ -200,14 +199,16 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                         "for node in $NODES; do on_node $node end_pods etcd-manager-main; done",
                         "wait_until 300 on_node $A 'grep \"3.5.99.* not supported\""
                                 + " /var/log/etcd.log'",
-                        "cancel_restore $BACKUP 2>&1 | grep 'START NO ETCD'",
+                        "cancel_restore $BACKUP 2>&1 | grep 'DO NOT START ETCD'",
                         "./jbang snapshot-all --quiet --set moved-away",
                         export("moved-away"),
                         RESTORED,
+                        "for node in $NODES; do on_node $node pgrep -x kube-apiserver || exit;"
+                                + " done",
                         "on_node $A etcdctl get --print-value-only --prefix"
                                 + " /registry/namespaces/");
         assertEquals("after-the-backup\nsaved", said);
-        typed("start_api_servers $NODES", "wait_until 300 same_data $NODES");
+        typed("wait_until 300 same_data $NODES");
     }
 
     @Test
@@ -281,6 +282,6 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                 + set
                 + " --etcd main --export \"$BACKUPS\" --yes --report \"$REPORT\" || [ $? = 20 ];"
                 + " until next=$(jq -r '.next[0]' \"$REPORT\") && echo \"$next\" | grep"
-                + " restore-backup; do eval \"$next\" || break; done";
+                + " restore_backup; do eval \"$next\" || break; done";
     }
 }

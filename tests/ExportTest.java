@@ -386,16 +386,23 @@ class ExportTest {
                 ran.mustEnd("done", 0);
                 assertEquals(List.of("done", "done"), ran.statuses());
                 assertEquals(2, written(cloud), ran.shown());
-                String store = StateStore.backups(Worlds.CLUSTER, "main");
                 String name = ran.json().at("/exports/0/backup").asText();
-                assertEquals(
-                        "etcd-manager-ctl --backup-store=" + store + " restore-backup " + name,
-                        ran.next().get(0));
+                assertEquals(restoreLine(cloud, "main", name), ran.next().get(0));
                 cloud.policy("");
                 String seen = tool.verify("--state-store", StateStore.URL).out();
                 assertTrue(seen.contains("holds 2 backups, the newest is " + name), seen);
             }
         }
+    }
+
+    private static String restoreLine(Cloud cloud, String etcd, String backup) {
+        return "AWS_ENDPOINT_URL=%s %sKOPS_CLUSTER_NAME=%s sh runbooks/commands.sh restore_backup %s %s"
+                .formatted(
+                        cloud.endpoint(),
+                        etcd.equals("main") ? "" : "ETCD=" + etcd + " ",
+                        Worlds.CLUSTER,
+                        backup,
+                        StateStore.backups(Worlds.CLUSTER, etcd));
     }
 
     /** The newest backup can hold more than every volume that is left. */
@@ -440,12 +447,11 @@ class ExportTest {
                 Harness.Ran export = tool.inspect(RestoreFixture.with(look, "--export", to));
                 assertEquals(List.of("BACKUP_NEWER"), export.warnings(), export.shown());
                 // Whoever pasted the line of the older one would lose the last write.
-                String store = StateStore.backups(Worlds.CLUSTER, etcd);
-                String restore = "etcd-manager-ctl --backup-store=" + store + " restore-backup ";
-                assertEquals(List.of(restore + after), export.next(), export.shown());
+                String restore = restoreLine(cloud, etcd, after);
+                assertEquals(List.of(restore), export.next(), export.shown());
                 String[] toStore = RestoreFixture.with(look, "--export", StateStore.URL);
                 Harness.Ran plan = tool.inspect(toStore).mustEnd("planned", 0);
-                assertEquals(restore + after, plan.next().get(0), plan.shown());
+                assertEquals(restore, plan.next().get(0), plan.shown());
             }
             // A cluster that was made anew has no key of the old one, and the newest backup.
             byte[] empty = Base64.getMimeDecoder().decode(StateStore.BACKUP);

@@ -409,6 +409,11 @@ public abstract class OpsCommand extends ReportingCommand {
         return commandWords(List.of(words)) + aws.whereAgain(otherRegion, otherProfile);
     }
 
+    /** The command line that runs a function of {@code runbooks/commands.sh} for one etcd cluster. */
+    protected final String nodeCommandLine(String cluster, String etcd, String... function) {
+        return new StepLines(aws, console().env(), cluster).onNodes(List.of(function), List.of(etcd));
+    }
+
     private String commandWords(List<String> all) {
         return (launcher().command(all.get(0)) + " " + CommandWords.quoted(all.subList(1, all.size()))).strip()
                 + aws.versionAgain();

@@ -19,22 +19,22 @@ record StepLines(AwsOptions aws, Map<String, String> env, String cluster) {
                     + ", "
                     + String.join(": ", step.words().subList(1, step.words().size()));
         }
-        return onNodes(step);
+        return onNodes(step.words(), step.etcds());
     }
 
     /**
      * One line that any shell takes, and that says itself which account, cluster and etcd it means.
      */
-    private String onNodes(Step step) {
+    String onNodes(List<String> function, List<String> etcds) {
         Map<String, String> variables = new TreeMap<>(aws.asVariables());
         variables.put("KOPS_CLUSTER_NAME", cluster);
-        if (!step.etcds().isEmpty() && !step.etcds().equals(List.of("main"))) {
-            variables.put("ETCD", String.join(" ", step.etcds()));
+        if (!etcds.isEmpty() && !etcds.equals(List.of("main"))) {
+            variables.put("ETCD", String.join(" ", etcds));
         }
         List<String> words = new ArrayList<>();
         variables.forEach((name, value) -> words.add(name + "=" + CommandWords.quoted(value)));
         words.add("sh " + CommandWords.quoted(Launcher.pathOf("runbooks/commands.sh", env)));
-        words.add(CommandWords.quoted(step.words()));
+        words.add(CommandWords.quoted(function));
         return String.join(" ", words);
     }
 }

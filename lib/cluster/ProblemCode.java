@@ -169,7 +169,7 @@ public enum ProblemCode implements ReportCode {
             "inspect the snapshots of one etcd cluster together, each member once"),
     EXPORT_BEHIND("the backup lacks entries that the log of the member has",
             "name an etcd of the same minor version, which reads the log: --replay-with FILE"),
-    BACKUP_NEWER("etcd-manager's newest backup holds more than the newest volume", "restore that backup: etcd-manager-ctl restore-backup NAME"),
+    BACKUP_NEWER("etcd-manager's newest backup holds more than the newest volume", "restore that backup: sh runbooks/commands.sh restore_backup NAME"),
     BACKUP_DAMAGED("etcd-manager's newest backup cannot be restored",
             "restore an older one: etcd-manager-ctl list-backups; look at the log of etcd-manager for the reason"),
     EXPORT_FAILED("the backup could not be written", "see how much of the disk is free: the database is there three times for a moment"),

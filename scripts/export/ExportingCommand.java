@@ -219,7 +219,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                 "df -h " + CommandWords.quoted(places));
     }
 
-    private static Problem newer(FoundCopy backup, ExportChoice choice) {
+    private Problem newer(FoundCopy backup, ExportChoice choice) {
         FoundCopy copy = choice.newest().get(backup.etcd()).copy();
         String why =
                 "it goes on to revision "
@@ -230,7 +230,11 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                         + copy.copy().revision();
         String url = backup.in().resource();
         return new Problem(
-                ProblemCode.BACKUP_NEWER.word(), Problem.Severity.WARNING, url, why, restore(url));
+                ProblemCode.BACKUP_NEWER.word(),
+                Problem.Severity.WARNING,
+                url,
+                why,
+                restore(backup));
     }
 
     private Outcome toFolder(ExportChoice choice) throws IOException {
@@ -257,11 +261,11 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                                 + name;
                 if (choice.newerBackups().containsKey(copy.etcd())) {
                     // The older one would give up the writes in between.
-                    report().next(restore(choice.newerBackups().get(copy.etcd()).in().resource()));
+                    report().next(restore(choice.newerBackups().get(copy.etcd())));
                 } else {
                     String from = CommandWords.quoted(store.resolve(name).toString());
                     report().next("aws s3 cp --recursive " + from + " " + there);
-                    report().next(restore(there));
+                    report().next(restore(copy.etcd(), there));
                 }
             }
         }
@@ -300,7 +304,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
         PlanExecution execution = new PlanExecution(report(), now, changes, this::say);
         plan.check(now, sameCommand(List.of()));
         if (!plan.isYes()) {
-            choice.newerBackups().values().forEach(b -> report().next(restore(b.in().resource())));
+            choice.newerBackups().values().forEach(b -> report().next(restore(b)));
             report().next(sameCommand(PlanOptions.agreeingTo(now)));
             return Outcome.PLANNED;
         }
@@ -329,7 +333,10 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                 told(exported);
                 FoundCopy newer = choice.newerBackups().get(exported.from().etcd());
                 String own = exported.store() + "/" + exported.name();
-                report().next(restore(newer == null ? own : newer.in().resource()));
+                report().next(
+                                newer == null
+                                        ? restore(exported.from().etcd(), own)
+                                        : restore(newer));
             }
         }
         return outcome();
@@ -383,14 +390,19 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     }
 
     /**
+     * restore_backup checks that the nodes can read the backup. etcd-manager-ctl does not.
+     *
      * @param url of a backup
      */
-    private static String restore(String url) {
+    private String restore(String etcd, String url) {
         int name = url.lastIndexOf('/') + 1;
-        return "etcd-manager-ctl --backup-store="
-                + url.substring(0, name - 1)
-                + " restore-backup "
-                + url.substring(name);
+        String store = url.substring(0, name - 1);
+        return nodeCommandLine(
+                exportedCluster(), etcd, "restore_backup", url.substring(name), store);
+    }
+
+    private String restore(FoundCopy backup) {
+        return restore(backup.etcd(), backup.in().resource());
     }
 
     private void told(Exported exported) {
