@@ -315,8 +315,8 @@ check_quorum() ( # node...
 
 wait_for_leader() { # node...
     wait_until 300 has_leader "$@" && return
-    echo "Do not issue restore-backup, even if the log asks for it. Read the log of each node, for example:" >&2
-    echo "  ETCD=${ETCD:-main} sh runbooks/commands.sh on_node $1 log_here" >&2
+    for node; do echo "The log of $node ends with:" && on_node "$node" log_here 3; done >&2
+    echo "${ETCD:-main} has no leader. Do not issue restore-backup, even if the log asks for it. See runbooks/quorum-lost.md, step 2" >&2
     return 1
 }
 

@@ -253,9 +253,7 @@ stop_here() ( # volume...
     check_manifest "etcd-$ETCD" && find_runtime || exit
     name=$(node_name)
     without_kubelet remove_pods || exit
-    for volume; do
-        within 30 unmount_volume "$volume" 2>/dev/null || unmount_volume "$volume" || exit
-    done
+    for volume; do release_volume "$volume" || exit; done
     left=$(pod_processes kube-apiserver && pod_processes "etcd-manager-$ETCD") || exit
     [ -z "$left" ] || fail "etcd $ETCD or the API server is still running, as process" $left || exit
     echo "$name: etcd $ETCD and the API server are stopped"
@@ -268,16 +266,28 @@ remove_pods() {
 
 # A container that was started after the mount keeps a copy of the mount, and EC2 then never detaches the volume. The etcd-manager
 # of another etcd cluster is such a container, so it is restarted.
-unmount_volume() { # volume
-    folder=$(sed -n "s|^[^ ]* \(/mnt/[^ ]*master-$1\) .*|\1|p" /proc/mounts)
-    [ -z "$folder" ] || umount "$folder" || fail "cannot unmount $1" || return
+release_volume() { # volume
+    within 30 unmount_volume "$1" 2>/dev/null || unmount_volume "$1" ||
+        fail "$1 is in use, and cannot be unmounted" || return
     for other in main events cilium leases; do
         for pid in $(pod_processes "etcd-manager-$other"); do
             ! grep -qs "/master-$1 " "/proc/$pid/mounts" || end_pods "etcd-manager-$other" >/dev/null || return
         done
     done
-    holders=$(grep -ls "/master-$1 " /proc/[0-9]*/mounts | cut -d / -f 3)
-    [ -z "$holders" ] || fail "$1 is still mounted by process" $holders
+    within 10 is_released "$1" || fail "$1 is still mounted by process $(mount_holders "$1" | xargs)"
+}
+
+unmount_volume() { # volume
+    folder=$(sed -n "s|^[^ ]* \(/mnt/[^ ]*master-$1\) .*|\1|p" /proc/mounts)
+    [ -z "$folder" ] || umount "$folder"
+}
+
+mount_holders() { # volume
+    grep -ls "/master-$1 " /proc/[0-9]*/mounts | cut -d / -f 3
+}
+
+is_released() { # volume
+    [ -z "$(mount_holders "$1")" ]
 }
 
 # Starts a pod and waits for its process. For etcd this is etcd-manager, which may then wait for a volume. etcd-manager looks for its

@@ -396,7 +396,7 @@ class ExportTest {
     }
 
     private static String restoreLine(Cloud cloud, String etcd, String backup) {
-        return "AWS_ENDPOINT_URL=%s %sKOPS_CLUSTER_NAME=%s sh runbooks/commands.sh restore_backup %s %s"
+        return "AWS_ENDPOINT_URL=%s AWS_REGION=eu-central-1 %sKOPS_CLUSTER_NAME=%s sh runbooks/commands.sh restore_backup %s %s"
                 .formatted(
                         cloud.endpoint(),
                         etcd.equals("main") ? "" : "ETCD=" + etcd + " ",

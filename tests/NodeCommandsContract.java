@@ -160,10 +160,7 @@ abstract class NodeCommandsContract {
     void a_volume_that_is_still_in_use_is_reported() throws Exception {
         node.output("unshare -m sleep 6001 >/dev/null 2>&1 </dev/null & :");
         try {
-            // The holder never lets go, so the pauses between the attempts are left out.
-            assertFails(
-                    "sleep() { command sleep 0.2; }; stop_here vol-main",
-                    "vol-main is still mounted by process");
+            assertFails("stop_here vol-main", "vol-main is still mounted by process");
         } finally {
             node.output("pkill -f '^sleep 6001'");
         }

@@ -1,6 +1,7 @@
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -9,11 +10,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import practice.Cloud;
+import practice.CommandRunner;
+import practice.World;
+import practice.Worlds;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -238,6 +245,27 @@ class RunbookSafetyTest {
         assertEquals("", shell.calls());
     }
 
+    /** The real AWS CLI evaluates the queries. Only the node of member a holds a volume. */
+    @ParameterizedTest
+    @CsvSource({"a, 1", "b, 0"})
+    void the_quorum_is_counted_from_the_tags_and_the_attachments(String member, int code)
+            throws Exception {
+        assumeTrue(PracticeFixture.isInstalled("aws"), "aws is not installed");
+        World world = Worlds.named("two-volumes-gone");
+        try (Cloud cloud = Cloud.start(world)) {
+            Processes.Ended ended =
+                    Processes.run(
+                            Checkout.root(),
+                            new CommandRunner(cloud, world, Map.of()).settings(),
+                            "sh",
+                            "runbooks/commands.sh",
+                            "check_quorum",
+                            Worlds.instanceId(Worlds.CLUSTER, member));
+            assertEquals(code, ended.code(), ended.err());
+            assertEquals(code == 1, ended.err().startsWith("main needs 2 of 3"), ended.err());
+        }
+    }
+
     @Test
     void one_node_is_enough_next_to_another_that_holds_a_volume() throws Exception {
         Files.writeString(folder.resolve("volume-of-i-3"), "vol-3\n");
@@ -257,7 +285,22 @@ class RunbookSafetyTest {
         nodesFirst("*answers_read) exit 1");
         Processes.Ended ended = sh("wait_until() { shift && \"$@\"; }; start_quorum i-1 i-2");
         assertEquals(1, ended.code());
-        assertTrue(ended.err().endsWith("on_node i-1 log_here\n"), ended.err());
+        assertTrue(ended.err().endsWith("quorum-lost.md, step 2\n"), ended.err());
+        assertTrue(shell.calls().contains("i-2 log_here"), shell.calls());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bash -c", "zsh -fc"})
+    void the_commands_print_the_same_in_every_shell(String other) throws Exception {
+        assumeTrue(PracticeFixture.isInstalled(other.split(" ")[0]), other + " is not installed");
+        String line =
+                """
+                check_access $(nodes); save_members i-1; rm "$EVIDENCE"/i-*; start_quorum i-1
+                start_quorum i-1 i-2; has_leader i-3 i-3; restart_api_servers i-1; cancel_restore B
+                export BACKUP_OF=3.6.6 KOPS=1.35.0; restore_backup B; echo $?
+                """;
+        nodesFirst("i-3*answers_read) echo 'no etcd runs' >&2 && exit 1");
+        assertEquals(sh(line), shell.run(other, line));
     }
 
     @Test
