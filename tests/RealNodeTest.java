@@ -60,9 +60,14 @@ class RealNodeTest extends NodeCommandsContract {
                 "echo \"until [ -e /run/go-on ]; do sleep 0.2; done; cp $ASIDE/* $MANIFESTS\""
                         + " >/run/nodeup && systemctl start --no-block kops-configuration");
         node.await("systemctl is-active kops-configuration | grep activating");
-        // nodeup goes on when the command first waits, or else after the command.
+        // nodeup goes on as soon as the command waits, for nodeup or for the kubelet.
         Processes.Ended ended =
-                node.run("sleep() { touch /run/go-on; command sleep \"$@\"; }; stop_here");
+                node.run(
+                        """
+                        sleep() { touch /run/go-on; command sleep "$@"; }
+                        systemctl() { [ $1 != start ] || touch /run/go-on; command systemctl "$@"; }
+                        stop_here
+                        """);
         node.output("touch /run/go-on");
         node.await("systemctl is-active kops-configuration | grep inactive && rm /run/nodeup");
         assertEquals(0, ended.code(), ended.err());
