@@ -138,8 +138,9 @@ class InspectSnapshotTest {
                     assertEquals(List.of("" + budget), ran.texts("snapshots", "blocks_read").stream().distinct().toList());
                     spent += budget * images.size();
                 }
-                assertEquals(spent, cloud.journal().stream()
-                        .filter(call -> call.toString().contains("GetSnapshotBlock")).count());
+                // A read-ahead takes its part of the budget first, and is cancelled if the command ends before it is sent.
+                long calls = cloud.journal().stream().filter(call -> call.toString().contains("GetSnapshotBlock")).count();
+                assertTrue(calls > 0 && calls <= spent, calls + " calls for a budget of " + spent);
             }
         }
     }
