@@ -1,40 +1,29 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Print a completion script for bash or zsh, which completes ./jbang with commands and options.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=Completion.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
-//SOURCES ../scripts/CopySnapshots.java
-//SOURCES ../scripts/FixTags.java
-//SOURCES ../scripts/GameDay.java
-//SOURCES ../scripts/InspectSnapshot.java
-//SOURCES ../scripts/PracticeCloud.java
-//SOURCES ../scripts/PruneSnapshots.java
-//SOURCES ../scripts/RestoreVolume.java
-//SOURCES ../scripts/Scheduled.java
-//SOURCES ../scripts/SnapshotAll.java
-//SOURCES ../scripts/VerifyQuorumVolumes.java
-//SOURCES ../scripts/VerifySnapshots.java
+//SOURCES CopySnapshots.java
+//SOURCES FixTags.java
+//SOURCES GameDay.java
+//SOURCES InspectSnapshot.java
+//SOURCES PracticeCloud.java
+//SOURCES PruneSnapshots.java
+//SOURCES RestoreVolume.java
+//SOURCES Scheduled.java
+//SOURCES SnapshotAll.java
+//SOURCES VerifyQuorumVolumes.java
+//SOURCES VerifySnapshots.java
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES retention/package-info.java
-//SOURCES copies/package-info.java
-//SOURCES export/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/cli/package-info.java
-//SOURCES ../lib/store/package-info.java
-//SOURCES ../lib/image/package-info.java
-//SOURCES ../lib/direct/package-info.java
-//SOURCES schedule/package-info.java
-//SOURCES ../tests/rehearsal/disk/package-info.java
-//SOURCES ../tests/rehearsal/iam/package-info.java
-//SOURCES ../tests/rehearsal/s3/package-info.java
-//SOURCES ../tests/rehearsal/practice/package-info.java
-//SOURCES ../tests/rehearsal/node/package-info.java
-//SOURCES ../tests/rehearsal/gameday/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
+
+package scripts;
 
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -45,11 +34,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import report.Console;
-import report.Typed;
+import command.Typed;
 
 /**
- * Prints what a shell needs to complete our command lines. It reads the commands' own options. `./jbang` has
- * the text ready in lib/launcher/completion.sh, since a shell that starts cannot wait for a build.
+ * Prints what a shell needs to complete our command lines. It reads the commands' own options. `./jbang` saves
+ * the text when it builds the commands, so that a new shell does not wait for a JVM.
  */
 @Command(name = "completion", mixinStandardHelpOptions = true, version = "etcd-ops",
         description = {"Print a completion script for bash or zsh, which completes ./jbang with commands and options.",

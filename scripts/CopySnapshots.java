@@ -1,18 +1,19 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Copy a set of snapshots into another region or account, to be restored there. Shows a plan; changes only with --yes.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=CopySnapshots.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/command/package-info.java
+//SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/steps/package-info.java
 //SOURCES copies/package-info.java
-//SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/report/package-info.java
-//SOURCES ../lib/cli/package-info.java
-//SOURCES ../lib/store/package-info.java
+
+package scripts;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,13 +23,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-import ec2.Connection;
+import aws.Connection;
 import ec2.Ec2Queries;
 import ec2.Lookout;
-import ec2.SnapshotCopier;
-import cli.PlannedCommand;
-import cli.TextForm;
-import copies.CopyPlan;
+import scripts.copies.SnapshotCopier;
+import command.PlannedCommand;
+import command.TextForm;
+import scripts.copies.CopyPlan;
 import cluster.Facts;
 import cluster.Snapshot;
 import picocli.CommandLine.Command;

@@ -1,19 +1,19 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Bring the tags of etcd volumes back to what their readers look for. Shows a plan; changes only with --yes.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=FixTags.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/cli/package-info.java
-//SOURCES ../lib/store/package-info.java
 //SOURCES ../lib/image/package-info.java
-//SOURCES ../lib/direct/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
+
+package scripts;
 
 import java.util.List;
 import java.util.Map;
@@ -25,11 +25,11 @@ import java.util.function.Function;
 import ec2.Ec2Writer;
 import ec2.Lookout;
 import ec2.TagChanger;
-import cli.PlannedCommand;
-import cli.TextForm;
+import command.PlannedCommand;
+import command.TextForm;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import direct.Inspection;
+import image.Inspection;
 import cluster.Facts;
 import cluster.Volume;
 import restore.Proposal;
@@ -44,7 +44,7 @@ import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
 import report.CommandWords;
-import report.Names;
+import command.Names;
 import report.Outcome;
 import cluster.Clusters;
 

@@ -1,19 +1,25 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Rehearse an incident on this machine: lose quorum, verify, restore, prove what came back. No AWS at all.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=GameDay.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/command/package-info.java
+//SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/etcd/package-info.java
+//SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
 //SOURCES ../tests/rehearsal/disk/package-info.java
-//SOURCES ../tests/rehearsal/iam/package-info.java
-//SOURCES ../tests/rehearsal/s3/package-info.java
-//SOURCES ../tests/rehearsal/practice/package-info.java
-//SOURCES etcd/package-info.java
-//SOURCES ../tests/rehearsal/node/package-info.java
 //SOURCES ../tests/rehearsal/gameday/package-info.java
+//SOURCES ../tests/rehearsal/iam/package-info.java
+//SOURCES ../tests/rehearsal/node/package-info.java
+//SOURCES ../tests/rehearsal/practice/package-info.java
+//SOURCES ../tests/rehearsal/s3/package-info.java
+
+package scripts;
 
 import java.io.IOException;
 import java.io.PrintStream;
@@ -38,7 +44,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import report.Foreseen;
 import report.Outcome;
-import report.ReportingCommand;
+import command.ReportingCommand;
 
 /** Hurts a practice cluster, types the commands an operator would type, and proves what they brought back. */
 @Command(name = "game-day",

@@ -1,22 +1,24 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Prove from the blocks of snapshots that they bring an etcd quorum back, and make a backup of what is left.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=InspectSnapshot.java
 //RUNTIME_OPTIONS -Xmx512m
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/cli/package-info.java
+//SOURCES ../lib/etcd/package-info.java
 //SOURCES ../lib/image/package-info.java
-//SOURCES ../lib/direct/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
-//SOURCES etcd/package-info.java
 //SOURCES export/package-info.java
+//SOURCES inspect/package-info.java
 //SOURCES proof/package-info.java
+
+package scripts;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -34,23 +36,23 @@ import java.util.stream.Stream;
 
 import image.Image;
 import image.ImageFile;
-import image.ImageForm;
-import cli.ClusterOptions;
-import cli.TextForm;
+import scripts.inspect.ImageForm;
+import command.ClusterOptions;
+import command.TextForm;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import direct.SnapshotReader;
+import image.SnapshotReader;
 import image.Member.Health;
 import image.MemberReader;
 import etcd.PrivateFolder;
-import export.ExportingCommand;
-import export.Ranking;
-import export.Ranking.Unserved;
+import scripts.export.ExportingCommand;
+import scripts.export.Ranking;
+import scripts.export.Ranking.Unserved;
 import cluster.Snapshot;
 import image.Inspected;
 import image.InspectionReport;
 import image.Judged;
 import report.JudgementPage;
-import report.Logs;
+import scripts.inspect.Logs;
 import report.Tone;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -59,12 +61,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import cluster.Problem;
 import cluster.ProblemCode;
-import proof.StartOptions;
+import scripts.proof.StartOptions;
 import report.Block;
 import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
-import report.ReportingCommand.PageOptions;
+import command.ReportingCommand.PageOptions;
 import cluster.SnapshotRecord;
 import sets.SnapshotSet;
 import sets.SnapshotSets;

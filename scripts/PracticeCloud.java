@@ -1,18 +1,19 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION An EC2 endpoint on loopback to try everything against; runs until stopped, or for one command.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=PracticeCloud.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/etcd/package-info.java
+//SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/sets/package-info.java
 //SOURCES ../tests/rehearsal/disk/package-info.java
 //SOURCES ../tests/rehearsal/iam/package-info.java
-//SOURCES ../tests/rehearsal/s3/package-info.java
-//SOURCES ../tests/rehearsal/practice/package-info.java
-//SOURCES etcd/package-info.java
 //SOURCES ../tests/rehearsal/node/package-info.java
+//SOURCES ../tests/rehearsal/practice/package-info.java
+//SOURCES ../tests/rehearsal/s3/package-info.java
+
+package scripts;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,18 +1,20 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Delete sets of snapshots that a policy does not keep, each as a whole. Shows a plan; changes only with --yes.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=PruneSnapshots.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES retention/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/cli/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES retention/package-info.java
+
+package scripts;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -27,13 +29,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import ec2.AwsFailure;
+import aws.AwsFailure;
 import ec2.Ec2Writer;
 import ec2.Lookout;
-import ec2.SnapshotPruner;
-import cli.PlanExecution.Guard;
-import cli.PlannedCommand;
-import cli.TextForm;
+import scripts.retention.SnapshotPruner;
+import command.PlanExecution.Guard;
+import command.PlannedCommand;
+import command.TextForm;
 import cluster.Facts;
 import cluster.Snapshot;
 import cluster.Volume;
@@ -49,7 +51,7 @@ import cluster.ProblemCode;
 import report.Foreseen;
 import report.Outcome;
 import restore.Proposal;
-import retention.Retention;
+import scripts.retention.Retention;
 import store.BackupStores;
 import cluster.Clusters;
 

@@ -1,19 +1,21 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Make etcd volumes from a set of snapshots, retire the old, tag the new. Shows a plan; changes only with --yes.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=RestoreVolume.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/cli/package-info.java
-//SOURCES ../lib/store/package-info.java
 //SOURCES ../lib/image/package-info.java
-//SOURCES ../lib/direct/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
+//SOURCES ../lib/store/package-info.java
+//SOURCES volumes/package-info.java
+
+package scripts;
 
 import java.time.Duration;
 import java.util.List;
@@ -27,10 +29,10 @@ import cluster.Restores;
 import ec2.Ec2Writer;
 import ec2.Lookout;
 import ec2.TagChanger;
-import ec2.VolumeMaker;
-import cli.PlannedCommand;
-import cli.TextForm;
-import direct.Inspection;
+import scripts.volumes.VolumeMaker;
+import command.PlannedCommand;
+import command.TextForm;
+import image.Inspection;
 import cluster.Facts;
 import cluster.Snapshot;
 import picocli.CommandLine.Command;

@@ -1,28 +1,24 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Pack and print what takes, judges and prunes sets on a schedule, in AWS Lambda or elsewhere. Restores nothing.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=Scheduled.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //JAVAC_OPTIONS --release 17
 //SOURCES PruneSnapshots.java
 //SOURCES SnapshotAll.java
 //SOURCES VerifyQuorumVolumes.java
 //SOURCES VerifySnapshots.java
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES retention/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/cli/package-info.java
-//SOURCES ../lib/store/package-info.java
-//SOURCES ../lib/image/package-info.java
-//SOURCES ../lib/direct/package-info.java
-//SOURCES etcd/package-info.java
-//SOURCES proof/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
 //SOURCES schedule/package-info.java
+
+package scripts;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,7 +41,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import cli.TextForm;
+import command.TextForm;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -55,12 +51,12 @@ import report.CommandWords;
 import report.Console;
 import report.Launcher;
 import report.Outcome;
-import report.ReportingCommand;
-import report.Typed;
-import schedule.AgeMetric;
-import schedule.Job;
-import schedule.Stack;
-import schedule.Zip;
+import command.ReportingCommand;
+import command.Typed;
+import scripts.schedule.AgeMetric;
+import scripts.schedule.Job;
+import scripts.schedule.Stack;
+import scripts.schedule.Zip;
 
 /** Prints what an engine needs to run the commands on a schedule. In AWS Lambda, the same class runs them. */
 @Command(name = "scheduled", mixinStandardHelpOptions = true, version = "etcd-ops", sortOptions = false,
@@ -118,7 +114,7 @@ public final class Scheduled implements Callable<Integer> {
         this(Console.system());
     }
 
-    Scheduled(Console console) {
+    public Scheduled(Console console) {
         this.console = console;
     }
 

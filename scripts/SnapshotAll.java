@@ -1,17 +1,20 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Snapshot every etcd volume of one or all kops clusters as one labelled set. Only adds, never deletes.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=SnapshotAll.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/cli/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES snapshots/package-info.java
+
+package scripts;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,13 +25,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import ec2.Admission;
-import ec2.AwsFailure;
+import aws.AwsFailure;
 import ec2.Ec2Writer;
-import ec2.SnapshotTaker.SnapshotStep;
-import ec2.SnapshotTaker;
-import cli.ClusterOptions;
-import cli.OpsCommand;
-import cli.TextForm;
+import scripts.snapshots.SnapshotTaker.SnapshotStep;
+import scripts.snapshots.SnapshotTaker;
+import command.ClusterOptions;
+import command.OpsCommand;
+import command.TextForm;
 import cluster.Snapshot;
 import cluster.EtcdCluster;
 import cluster.Facts;

@@ -1,19 +1,20 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Judge, per etcd cluster, whether its EBS volumes can form a quorum, and why not. Changes nothing.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=VerifyQuorumVolumes.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/cli/package-info.java
-//SOURCES ../lib/store/package-info.java
 //SOURCES ../lib/image/package-info.java
-//SOURCES ../lib/direct/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
+//SOURCES ../lib/store/package-info.java
+
+package scripts;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -26,13 +27,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import ec2.Connection;
+import aws.Connection;
 import store.BackupFindings;
 import store.BackupStore;
-import cli.ClusterOptions;
-import cli.OpsCommand;
-import cli.TextForm;
-import direct.Inspection;
+import command.ClusterOptions;
+import command.OpsCommand;
+import command.TextForm;
+import image.Inspection;
 import cluster.Facts;
 import cluster.Volume;
 import cluster.EtcdCluster;
@@ -46,7 +47,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import report.Foreseen;
 import report.Outcome;
-import report.ReportingCommand.PageOptions;
+import command.ReportingCommand.PageOptions;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import store.BackupStores;

@@ -1,21 +1,23 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Judge, per etcd cluster, whether a fresh set of snapshots could bring its quorum back. Changes nothing.
 //JAVA 17+
-//MAIN report.Start
-//FILES etcd-ops-command=VerifySnapshots.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/cli/package-info.java
+//SOURCES ../lib/etcd/package-info.java
 //SOURCES ../lib/image/package-info.java
-//SOURCES ../lib/direct/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
-//SOURCES etcd/package-info.java
+//SOURCES metrics/package-info.java
 //SOURCES proof/package-info.java
+
+package scripts;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,14 +33,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-import ec2.KeyStates;
-import cli.ClusterOptions;
-import cli.OpsCommand;
-import cli.TextForm;
+import aws.KeyStates;
+import command.ClusterOptions;
+import command.OpsCommand;
+import command.TextForm;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import direct.Inspection;
-import direct.SnapshotReader;
+import image.Inspection;
+import image.SnapshotReader;
 import image.Judged;
 import cluster.Snapshot;
 import cluster.EtcdCluster;
@@ -50,19 +52,19 @@ import etcd.PrivateFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import proof.EtcdPrograms.EtcdOptions;
-import proof.StartOptions;
-import proof.Workplace;
+import scripts.proof.EtcdPrograms.EtcdOptions;
+import scripts.proof.StartOptions;
+import scripts.proof.Workplace;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
-import report.OutputFile;
+import command.OutputFile;
 import sets.Freshness;
 import sets.SetFindings;
-import sets.SetMetrics;
+import scripts.metrics.SetMetrics;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import store.BackupStores;

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import sets.SnapshotPlan;
+import aws.AwsFailure;
 
 /**
  * Lets one cluster after another through to EC2, and each as a whole: EC2 refuses more than 100 pending snapshots in a region,
@@ -14,7 +15,7 @@ import sets.SnapshotPlan;
  * @param told is told when a cluster must wait
  */
 public record Admission(Ec2Queries queries, BooleanSupplier isLate, Consumer<String> told) {
-    static final Duration PAUSE = Duration.ofSeconds(2);
+    public static final Duration PAUSE = Duration.ofSeconds(2);
 
     /**
      * Waits until EC2 takes the whole plan.

@@ -24,7 +24,7 @@ import cluster.Facts;
 import cluster.Instance;
 import cluster.Snapshot;
 import cluster.Volume;
-import report.Stop;
+import process.Stop;
 
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.ec2.Ec2Client;
@@ -41,6 +41,9 @@ import cluster.EtcdTag;
 import cluster.LiveTags;
 import cluster.OwnTags;
 import cluster.SnapshotRecord;
+import aws.AwsFailure;
+import aws.Connection;
+import aws.Pages;
 
 /** The one class that reads EC2. Every list is read to its last page. */
 public final class Ec2Queries {
@@ -63,7 +66,7 @@ public final class Ec2Queries {
         region = connection.region();
     }
 
-    Stop stop() {
+    public Stop stop() {
         return connection.stop();
     }
 
@@ -211,12 +214,12 @@ public final class Ec2Queries {
     }
 
     /** Those of the volumes that EC2 shows. A filter is used, since naming an id that is gone fails. */
-    List<Volume> volumes(Collection<String> ids) {
+    public List<Volume> volumes(Collection<String> ids) {
         return inBatches(ids, batch -> volumes("describing " + String.join(", ", batch), filter("volume-id", batch)));
     }
 
     /** The volumes that were made from one of these snapshots. */
-    List<Volume> volumesFrom(Collection<String> snapshots) {
+    public List<Volume> volumesFrom(Collection<String> snapshots) {
         return inBatches(snapshots, batch -> volumes("looking for volumes made from " + String.join(", ", batch),
                 filter("snapshot-id", batch)));
     }
@@ -266,7 +269,7 @@ public final class Ec2Queries {
         return reply.availabilityZones().stream().map(z -> text(z.zoneName())).sorted().toList();
     }
 
-    Map<String, Instance> instances(Collection<String> ids) {
+    public Map<String, Instance> instances(Collection<String> ids) {
         String doing = "describing instances of " + region;
         List<Instance> found = inBatches(ids, batch -> instances(doing, filter("instance-id", batch)));
         return byId(found, Instance::id);
@@ -408,7 +411,7 @@ public final class Ec2Queries {
     }
 
     /** Those of these snapshots that nobody may delete yet. */
-    List<String> lockedOf(List<String> snapshots) {
+    public List<String> lockedOf(List<String> snapshots) {
         return inBatches(snapshots, batch -> {
             String doing = "describing the locks of " + String.join(", ", batch);
             return locked(connection.ask(doing, () -> ec2.describeLockedSnapshots(r -> r.snapshotIds(batch))));

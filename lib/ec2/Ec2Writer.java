@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import cluster.Snapshot;
-import report.Stop;
+import process.Stop;
 import restore.VolumeSpec;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.CreateSnapshotsRequest;
@@ -24,6 +24,8 @@ import software.amazon.awssdk.services.ec2.model.SnapshotInfo;
 import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.TagSpecification;
 import cluster.SnapshotRecord;
+import aws.AwsFailure;
+import aws.Connection;
 
 /**
  * The one class that changes anything in EC2. Each method is one API call, made once: whoever repeats it must look first
@@ -40,12 +42,12 @@ public final class Ec2Writer {
         pace = new Pace(connection.stop());
     }
 
-    Stop stop() {
+    public Stop stop() {
         return connection.stop();
     }
 
     /** All volumes of an instance at one instant, but for its boot volume and those named. */
-    List<Snapshot> createSnapshots(
+    public List<Snapshot> createSnapshots(
             String instance, List<String> excluded, boolean copyTags, String description, Map<String, String> tags) {
         InstanceSpecification volumes = InstanceSpecification.builder().instanceId(instance).excludeBootVolume(true)
                 .excludeDataVolumeIds(excluded.isEmpty() ? null : excluded).build();
@@ -56,7 +58,7 @@ public final class Ec2Writer {
                 () -> ec2.createSnapshots(request).snapshots().stream().map(Ec2Writer::snapshot).toList());
     }
 
-    Snapshot createSnapshot(String volume, String description, Map<String, String> tags) {
+    public Snapshot createSnapshot(String volume, String description, Map<String, String> tags) {
         return made("snapshotting " + volume, () -> {
             var s = ec2.createSnapshot(r -> r.volumeId(volume).description(description).tagSpecifications(onSnapshot(tags)));
             return new Snapshot(present(s.snapshotId(), "snapshotId"), text(s.volumeId()), text(s.stateAsString()),
@@ -72,7 +74,7 @@ public final class Ec2Writer {
      * @param key     without it the key that the account uses in this region
      * @param minutes in which EC2 must complete the copy; 0 leaves the time to EC2
      */
-    String copySnapshot(String region, String snapshot, Optional<String> key, int minutes, Map<String, String> tags) {
+    public String copySnapshot(String region, String snapshot, Optional<String> key, int minutes, Map<String, String> tags) {
         return made("copying " + snapshot + " of " + region, () -> present(ec2.copySnapshot(r -> r.sourceRegion(region)
                 .sourceSnapshotId(snapshot).destinationRegion(connection.region()) // else the SDK looks for it in the endpoint's name
                 .encrypted(true).kmsKeyId(key.orElse(null))
@@ -85,7 +87,7 @@ public final class Ec2Writer {
      *
      * @param rate the speed in MiB/s at which the snapshot's data is loaded; 0 leaves the speed to EC2
      */
-    String createVolume(VolumeSpec spec, int rate, Map<String, String> tags, String token) {
+    public String createVolume(VolumeSpec spec, int rate, Map<String, String> tags, String token) {
         CreateVolumeRequest request = CreateVolumeRequest.builder()
                 .availabilityZone(spec.zone()).size(spec.sizeGib()).volumeType(spec.type())
                 .iops(orNull(spec.iops())).throughput(orNull(spec.throughput()))
@@ -97,7 +99,7 @@ public final class Ec2Writer {
     }
 
     /** All or none of the resources get the tags; there may be up to 1,000 (API reference, CreateTags). */
-    void tag(List<String> resources, Map<String, String> tags) {
+    public void tag(List<String> resources, Map<String, String> tags) {
         made("tagging " + String.join(", ", resources), () -> ec2.createTags(r -> r.resources(resources).tags(list(tags))));
     }
 
@@ -107,7 +109,7 @@ public final class Ec2Writer {
     }
 
     /** Governance mode: nobody deletes it before the days are over, except with a permission of its own. */
-    void lock(String snapshot, int days) {
+    public void lock(String snapshot, int days) {
         made("locking " + snapshot,
                 () -> ec2.lockSnapshot(r -> r.snapshotId(snapshot).lockMode(LockMode.GOVERNANCE).lockDuration(days)));
     }
@@ -118,7 +120,7 @@ public final class Ec2Writer {
      * @param seen as EC2 showed it just before: it must be ours and marked for deletion
      * @throws AwsFailure of code ChangedMeanwhile when it is not
      */
-    void deleteSnapshot(Snapshot seen) {
+    public void deleteSnapshot(Snapshot seen) {
         if (!SnapshotRecord.isOwn(seen) || !SnapshotRecord.isMarked(seen)) {
             throw AwsFailure.changedMeanwhile("deleting " + seen.id(), "it is not marked for deletion as a snapshot of ours");
         }

@@ -52,7 +52,7 @@ public final class Lookout {
     }
 
     /** Whoever changes something says so before, and so the next who asks gets a new look. */
-    void expectChange() {
+    public void expectChange() {
         isPast = true;
     }
 

@@ -9,6 +9,8 @@ import java.util.TreeSet;
 import cluster.Facts;
 import cluster.Volume;
 import cluster.PlannedChange;
+import aws.AwsFailure;
+import aws.Retries;
 
 /**
  * Makes one planned change of a volume's tags. A first look keeps the change from being made twice, and from overwriting what

@@ -6,12 +6,12 @@ import java.util.Arrays;
  * Reads the records of a member's log, file by file. The rules are those of etcd,
  * server/storage/wal/decoder.go of v3.6.12.
  */
-final class LogRecords {
+public final class LogRecords {
     static final int METADATA = 1;
-    static final int ENTRY = 2;
-    static final int STATE = 3;
+    public static final int ENTRY = 2;
+    public static final int STATE = 3;
     static final int CRC = 4;
-    static final int SNAPSHOT = 5;
+    public static final int SNAPSHOT = 5;
 
     /**
      * How much is fetched ahead: a call takes some 20 ms or more, and many are under way at once.
@@ -27,7 +27,7 @@ final class LogRecords {
     private static final long LONGEST = 32 << 20;
 
     /** Is told of each record but the checksums, in the order of the log. */
-    interface Listener {
+    public interface Listener {
         void record(int type, byte[] data);
     }
 
@@ -35,21 +35,21 @@ final class LogRecords {
     private int crc;
     private long end;
 
-    LogRecords(Listener listener) {
+    public LogRecords(Listener listener) {
         this.listener = listener;
     }
 
     /** Where the last whole record of the file ends that was read last. */
-    long end() {
+    public long end() {
         return end;
     }
 
     /** The checksum of all that was read, from which the next record goes on. */
-    int crc() {
+    public int crc() {
         return crc;
     }
 
-    void read(Content segment, boolean isLast) {
+    public void read(Content segment, boolean isLast) {
         end = 0;
         long expected = 0;
         while (end + 8 <= segment.size()) {

@@ -6,12 +6,12 @@ import java.nio.ByteOrder;
  * What an ext4 file system says of itself (Linux, Documentation/filesystems/ext4/super.rst). Whoever cannot be read for sure is
  * refused here, by name.
  */
-record Superblock(
+public record Superblock(
         int blockSize, long blocks, long firstGroup, long inodesPerGroup, long inodes, int inodeSize, int groupSize,
         long journal, boolean needsRecovery) {
 
-    static final int AT = 1024;
-    static final int MAGIC = 0xEF53;
+    public static final int AT = 1024;
+    public static final int MAGIC = 0xEF53;
 
     private static final int HAS_JOURNAL = 0x4;
     private static final int RECOVER = 0x4;
@@ -19,7 +19,7 @@ record Superblock(
     /** filetype, recover, extents, 64bit, mmp, flex_bg, ea_inode, metadata_csum_seed, largedir. */
     private static final int KNOWN = 0x2 | RECOVER | 0x40 | WIDE | 0x100 | 0x200 | 0x400 | 0x2000 | 0x4000;
 
-    static Superblock of(Image image) {
+    public static Superblock of(Image image) {
         if (image.size() < 2 * AT) {
             throw Flaw.noFileSystem("the volume is too small for a file system");
         }

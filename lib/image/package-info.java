@@ -10,18 +10,18 @@
 //SOURCES Flaw.java
 //SOURCES Image.java
 //SOURCES ImageFile.java
-//SOURCES ImageForm.java
 //SOURCES Inspected.java
+//SOURCES Inspection.java
 //SOURCES InspectionReport.java
 //SOURCES Journal.java
 //SOURCES Judged.java
 //SOURCES Log.java
-//SOURCES LogEnd.java
 //SOURCES LogRecords.java
 //SOURCES Member.java
 //SOURCES MemberData.java
 //SOURCES MemberReader.java
 //SOURCES Message.java
+//SOURCES SnapshotReader.java
 //SOURCES StartOrder.java
 //SOURCES Superblock.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -30,6 +30,7 @@
 
 /**
  * What a snapshot's bytes hold: blocks, ext4 with its journal, etcd's log and database, and which members may start first.
- * Keys and values of the cluster are never printed or kept, since they are its Secrets. Pure.
+ * Keys and values of the cluster are never printed or kept, since they are its Secrets. {@code SnapshotReader} fetches blocks
+ * through the EBS direct APIs, and only if a command asks for them.
  */
 package image;

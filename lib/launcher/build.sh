@@ -13,7 +13,7 @@ build_commands() {
         new=$cache/new.$$
         mkdir -p "$new/jars" "$new/classes"
         if [ -f "$root/start" ]; then
-            rmdir "$new/jars" && ln -s "$root/jars" "$new/jars" && cp "$root/start" "$new/start"
+            rmdir "$new/jars" && ln -s "$root/jars" "$new/jars" && cp "$root/start" "$root/completion.sh" "$new"
         else
             [ -x "${java%/*}/javac" ] || { unlock && fail "$java has no compiler (javac) beside it" "$GET_JAVA"; }
             echo 'Building the commands, once for all of them. This takes some 10 seconds, and a minute where libraries are missing.' >&2
@@ -37,13 +37,14 @@ compile() { # into $new
     # shellcheck disable=SC2086 # several words
     "${java%/*}/javac" --release 17 -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -proc:none -nowarn -encoding UTF-8 -d "$new/classes" \
         -cp "$libraries" "@$new/options" "@$new/sources" >&2 || return
-    [ "$release" -lt 25 ] || renew_picocli || rm -rf "$new/classes/picocli" # Then starts are a tenth slower.
     # In one order, with one time and without a manifest, so that two builds are the same file.
     find "$new/classes" -name '*.class' -exec touch -t 198001010000 {} +
     (
         cd "$new/classes" && find . -name '*.class' | LC_ALL=C sort >"$new/list" &&
             "${java%/*}/jar" -c -0 -M -f "$new/jars/etcd-ops.jar" "@$new/list"
     ) || return
+    # shellcheck disable=SC2086 # several words
+    "$java" $QUICK -Xlog:disable -cp "$new/classes:$libraries" scripts.Completion bash >"$new/completion.sh" || return
     write_start >"$new/start"
 }
 
@@ -57,7 +58,7 @@ write_start() { # and puts the libraries into their place
     printf '\ncase $command in\n'
     for file in scripts/*.java; do
         name=${file##*/}
-        printf "%s) main=%s options='%s' ;;\n" "$(command_of "$file")" "${name%.java}" \
+        printf "%s) main=scripts.%s options='%s' ;;\n" "$(command_of "$file")" "${name%.java}" \
             "$(sed -n 's/^\/\/RUNTIME_OPTIONS //p' lib/*/package-info.java "$file" | tr '\n' ' ')"
     done
     printf 'esac\n'
@@ -66,33 +67,6 @@ write_start() { # and puts the libraries into their place
 command_of() { # script
     name=${1##*/}
     printf %s "${name%.java}" | sed 's/[A-Z]/-&/g; s/^-//' | tr '[:upper:]' '[:lower:]'
-}
-
-script_of() { # command
-    for file in "$root"/scripts/*.java; do [ "$(command_of "$file")" != "$1" ] || printf %s "$file"; done
-}
-
-renew_picocli() { # adds picocli's classes, in a newer format: picocli has them as of Java 5, which no archive can hold
-    # shellcheck disable=SC2086 # several words
-    "$java" $QUICK -cp "$libraries" --source 25 /dev/stdin "$new/classes" <<'END'
-        import java.lang.classfile.*;
-        import java.nio.file.*;
-        class Renewal {
-            public static void main(String[] folder) throws Exception {
-                Path old = Path.of(picocli.CommandLine.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-                ClassTransform renew = ClassTransform.transformingMethodBodies(CodeBuilder::with).andThen((renewed, part) ->
-                    renewed.with(part instanceof ClassFileVersion ? ClassFileVersion.of(61, 0) : part));
-                Path into = Files.createDirectory(Path.of(folder[0], "picocli"));
-                try (var from = FileSystems.newFileSystem(old);
-                        var classes = Files.newDirectoryStream(from.getPath("picocli"), "*.class")) {
-                    for (Path file : classes) {
-                        byte[] renewed = ClassFile.of().transformClass(ClassFile.of().parse(Files.readAllBytes(file)), renew);
-                        Files.write(into.resolve(file.getFileName().toString()), renewed);
-                    }
-                }
-            }
-        }
-END
 }
 
 archive_later() { # beside the user's run: the first verdict must not wait for what makes only the next run faster
@@ -128,18 +102,18 @@ archive_linked() { # From Java 25 on an archive can hold linked classes, which m
     # With profiles of methods in the archive, Java compiles at each start what a short run hardly needs.
     no_profiles='-XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining'
     [ "$release" -ge 25 ] &&
-        watch "$no_profiles"' -XX:AOTMode=record -XX:AOTConfiguration="$part.list"' "cli.TrainingRun $main" &&
+        watch "$no_profiles"' -XX:AOTMode=record -XX:AOTConfiguration="$part.list"' "launcher.TrainingRun $main" &&
         watch '-XX:AOTMode=create -XX:AOTConfiguration="$part.list" -XX:AOTCache="$part"' && try_archive
 }
 
 archive_plain() {
     kind=SharedArchiveFile
     rm -f "$part"*
-    watch '-XX:ArchiveClassesAtExit="$part"' "cli.TrainingRun $main" && try_archive
+    watch '-XX:ArchiveClassesAtExit="$part"' "launcher.TrainingRun $main" && try_archive
 }
 
 try_archive() { # Of the classes that Java 17 has packed, Java 25.0.3 makes an archive on which every start aborts.
-    watch '-XX:$kind="$part" -XX:ErrorFile="$part.error" -XX:-CreateCoredumpOnCrash' "cli.TrainingRun $main"
+    watch '-XX:$kind="$part" -XX:ErrorFile="$part.error" -XX:-CreateCoredumpOnCrash' "launcher.TrainingRun $main"
 }
 
 watch() { # options of Java, main class. Java ends within a minute of its start, since nobody would look for it later.

@@ -13,7 +13,7 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     lock # A build deletes what others have left half done.
     new=$cache/new.$$ folder=$new/etcd-ops
     mkdir -p "$folder/lib"
-    cp -RL "$build/jars" "$build/start" "$folder" &&
+    cp -RL "$build/jars" "$build/start" "$build/completion.sh" "$folder" &&
         cp -R "$root/jbang" "$root/jbang-catalog.json" "$root/README.md" "$root/REPORTS.md" "$root/runbooks" "$folder" &&
         cp -R "$root/lib/launcher" "$folder/lib" &&
         chmod -R u=rwX,go=rX "$folder" && chmod a-w "$folder/jbang" && find "$folder" -exec touch -t 198001010000 {} + &&
@@ -31,7 +31,7 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
 write_archive() { # file, or -. Each command is a link beside the launcher.
     sed -n 's/^    "\([a-z-]*\)": {$/\1/p' "$root/jbang-catalog.json" | while IFS= read -r each; do
         find_script "$each"
-        case $script in scripts/* | lib/*) ln -s jbang "$folder/$each" && touch -h -t 198001010000 "$folder/$each" ;; esac
+        case $script in scripts/*) ln -s jbang "$folder/$each" && touch -h -t 198001010000 "$folder/$each" ;; esac
     done
     owner='--uid 0 --gid 0'
     tar --version | grep -q GNU && owner='--owner=0 --group=0 --numeric-owner'
@@ -42,18 +42,10 @@ write_archive() { # file, or -. Each command is a link beside the launcher.
     ) && if [ "$1" = - ]; then cat "$new/package"; else mv -f "$new/package" "$1"; fi
 }
 
-# shellcheck disable=SC2086 # several words
-write_catalog() { # folder. Its jar unpacks itself: see EtcdOps.java. Printed lines name the runbooks beside the catalog.
+write_catalog() { # folder. Printed commands name the runbooks next to the catalog.
     jar=${java%/*}/jar
-    starter='EtcdOps.class report/OwnCache.class report/Relay.class'
     [ -x "$jar" ] || fail "$java has no jar program beside it" "$GET_JAVA"
-    (
-        cd "$new" && "$jar" -x -f "$build/jars/etcd-ops.jar" $starter && mkdir META-INF &&
-            printf 'Manifest-Version: 1.0\nMain-Class: EtcdOps\nBuild-Jdk: 17\n' >META-INF/MANIFEST.MF &&
-            touch -t 198001010000 META-INF/MANIFEST.MF $starter &&
-            { printf '%s\n' META-INF/MANIFEST.MF $starter && find etcd-ops -type f | LC_ALL=C sort; } >list &&
-            "$jar" -c -0 -M -f jar "@$new/list"
-    ) && {
+    (write_fat_jar) && {
         printf '{\n  "description": "etcd-ops: the commands, ready to start",\n  "aliases": {'
         comma=''
         each_command add_alias
@@ -62,9 +54,23 @@ write_catalog() { # folder. Its jar unpacks itself: see EtcdOps.java. Printed li
         mv -f "$new/jar" "$1/etcd-ops.jar" && mv -f "$new/catalog" "$1/jbang-catalog.json"
 }
 
+write_fat_jar() { # into $new/jar. JBang fetches one file for an alias, so this jar contains the libraries too.
+    mkdir "$new/merged" && cd "$new/merged" || return
+    for each in "$build"/jars/*.jar; do "$jar" -J-XX:TieredStopAtLevel=1 -x -f "$each" || return; done
+    rm -rf module-info.class META-INF/versions
+    printf 'Manifest-Version: 1.0\nMain-Class: launcher.PackagedCommands\nBuild-Jdk: 17\n' >META-INF/MANIFEST.MF
+    find . -type f -exec touch -t 198001010000 {} +
+    { echo META-INF/MANIFEST.MF && find . -type f ! -name MANIFEST.MF | LC_ALL=C sort; } >"$new/list"
+    "$jar" -c -M -f "$new/jar" "@$new/list"
+}
+
 add_alias() { # name, description. What rehearses an incident needs a clone.
     case $1 in practice-cloud | game-day | completion | test) return 0 ;; esac
-    printf '%s\n    "%s": {\n      "script-ref": "etcd-ops.jar",\n      "arguments": ["%s"],\n      "description": "%s"\n    }' \
-        "$comma" "$1" "$1" "$2"
+    # shellcheck source=/dev/null
+    command=$1 && . "$build/start"
+    # shellcheck disable=SC2086 # several words
+    options=$(printf '"%s", ' $options)
+    printf '%s\n    "%s": {\n      "script-ref": "etcd-ops.jar",\n      "arguments": ["%s"],\n' "$comma" "$1" "$1"
+    printf '      "runtime-options": [%s],\n      "description": "%s"\n    }' "${options%, }" "$2"
     comma=,
 }

@@ -98,7 +98,7 @@ public record Console(
      * @param forPeople whether the text is no document. Who ends {@code | head} has seen as much of it as was wanted, so that
      *                  is no failure. A reader that took nothing at all has seen nothing.
      */
-    Optional<String> outFailure(boolean forPeople) {
+    public Optional<String> outFailure(boolean forPeople) {
         if (!out.checkError()) {
             return Optional.empty();
         }
@@ -129,7 +129,7 @@ public record Console(
     }
 
     /** How many characters a line of a text may have. Long lines are hard to read, however wide the terminal is. */
-    int width() {
+    public int width() {
         return width(outIsTerminal);
     }
 

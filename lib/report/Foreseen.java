@@ -22,7 +22,7 @@ public final class Foreseen extends RuntimeException {
     }
 
     /** @param problem as the report has it */
-    Foreseen(Outcome outcome, Problem problem, String error, String tryCommand) {
+    public Foreseen(Outcome outcome, Problem problem, String error, String tryCommand) {
         super(error);
         this.outcome = outcome;
         this.problem = problem;

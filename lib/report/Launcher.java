@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -94,10 +96,22 @@ public record Launcher(String before, String after, String jar) {
         }
         // A jar holds one command. Others may lie beside it.
         Path beside = Path.of(jar).resolveSibling(name + ".jar");
-        boolean isThis = Start.isCommand(name);
+        boolean isThis = isMainClass(name);
         return isThis || Files.exists(beside)
                 ? "java -jar " + CommandWords.quoted(isThis ? jar : beside.toString())
                 : before + name + after;
+    }
+
+    /** Whether {@code java -jar} starts this command from the jar. */
+    private boolean isMainClass(String name) {
+        try (JarFile file = new JarFile(jar)) {
+            Manifest manifest = file.getManifest();
+            String main =
+                    manifest == null ? null : manifest.getMainAttributes().getValue("Main-Class");
+            return ("scripts." + name.replace("-", "")).equalsIgnoreCase(main);
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     /** A text that names commands as `./jbang NAME`, in the words of this launcher. */

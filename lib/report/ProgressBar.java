@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import cluster.Snapshot;
+import process.Stop;
 
 /** A line on a terminal's stderr that says how far something is; in a pipe it says nothing. */
 public final class ProgressBar {

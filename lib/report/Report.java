@@ -122,7 +122,7 @@ public final class Report {
     }
 
     /** Whether the failure is all that there is to say. */
-    synchronized boolean isOnly(Foreseen failure) {
+    public synchronized boolean isOnly(Foreseen failure) {
         return etcdClusters.isEmpty() && sets.isEmpty() && changes.isEmpty() && problems.equals(List.of(failure.problem()))
                 && next.equals(List.of(failure.tryCommand()));
     }
@@ -186,7 +186,7 @@ public final class Report {
     }
 
     /** Names the pages of the collection where they lie for this user. */
-    synchronized void locate(UnaryOperator<String> pathOf) {
+    public synchronized void locate(UnaryOperator<String> pathOf) {
         problems.replaceAll(problem -> new Problem(problem.code(), problem.severity(), problem.resource(), problem.summary(),
                 PAGE.matcher(problem.hint()).replaceAll(page -> Matcher.quoteReplacement(pathOf.apply(page.group())))));
     }

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Locale;
 
 /** A report in one line, for a chat: the verdict, the cluster, the counts and the next step. */
-final class ReportLine {
+public final class ReportLine {
     private static final int MOST = 8;
 
     private ReportLine() {}
 
-    static String of(Report report) {
+    public static String of(Report report) {
         String where = report.answeredFor();
         StringBuilder line =
                 new StringBuilder(report.outcome().word().toUpperCase(Locale.ROOT))

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * What people see of a report, as rows: what is sick comes first and is explained, what is healthy
  * is counted. A terminal and a page show the same, each in its order.
  */
-record ReportView(Report report, boolean isVerbose) {
+public record ReportView(Report report, boolean isVerbose) {
     /** Of many sets, these are only counted. */
     private static final Set<SnapshotSet.Verdict> SOUND =
             EnumSet.of(SnapshotSet.Verdict.RESTORABLE, SnapshotSet.Verdict.PENDING);
@@ -43,7 +43,7 @@ record ReportView(Report report, boolean isVerbose) {
     }
 
     /** What to do now. The danger stands before the commands. */
-    List<Rows> next() {
+    public List<Rows> next() {
         List<Row> rows = new ArrayList<>();
         report.danger().ifPresent(danger -> rows.add(Row.comment(sentence(danger.hint()) + ".")));
         List<String> other = new ArrayList<>(report.next());
@@ -78,7 +78,7 @@ record ReportView(Report report, boolean isVerbose) {
     }
 
     /** What was found and done. */
-    List<Rows> found() {
+    public List<Rows> found() {
         List<Rows> found = new ArrayList<>();
         Set<String> changed = new TreeSet<>();
         report.changes().forEach(change -> changed.add(change.etcd()));

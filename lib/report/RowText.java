@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Rows on a terminal: sentences and facts fit its width, and a command stays one line. */
-final class RowText {
+public final class RowText {
     /** A time stays beside its unit. */
     private static final Pattern BETWEEN_WORDS = Pattern.compile("(?<!\\d) | (?!(?:s|min|h)\\b)");
 
@@ -19,14 +19,14 @@ final class RowText {
     private final int width;
     private boolean isBelowHead;
 
-    RowText(PrintWriter out, boolean colour, int width) {
+    public RowText(PrintWriter out, boolean colour, int width) {
         this.out = out;
         this.colour = colour;
         this.width = width;
     }
 
     /** The verdict, and what it is about. */
-    void headline(Report report) {
+    public void headline(Report report) {
         String about = report.answeredFor();
         String region = report.region().isEmpty() ? "" : " in " + report.region();
         String names = report.sickInWords();
@@ -41,7 +41,7 @@ final class RowText {
     }
 
     /** A blank line stands between paragraphs, and not below a head that has nothing below it. */
-    void print(Rows rows) {
+    public void print(Rows rows) {
         boolean isHead =
                 rows.title().isEmpty()
                         && rows.rows().stream().allMatch(row -> row.below().isEmpty());

@@ -21,7 +21,7 @@ public final class TerminalText extends PrintWriter {
     private static final Pattern PASSWORD = Pattern.compile("(?i)((?:https?|socks\\w*)://(?:[^\\s:/@]*:)?)\\S*@");
     private static final Pattern PASSWORD_OF_A_WORD = Pattern.compile("(?s)(://(?:[^:@]*:)?|:(?!//)).+@");
 
-    TerminalText(OutputStream out) {
+    public TerminalText(OutputStream out) {
         super(out, false, StandardCharsets.UTF_8);
     }
 
@@ -44,7 +44,7 @@ public final class TerminalText extends PrintWriter {
     }
 
     /** A word of a command line. Here a password may hold blanks, and need not stand in a URL. */
-    static String withoutPassword(String word) {
+    public static String withoutPassword(String word) {
         return PASSWORD_OF_A_WORD.matcher(word).replaceFirst("$1***@");
     }
 

@@ -1,35 +1,23 @@
 //SOURCES Block.java
 //SOURCES ChangeRows.java
-//SOURCES ClassArchive.java
-//SOURCES Clock.java
 //SOURCES CommandWords.java
 //SOURCES Console.java
-//SOURCES Daemon.java
 //SOURCES Foreseen.java
 //SOURCES JudgementPage.java
 //SOURCES Launcher.java
-//SOURCES Logs.java
 //SOURCES Markup.java
-//SOURCES Names.java
 //SOURCES Outcome.java
-//SOURCES OutputFile.java
-//SOURCES OwnCache.java
 //SOURCES Page.java
 //SOURCES ProblemRows.java
 //SOURCES ProgressBar.java
-//SOURCES Relay.java
 //SOURCES Report.java
 //SOURCES ReportLine.java
 //SOURCES ReportView.java
-//SOURCES ReportingCommand.java
 //SOURCES Row.java
 //SOURCES RowText.java
 //SOURCES Rows.java
-//SOURCES Start.java
-//SOURCES Stop.java
 //SOURCES TerminalText.java
 //SOURCES Tone.java
-//SOURCES Typed.java
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1
@@ -38,8 +26,8 @@
 //RUNTIME_OPTIONS -XX:+UseSerialGC -Xms128m -XX:MetaspaceSize=64m -Xlog:disable
 
 /**
- * What every command says: the report as JSON and as a table, the two lines of an error, the exit code, and the end by
- * Ctrl-C. It knows nothing of AWS and decides nothing about volumes.
+ * What every command says: the report as JSON and as a table, the two lines of an error, and the exit code.
+ * It knows nothing of AWS and decides nothing about volumes.
  *
  * <p>All three parts of Jackson are named: beside the AWS SDK's modules JBang resolves older ones that do not fit together.
  * The JVM options are for short runs. JVM log lines would go to stdout, so they are off. Strings are joined as in Java 8, since

@@ -2,7 +2,6 @@
 //SOURCES Freshness.java
 //SOURCES OtherTools.java
 //SOURCES SetFindings.java
-//SOURCES SetMetrics.java
 //SOURCES SetProof.java
 //SOURCES SnapshotPlan.java
 //SOURCES SnapshotSet.java

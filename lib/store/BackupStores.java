@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import ec2.AwsFailure;
-import ec2.AwsSettings;
-import ec2.Connection;
+import aws.AwsFailure;
+import aws.AwsSettings;
+import aws.Connection;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;

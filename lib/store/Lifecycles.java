@@ -4,8 +4,8 @@ import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
 
-import ec2.AwsFailure;
-import ec2.Connection;
+import aws.AwsFailure;
+import aws.Connection;
 
 import store.Lifecycles.LifecycleRule.StoredObject;
 

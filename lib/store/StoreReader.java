@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-import ec2.Connection;
+import aws.Connection;
 import store.Lifecycles.LifecycleRule;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
@@ -24,9 +24,9 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.TransitionStorageClass;
 
 /** Reads objects of S3 by their URL. */
-final class StoreReader implements AutoCloseable {
+public final class StoreReader implements AutoCloseable {
     /** Enough for a whole backup. */
-    static final Duration LONG = Duration.ofMinutes(30);
+    public static final Duration LONG = Duration.ofMinutes(30);
     static final Duration QUICK = Duration.ofSeconds(30);
     /** An object must be restored from these before anybody can read it. */
     private static final Set<TransitionStorageClass> ARCHIVES =
@@ -39,17 +39,17 @@ final class StoreReader implements AutoCloseable {
      *
      * @param longest what one call may take
      */
-    StoreReader(Connection connection, Duration longest) {
+    public StoreReader(Connection connection, Duration longest) {
         s3 = connection.ofS3(S3Client.builder().crossRegionAccessEnabled(true), longest);
     }
 
     /** For the one class that writes. */
-    S3Client s3() {
+    public S3Client s3() {
         return s3;
     }
 
-    record Place(String bucket, String key) {
-        static Place of(String url) {
+    public record Place(String bucket, String key) {
+        public static Place of(String url) {
             String[] parts = url.substring("s3://".length()).split("/", 2);
             return new Place(parts[0], parts.length == 2 ? parts[1] : "");
         }
@@ -120,7 +120,7 @@ final class StoreReader implements AutoCloseable {
     }
 
     /** An object as a rule sees it; empty where there is none. */
-    Optional<LifecycleRule.StoredObject> object(Place place, Map<String, String> tags) {
+    public Optional<LifecycleRule.StoredObject> object(Place place, Map<String, String> tags) {
         return s3.listObjectsV2Paginator(r -> r.bucket(place.bucket).prefix(place.key)).contents().stream()
                 .filter(object -> object.key().equals(place.key))
                 .map(object -> new LifecycleRule.StoredObject(object.key(), object.size(), object.lastModified(), tags)).findFirst();

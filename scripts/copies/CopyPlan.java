@@ -1,4 +1,4 @@
-package copies;
+package scripts.copies;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,8 @@
 //SOURCES CopyPlan.java
+//SOURCES SnapshotCopier.java
 
 /**
- * How a set of snapshots comes into another region, where it can be restored when this one is lost. Pure.
+ * How a set of snapshots comes into another region, where it can be restored when this one is lost.
+ * Only {@code SnapshotCopier} calls AWS.
  */
-package copies;
+package scripts.copies;

@@ -1,4 +1,4 @@
-package export;
+package scripts.export;
 
 import cluster.Problem;
 import cluster.ProblemCode;

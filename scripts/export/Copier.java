@@ -1,27 +1,26 @@
-package export;
+package scripts.export;
 
 import cluster.Problem;
 import cluster.ProblemCode;
 
-import ec2.AwsFailure;
+import aws.AwsFailure;
 
 import etcd.EtcdProgram;
 import etcd.PrivateFolder;
 import etcd.RunningEtcd;
 
-import export.Ranking.ExportChoice.Chosen;
+import scripts.export.Ranking.ExportChoice.Chosen;
 
 import image.Copy;
 import image.DatabaseFile;
 import image.EtcdVersion;
 import image.Flaw;
 import image.Inspected;
-import image.LogEnd;
 import image.Member;
 
-import proof.EtcdPrograms.MissingEtcd;
-import proof.MemberFiles;
-import proof.Workplace;
+import scripts.proof.EtcdPrograms.MissingEtcd;
+import scripts.proof.MemberFiles;
+import scripts.proof.Workplace;
 
 import store.BackupStore;
 

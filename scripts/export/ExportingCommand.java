@@ -1,8 +1,8 @@
-package export;
+package scripts.export;
 
-import cli.OpsCommand;
-import cli.PlanExecution;
-import cli.PlanOptions;
+import command.OpsCommand;
+import command.PlanExecution;
+import command.PlanOptions;
 
 import cluster.Plan;
 import cluster.PlannedChange;
@@ -16,9 +16,9 @@ import ec2.ChangeMaker.ChangeResult;
 
 import etcd.PrivateFolder;
 
-import export.Backup.Exported;
-import export.Ranking.ExportChoice;
-import export.Ranking.ExportChoice.Chosen;
+import scripts.export.Backup.Exported;
+import scripts.export.Ranking.ExportChoice;
+import scripts.export.Ranking.ExportChoice.Chosen;
 
 import image.Flaw;
 import image.Inspected;
@@ -26,8 +26,8 @@ import image.Inspected;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import proof.EtcdPrograms.EtcdOptions;
-import proof.Workplace;
+import scripts.proof.EtcdPrograms.EtcdOptions;
+import scripts.proof.Workplace;
 
 import report.CommandWords;
 import report.Foreseen;
@@ -35,7 +35,6 @@ import report.Outcome;
 
 import store.BackupStore;
 import store.BackupStores;
-import store.StoreWriter;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

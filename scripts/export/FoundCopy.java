@@ -1,4 +1,4 @@
-package export;
+package scripts.export;
 
 import image.Copy;
 import image.Inspected;

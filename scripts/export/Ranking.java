@@ -1,4 +1,4 @@
-package export;
+package scripts.export;
 
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -10,8 +10,8 @@ import image.Copy;
 import image.Flaw;
 import image.Inspected;
 
-import proof.KubernetesObject;
-import proof.KubernetesObject.Lost;
+import scripts.proof.KubernetesObject;
+import scripts.proof.KubernetesObject.Lost;
 
 import report.Report;
 

@@ -2,10 +2,12 @@
 //SOURCES Copier.java
 //SOURCES ExportingCommand.java
 //SOURCES FoundCopy.java
+//SOURCES LogEnd.java
 //SOURCES Ranking.java
+//SOURCES StoreWriter.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-annotations:2.23
 
 /** Makes of what is left on a volume a backup that etcd-manager restores. */
-package export;
+package scripts.export;

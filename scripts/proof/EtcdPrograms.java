@@ -1,4 +1,4 @@
-package proof;
+package scripts.proof;
 
 import etcd.EtcdProgram;
 

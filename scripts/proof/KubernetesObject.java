@@ -1,4 +1,4 @@
-package proof;
+package scripts.proof;
 
 import java.util.ArrayList;
 import java.util.List;

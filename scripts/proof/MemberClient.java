@@ -1,4 +1,4 @@
-package proof;
+package scripts.proof;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

@@ -1,4 +1,4 @@
-package proof;
+package scripts.proof;
 
 import image.Content;
 import image.Copy;

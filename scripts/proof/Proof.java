@@ -1,4 +1,4 @@
-package proof;
+package scripts.proof;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,4 +1,4 @@
-package proof;
+package scripts.proof;
 
 import cluster.Problem;
 import cluster.ProblemCode;

@@ -1,4 +1,4 @@
-package proof;
+package scripts.proof;
 
 import etcd.EtcdProgram;
 import etcd.PeerNames;
@@ -13,9 +13,9 @@ import image.InspectionReport;
 import image.Judged;
 import image.Member.Peer;
 
-import proof.EtcdPrograms.MissingEtcd;
-import proof.Proof.Served;
-import proof.Proof.ServedKeys;
+import scripts.proof.EtcdPrograms.MissingEtcd;
+import scripts.proof.Proof.Served;
+import scripts.proof.Proof.ServedKeys;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;

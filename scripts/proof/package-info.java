@@ -14,4 +14,4 @@
  * Starts real etcds from copies of members' data, which nobody but the command can ask, and reads
  * what they serve.
  */
-package proof;
+package scripts.proof;

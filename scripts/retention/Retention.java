@@ -1,4 +1,4 @@
-package retention;
+package scripts.retention;
 
 import cluster.EtcdCluster;
 import cluster.Facts;

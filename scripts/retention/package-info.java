@@ -1,6 +1,7 @@
 //SOURCES Retention.java
+//SOURCES SnapshotPruner.java
 
 /**
- * Which sets of snapshots are kept, why, and in which order the others are deleted. Pure.
+ * Which sets of snapshots are kept, why, and in which order the others are deleted. Only {@code SnapshotPruner} calls AWS.
  */
-package retention;
+package scripts.retention;

@@ -1,6 +1,6 @@
-package schedule;
+package scripts.schedule;
 
-import static schedule.Stack.map;
+import static scripts.schedule.Stack.map;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package schedule;
+package scripts.schedule;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import ec2.Permissions;
-import ec2.Permissions.Task;
+import aws.Permissions;
+import aws.Permissions.Task;
 
 /**
  * The CloudFormation template: EventBridge Scheduler starts AWS Lambda, and every failure and every silence ends in an alarm. A

@@ -1,4 +1,4 @@
-package schedule;
+package scripts.schedule;
 
 import java.io.File;
 import java.io.IOException;
@@ -28,15 +28,12 @@ public final class Zip {
             throw new IllegalStateException(e);
         }
         Map<String, byte[]> entries = new TreeMap<>();
-        try (ZipFile classes = new ZipFile(own.toFile())) {
-            // After the first run the launcher adds picocli's classes, where Java is new enough. They have a jar of their own.
-            for (ZipEntry each : classes.stream().filter(e -> e.getName().endsWith(".class")
-                    && !e.getName().startsWith("picocli/")).toList()) {
-                entries.put(each.getName(), classes.getInputStream(each).readAllBytes());
-            }
-        }
-        for (String jar : System.getProperty("java.class.path").split(File.pathSeparator)) {
-            if (!Path.of(jar).equals(own)) {
+        String[] jars = System.getProperty("java.class.path").split(File.pathSeparator);
+        for (String jar : jars) {
+            // A fat jar stays whole: unpacked, it would exceed Lambda's upload limit.
+            if (jars.length > 1 && Path.of(jar).equals(own)) {
+                entries.putAll(classesIn(own));
+            } else {
                 entries.put("lib/" + Path.of(jar).getFileName(), Files.readAllBytes(Path.of(jar)));
             }
         }
@@ -48,6 +45,16 @@ public final class Zip {
             }
         }
         Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static Map<String, byte[]> classesIn(Path jar) throws IOException {
+        Map<String, byte[]> entries = new TreeMap<>();
+        try (ZipFile classes = new ZipFile(jar.toFile())) {
+            for (ZipEntry each : classes.stream().filter(e -> e.getName().endsWith(".class")).toList()) {
+                entries.put(each.getName(), classes.getInputStream(each).readAllBytes());
+            }
+        }
+        return entries;
     }
 
     /** Jars are compressed already, and another JDK would compress the classes to other bytes. */

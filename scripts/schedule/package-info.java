@@ -1,5 +1,6 @@
 //SOURCES AgeMetric.java
 //SOURCES Job.java
+//SOURCES Scheduled.java
 //SOURCES Stack.java
 //SOURCES Zip.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -8,4 +9,4 @@
  * The commands that run by themselves, when they run, and what makes an engine run them: AWS Lambda, systemd or Kubernetes. No
  * command stands here that restores something or corrects tags.
  */
-package schedule;
+package scripts.schedule;

@@ -1,0 +1,250 @@
+package aws;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+import cluster.ProblemCode;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.SdkException;
+
+/** A failed call to AWS: what was being done, AWS's code, and whether the call may have had an effect. */
+public final class AwsFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** What kind of thing would help. */
+    public enum Kind {
+        NO_CREDENTIALS, NO_REGION, BAD_ENDPOINT, BAD_VARIABLE, BAD_PROFILE,
+        UNREACHABLE, GARBLED, DENIED, BAD_CREDENTIALS, THROTTLED, REJECTED, SERVER
+    }
+
+    private static final Set<String> DENIALS = Set.of("UnauthorizedOperation", "AccessDenied", "AccessDeniedException");
+    private static final Set<String> CREDENTIAL_CODES = Set.of("AuthFailure", "InvalidClientTokenId", "ExpiredToken",
+            "ExpiredTokenException", "RequestExpired", "SignatureDoesNotMatch", "UnrecognizedClientException",
+            "InvalidSignatureException", "Blocked", "OptInRequired");
+    private static final Set<String> TOO_FAST = Set.of("RequestLimitExceeded", "Throttling", "ThrottlingException",
+            "EC2ThrottledException", "RequestThrottledException"); // the last of the EBS direct APIs
+    /** Of one volume, one snapshot or one region. */
+    private static final Set<String> THROTTLES = Set.of("SnapshotCreationPerVolumeRateExceeded", "ConcurrentTagAccess",
+            AwsFailure.TOO_MANY, AwsFailure.TOO_MANY_OF_VOLUME,
+            "ResourceLimitExceeded"); // the last of CopySnapshot: too many copies at once
+    private static final String TOO_MANY = "PendingSnapshotLimitExceeded";
+    /** EC2 allows five pending snapshots of a volume (EC2 API reference, "Error codes"; EBS quotas in the General Reference). */
+    private static final String TOO_MANY_OF_VOLUME = "ConcurrentSnapshotLimitExceeded";
+
+    private final Kind kind;
+    private final String code;
+    private AwsFailure(Kind kind, String doing, String code, String detail, Throwable cause) {
+        super(doing + ": " + code + (detail.isEmpty() ? "" : ": " + detail), cause);
+        this.kind = kind;
+        this.code = code;
+    }
+
+    public static AwsFailure noRegion(String doing) {
+        return new AwsFailure(Kind.NO_REGION, doing, ProblemCode.NO_REGION.word(),
+                "no region is set anywhere the AWS SDK looks", null);
+    }
+
+    /** A machine on which AWS was never used. */
+    static AwsFailure noSettings() {
+        return new AwsFailure(Kind.NO_CREDENTIALS, "reading the AWS settings", ProblemCode.NO_CREDENTIALS.word(),
+                "this machine has none: no region, and " + SignIn.NOWHERE, null);
+    }
+
+    /** @param known may have the one that is meant */
+    static AwsFailure noProfile(String typed, Collection<String> known) {
+        return new AwsFailure(Kind.BAD_PROFILE, "reading the profile", ProblemCode.BAD_SETTING.word(),
+                "the AWS files have none named " + AwsSettings.shown(typed),
+                new SignIn.Missing("", "", List.copyOf(known)));
+    }
+
+    /** A reply from which nothing can be concluded. */
+    static AwsFailure garbled(String doing, String why) {
+        return new AwsFailure(Kind.GARBLED, doing, ProblemCode.GARBLED_REPLY.word(), why, null);
+    }
+
+    /** @param setting a variable, a file or what is set, in the form "AWS_MAX_ATTEMPTS" */
+    static AwsFailure badSetting(Kind kind, String setting, String what) {
+        return new AwsFailure(kind, "reading " + setting, ProblemCode.BAD_SETTING.word(), what, null);
+    }
+
+    /** A setting that only the SDK understands. */
+    static AwsFailure ofSettings(RuntimeException cause) {
+        return new AwsFailure(Kind.BAD_PROFILE, "reading the AWS settings", ProblemCode.BAD_SETTING.word(),
+                oneLine(cause.getMessage()), cause);
+    }
+
+    /** EC2 accepted a call and left a volume out: the volume may have been detached since the first look. */
+    public static AwsFailure notMade(String doing) {
+        return new AwsFailure(Kind.REJECTED, doing, ProblemCode.NOT_MADE.word(),
+                "EC2 accepted the call and made no snapshot of it", null);
+    }
+
+    /** What EC2 would answer to a further snapshot. */
+    public static AwsFailure tooManyPending(String doing, int pending) {
+        return new AwsFailure(Kind.THROTTLED, doing, TOO_MANY, "the region has " + pending + " pending snapshots", null);
+    }
+
+    /** A write that cannot be read back. */
+    public static AwsFailure notSeen(String doing) {
+        return new AwsFailure(Kind.REJECTED, doing, ProblemCode.NOT_READ_BACK.word(),
+                "EC2 accepted the write and does not show it", null);
+    }
+
+    /** A new volume that cannot be used. An unusable key shows only like this (CreateVolume, API reference). */
+    public static AwsFailure volumeFailed(String id, String state) {
+        return new AwsFailure(Kind.REJECTED, "waiting for " + id, ProblemCode.VOLUME_FAILED.word(), state.isEmpty()
+                ? "it was being made and is gone, as happens when its KMS key cannot be used" : "it is " + state, null);
+    }
+
+    /** A copy that is not completed: it failed, or the time to wait for it is over. */
+    public static AwsFailure notCopied(String id, String state) {
+        return new AwsFailure(Kind.REJECTED, "waiting for " + id, ProblemCode.SNAPSHOT_NOT_COMPLETED.word(),
+                "it is " + state, null);
+    }
+
+    /** Work that was not begun, since the time that the user gave does not suffice for it. */
+    public static AwsFailure outOfTime(String doing, String what) {
+        return new AwsFailure(Kind.REJECTED, doing, "Timeout", what, null);
+    }
+
+    /** A resource that is no longer as it was when the change was planned. */
+    public static AwsFailure changedMeanwhile(String doing, String what) {
+        return new AwsFailure(Kind.REJECTED, doing, ProblemCode.CHANGED_MEANWHILE.word(), what, null);
+    }
+
+    /** @param doing what was being done and on which resource, in the form "describing volumes of eu-central-1" */
+    static AwsFailure of(String doing, SdkException cause) {
+        if (cause instanceof AwsServiceException service && service.statusCode() > 0) {
+            return ofReply(doing, service);
+        }
+        for (Throwable each = cause; each != null; each = each.getCause()) {
+            if (each instanceof SignIn.Missing missing) {
+                return new AwsFailure(Kind.NO_CREDENTIALS, doing, ProblemCode.NO_CREDENTIALS.word(), missing.getMessage(), missing);
+            }
+        }
+        if (cause instanceof ApiCallTimeoutException || cause instanceof ApiCallAttemptTimeoutException) {
+            return new AwsFailure(Kind.UNREACHABLE, doing, "Timeout", "no whole reply came in time", cause);
+        }
+        Throwable root = cause;
+        while (root.getCause() != null && root.getCause() != root) {
+            root = root.getCause();
+        }
+        if (root instanceof IOException && !isCut(root)) {
+            return new AwsFailure(Kind.UNREACHABLE, doing, root.getClass().getSimpleName(), oneLine(root.getMessage()), cause);
+        }
+        return new AwsFailure(Kind.GARBLED, doing, ProblemCode.GARBLED_REPLY.word(), oneLine(root.getMessage()), cause);
+    }
+
+    /** A profile that cannot be used, such as one without a single sign-on session: the SDK throws no exception of its own. */
+    static AwsFailure ofProfile(String doing, RuntimeException cause) {
+        return new AwsFailure(Kind.BAD_CREDENTIALS, doing, ProblemCode.NO_CREDENTIALS.word(), oneLine(cause.getMessage()), cause);
+    }
+
+    private static boolean isCut(Throwable root) {
+        return root instanceof EOFException || String.valueOf(root.getMessage()).contains("remature EOF");
+    }
+
+    private static AwsFailure ofReply(String doing, AwsServiceException reply) {
+        AwsErrorDetails details = reply.awsErrorDetails();
+        String code = details == null || details.errorCode() == null ? "HTTP " + reply.statusCode() : details.errorCode();
+        String said = details == null || details.errorMessage() == null ? "" : oneLine(details.errorMessage());
+        return new AwsFailure(kindOf(code, reply.statusCode()), doing, code, said, reply);
+    }
+
+    /** What the code means. A code that is not known here means what its HTTP status says. */
+    private static Kind kindOf(String code, int status) {
+        if (DENIALS.contains(code)) {
+            return Kind.DENIED;
+        }
+        if (CREDENTIAL_CODES.contains(code) || code.equals("HTTP 401")) {
+            return Kind.BAD_CREDENTIALS;
+        }
+        if (TOO_FAST.contains(code) || THROTTLES.contains(code)) {
+            return Kind.THROTTLED;
+        }
+        if (status >= 500) {
+            return Kind.SERVER;
+        }
+        return status < 300 ? Kind.GARBLED : Kind.REJECTED;
+    }
+
+    /** To a wrong signature AWS answers with all that was signed, the session token among it. No other word is so long. */
+    static String oneLine(String text) {
+        String line = String.valueOf(text).strip().replaceAll("\\s+", " ").replaceAll("[A-Za-z0-9/+=%]{100,}", "***");
+        return line.length() <= 300 ? line : line.substring(0, 297) + "...";
+    }
+
+    /** The variable that {@link Kind#BAD_VARIABLE} and {@link Kind#BAD_ENDPOINT} are about. */
+    public String variable() {
+        return getMessage().replaceFirst("^reading (\\w+):(?s).*", "$1");
+    }
+
+    /** The command line that signs in again, where the profile tells it. */
+    public Optional<String> signIn() {
+        return missing().map(SignIn.Missing::command).filter(line -> !line.isEmpty());
+    }
+
+    /** The profiles of the AWS files, where another one may be meant. */
+    public List<String> profiles() {
+        return missing().map(SignIn.Missing::profiles).orElse(List.of());
+    }
+
+    private Optional<SignIn.Missing> missing() {
+        return getCause() instanceof SignIn.Missing missing ? Optional.of(missing) : Optional.empty();
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /** AWS's own code, or the word of a {@link ProblemCode} where no reply came. */
+    public String code() {
+        return code;
+    }
+
+    public boolean is(ProblemCode known) {
+        return code.equals(known.word());
+    }
+
+    /** What the failure means to a plan: a resource that the plan knew and that EC2 does not know any more has changed. */
+    public AwsFailure ofPlan() {
+        return code.endsWith(".NotFound") ? changedMeanwhile("carrying out the plan", getMessage()) : this;
+    }
+
+    /** Whether an image uses the snapshot, so that EC2 deletes it no sooner than the image (EC2 error codes). */
+    public boolean isOfSnapshotInUse() {
+        return code.equals("InvalidSnapshot.InUse");
+    }
+
+    /** Whether there is no such snapshot, or none any more. */
+    public boolean isOfSnapshotGone() {
+        return code.startsWith("InvalidSnapshot") && code.endsWith(".NotFound");
+    }
+
+    /** Whether the call may have done its work although no good reply came. Only a plain refusal rules that out. */
+    public boolean mayHaveHadEffect() {
+        return kind == Kind.UNREACHABLE || kind == Kind.GARBLED || kind == Kind.SERVER;
+    }
+
+    /** Whether the account makes more calls in a second than AWS allows. */
+    public boolean isTooFast() {
+        return TOO_FAST.contains(code);
+    }
+
+    /** Whether the region or the volume has as many pending snapshots as EC2 allows. This lasts as long as snapshots do. */
+    public boolean isTooManyPending() {
+        return code.equals(TOO_MANY) || code.equals(TOO_MANY_OF_VOLUME);
+    }
+
+    /** Whether the same call may succeed a moment later. */
+    public boolean isPassing() {
+        return mayHaveHadEffect() || kind == Kind.THROTTLED;
+    }
+}

@@ -1,0 +1,339 @@
+package aws;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import software.amazon.awssdk.regions.PartitionMetadata;
+import software.amazon.awssdk.regions.Region;
+import cluster.EtcdTag;
+import cluster.LiveTags;
+import cluster.OwnTags;
+
+/**
+ * Which calls a command line makes, on which resources, and under which conditions. The names of actions, resources and
+ * condition keys are those of AWS's Service Authorization Reference.
+ */
+public final class Permissions {
+    private static final String SNAPSHOT = "snapshot-all";
+    private static final String VERIFY = "verify-quorum-volumes";
+    private static final String VERIFY_SETS = "verify-snapshots";
+    private static final String PRUNE = "prune-snapshots";
+    private static final String FIX = "fix-tags";
+    private static final String RESTORE = "restore-volume";
+    private static final String INSPECT = "inspect-snapshot";
+    private static final String COPY = "copy-snapshots";
+    private static final String ANY = "*";
+    private static final String STORE = "--state-store";
+    /** No option: the profile names the roles. */
+    public static final String ROLE = "role_arn";
+
+    /**
+     * What a command line is to do, as far as its permissions depend on that.
+     *
+     * @param region  {@code *} where nothing names a region
+     * @param cluster empty where every cluster is meant
+     * @param given   the options of the command line with their values; its parameters stand under an empty name
+     */
+    public record Task(String command, String region, String cluster, Map<String, List<String>> given) {
+        boolean is(String... commands) {
+            return List.of(commands).contains(command);
+        }
+
+        boolean has(String option) {
+            return given.containsKey(option);
+        }
+
+        List<String> values(String option) {
+            return given.getOrDefault(option, List.of());
+        }
+
+        /** @param rest what follows the region, such as {@code :snapshot/*}: the ARN of a snapshot names no account */
+        String arn(String service, String rest) {
+            return "arn:" + partition() + ":" + service + ":" + region + ":" + rest;
+        }
+
+        /** The partition of AWS: China and the sovereign clouds are apart. A template names its own region and partition. */
+        String partition() {
+            return region.startsWith("$") ? "${AWS::Partition}" : PartitionMetadata.of(Region.of(region)).id();
+        }
+
+        /** The domain of the services in this region. */
+        String domain() {
+            return region.startsWith("$") ? "amazonaws.com" : PartitionMetadata.of(Region.of(region)).dnsSuffix();
+        }
+    }
+
+    /** One condition; without values there is none. */
+    private record If(String operator, String key, Function<Task, List<String>> values) {
+    }
+
+    /** A row allows the actions where {@code when} holds. Rows of one name become one statement. */
+    private record Row(String name, Predicate<Task> when, Function<Task, List<String>> resources, List<If> conditions,
+                       List<String> actions) {
+    }
+
+    private static final If IN_REGION = new If("String", "aws:RequestedRegion",
+            t -> t.region().equals(ANY) ? List.of() : regions(t));
+    private static final If OURS = ofCluster("aws:ResourceTag/");
+    private static final If TO_BE_OURS = ofCluster("aws:RequestTag/");
+    private static final If OF_SET = new If("String", "aws:ResourceTag/" + OwnTags.SET, Permissions::sets);
+    private static final If BY_EC2 = new If("String", "kms:ViaService", Permissions::ec2);
+    private static final If HAS_KEYS = new If("Null", "aws:TagKeys", t -> List.of("false"));
+
+    /**
+     * Any volume may be snapshotted, since one that lost its tags must be in tonight's set. What is made must carry our tags.
+     * S3's list has no condition on a prefix: with one, S3 answers 403 instead of 404 for an object that is not there.
+     * Only files that say something about backups are read, and never a key of the cluster. A backup itself is read where the
+     * data of snapshots is read too.
+     */
+    private static final List<Row> TABLE = List.of(
+            row("AssumeRole", t -> t.has(ROLE), t -> t.values(ROLE), List.of(), "sts:AssumeRole"),
+            row("Look", t -> !t.has("--file"), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeSnapshots"),
+            row("Look", t -> !t.is(INSPECT), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumes",
+                    "ec2:DescribeInstances"),
+            row("Look", t -> t.is(VERIFY, PRUNE, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumeStatus"),
+            row("Look", t -> t.is(VERIFY, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:ListVolumesInRecycleBin",
+                    "ec2:ListSnapshotsInRecycleBin"),
+            row("Look", t -> t.is(PRUNE), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeLockedSnapshots",
+                    "ec2:DescribeImages"),
+            row("Look", t -> t.is(COPY), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeAvailabilityZones"),
+            row("LookAtKeys", t -> t.is(VERIFY, VERIFY_SETS, PRUNE, RESTORE), Permissions::keys, List.of(), "kms:DescribeKey"),
+            row("ListStateStore", Permissions::readsStore, t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
+                    "s3:ListBucket"),
+            row("ListStateStore", t -> t.is(VERIFY) && readsStore(t), t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
+                    "s3:GetLifecycleConfiguration"),
+            row("ReadStateStore", Permissions::readsStore, Permissions::files, List.of(), "s3:GetObject"),
+
+            // The names say of which moment the data is, and nothing there is ever replaced.
+            row("WriteBackups", t -> exports(t) && t.has("--yes"), t -> List.of(bucket(t) + "/" + cluster(t).get(0)
+                    + "/backups/etcd/*/*Z-*"), List.of(), "s3:PutObject"),
+
+            row("SnapshotAnyVolume", Permissions::takes, t -> List.of(t.arn("ec2", "*:instance/*"), t.arn("ec2", "*:volume/*")),
+                    List.of(), "ec2:CreateSnapshots", "ec2:CreateSnapshot"),
+            row("MakeSnapshots", Permissions::takes, Permissions::snapshots, List.of(TO_BE_OURS),
+                    "ec2:CreateSnapshots", "ec2:CreateSnapshot"),
+            row("TagNewSnapshots", Permissions::takes, Permissions::snapshots, List.of(new If("String", "ec2:CreateAction",
+                    t -> List.of("CreateSnapshots", "CreateSnapshot"))), "ec2:CreateTags"),
+            row("LabelSnapshots", Permissions::takes, Permissions::snapshots, List.of(OURS), "ec2:CreateTags"),
+            row("LockSnapshots", t -> takes(t) && t.has("--lock"), Permissions::snapshots, List.of(OURS,
+                    new If("NumericEquals", "ec2:SnapshotLockDuration", t -> t.values("--lock"))), "ec2:LockSnapshot"),
+
+            row("MarkSnapshots", t -> changes(t, PRUNE), Permissions::snapshots, List.of(OURS,
+                    new If("String", "aws:RequestTag/" + OwnTags.STATE, t -> List.of(OwnTags.PRUNING)),
+                    new If("ForAllValues:String", "aws:TagKeys", t -> List.of(OwnTags.STATE))), "ec2:CreateTags"),
+            row("DeleteMarkedSnapshots", t -> changes(t, PRUNE), Permissions::snapshots, List.of(OURS,
+                    new If("String", "aws:ResourceTag/" + OwnTags.STATE, t -> List.of(OwnTags.PRUNING))), "ec2:DeleteSnapshot"),
+
+            // A snapshot that is being made has no id yet. So this allows to copy from one, and not to make one.
+            row("CopySnapshots", t -> changes(t, COPY), t -> List.of(t.arn("ec2", ":snapshot/snap-*")), List.of(),
+                    "ec2:CopySnapshot"),
+            row("MakeCopies", t -> changes(t, COPY), Permissions::copies, List.of(TO_BE_OURS), "ec2:CopySnapshot"),
+            row("TagNewCopies", t -> changes(t, COPY), Permissions::copies, List.of(new If("String", "ec2:CreateAction",
+                    t -> List.of("CopySnapshot"))), "ec2:CreateTags"),
+            row("LockCopies", t -> changes(t, COPY) && t.has("--lock"), Permissions::copies, List.of(OURS,
+                    new If("NumericEquals", "ec2:SnapshotLockDuration", t -> t.values("--lock"))), "ec2:LockSnapshot"),
+            row("EncryptCopies", t -> changes(t, COPY), t -> regions(t).stream().map(r -> in(r, t).arn("kms", "*:key/*"))
+                    .toList(), List.of(BY_EC2), "kms:CreateGrant",
+                    "kms:Decrypt", "kms:DescribeKey", "kms:GenerateDataKeyWithoutPlaintext", "kms:ReEncrypt*"),
+
+            row("FixTags", t -> changes(t, FIX), t -> named(t, "volume", "*", t.values("--volume")), List.of(HAS_KEYS,
+                    new If("ForAllValues:String", "aws:TagKeys", Permissions::fixedKeys)), "ec2:CreateTags", "ec2:DeleteTags"),
+
+            row("MakeVolumes", Permissions::makesVolumes, t -> List.of(t.arn("ec2", "*:volume/*")), List.of(TO_BE_OURS),
+                    "ec2:CreateVolume"),
+            // The new volume gets the labels that the lost one had, whatever their keys. The snapshot has kept them.
+            row("TagNewVolumes", t -> makesVolumes(t) && !t.has("--empty"), t -> List.of(t.arn("ec2", "*:volume/*")), List.of(
+                    new If("String", "ec2:CreateAction", t -> List.of("CreateVolume"))), "ec2:CreateTags"),
+            row("UseSnapshots", t -> makesVolumes(t) && !t.has("--empty") && !t.has("--snapshot"), Permissions::snapshots,
+                    List.of(OURS, OF_SET), "ec2:CreateVolume"),
+            row("UseSnapshots", t -> makesVolumes(t) && t.has("--snapshot"), Permissions::snapshots, List.of(),
+                    "ec2:CreateVolume"),
+            // EBS User Guide, "Requirements for Amazon EBS encryption"; EC2 asks KMS in the name of the caller. The guide lists
+            // DescribeKey too, which is allowed above.
+            row("EncryptVolumes", Permissions::makesVolumes, Permissions::keys, List.of(BY_EC2),
+                    "kms:CreateGrant", "kms:Decrypt", "kms:GenerateDataKeyWithoutPlaintext", "kms:ReEncrypt*"),
+            row("RetireAndTagVolumes", t -> changes(t, RESTORE), t -> List.of(t.arn("ec2", "*:volume/*")), List.of(HAS_KEYS,
+                    new If("ForAllValues:String", "aws:TagKeys", t -> Stream.concat(liveKeys(t).stream(),
+                            Stream.of(OwnTags.PREFIX + ANY)).toList())), "ec2:CreateTags", "ec2:DeleteTags"),
+
+            row("ReadSnapshots", t -> t.is(INSPECT) && !t.has("--file"), Permissions::snapshots,
+                    List.of(new If("String", "aws:ResourceTag/" + OwnTags.CLUSTER, t -> t.has("--set") ? cluster(t) : List.of()),
+                            OF_SET), "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
+            // With --inspect, the newest snapshot of each volume is read, whoever took it.
+            row("ReadSnapshots", Permissions::readsData, t -> List.of(t.arn("ec2", ":snapshot/*")), List.of(),
+                    "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
+            row("DecryptSnapshots", Permissions::decrypts, Permissions::keys, List.of(),
+                    "kms:Decrypt"));
+
+    private Permissions() {
+    }
+
+    private static Row row(String name, Predicate<Task> when, Function<Task, List<String>> resources, List<If> conditions,
+                           String... actions) {
+        return new Row(name, when, resources, conditions, List.of(actions));
+    }
+
+    private static If ofCluster(String tag) {
+        return new If("String", tag + OwnTags.CLUSTER, Permissions::cluster);
+    }
+
+    /** Where no cluster is named, the tag may have any value, and must be there. */
+    private static List<String> cluster(Task t) {
+        return List.of(t.cluster().isEmpty() ? ANY : t.cluster());
+    }
+
+    private static boolean takes(Task t) {
+        return t.is(SNAPSHOT) && !t.has("--dry-run");
+    }
+
+    private static boolean changes(Task t, String command) {
+        return t.is(command) && t.has("--yes");
+    }
+
+    private static boolean makesVolumes(Task t) {
+        return changes(t, RESTORE) && !t.has("--rollback");
+    }
+
+    private static boolean readsData(Task t) {
+        return t.has("--inspect") || t.is(VERIFY_SETS) && t.has("--start");
+    }
+
+    private static boolean decrypts(Task t) {
+        boolean readsFiles = t.is(INSPECT) && t.has("--file");
+        return !readsFiles && (t.is(INSPECT) || readsData(t));
+    }
+
+    private static boolean readsStore(Task t) {
+        if (exports(t)) {
+            return true;
+        }
+        if (t.values(STORE).stream().noneMatch(url -> url.startsWith("s3://"))) {
+            return false;
+        }
+        boolean restores = t.is(RESTORE) && !t.has("--rollback");
+        boolean readsSnapshots = t.is(INSPECT) && !t.has("--file");
+        return t.is(VERIFY) || takes(t) || restores || readsSnapshots;
+    }
+
+    /** EC2 as the service through which keys are used, in each region. */
+    private static List<String> ec2(Task t) {
+        return regions(t).stream().map(region -> "ec2." + region + "." + t.domain()).toList();
+    }
+
+    /** Whether a backup goes into S3, and not into a folder. */
+    private static boolean exports(Task t) {
+        return t.is(INSPECT) && t.values("--export").stream().anyMatch(url -> url.startsWith("s3://"));
+    }
+
+    /** The region of the command, and the region that gets the copies. */
+    private static List<String> regions(Task t) {
+        return Stream.concat(Stream.of(t.region()), t.values("--to-region").stream()).distinct().toList();
+    }
+
+    private static Task in(String region, Task t) {
+        return new Task(t.command(), region, t.cluster(), t.given());
+    }
+
+    private static List<String> copies(Task t) {
+        return snapshots(in(t.values("--to-region").get(0), t));
+    }
+
+    private static List<String> keys(Task t) {
+        return List.of(t.arn("kms", "*:key/*"));
+    }
+
+    /** Where single snapshots are named too, they may be of any set. */
+    private static List<String> sets(Task t) {
+        return t.has("--set") ? Stream.of("--set", "--not-in").flatMap(o -> t.values(o).stream()).toList() : List.of();
+    }
+
+    private static List<String> snapshots(Task t) {
+        return t.has("--not-in") ? List.of(t.arn("ec2", ":snapshot/*")) : named(t, "snapshot", "", Stream.of("", "--snapshot").flatMap(o -> t.values(o).stream()).toList());
+    }
+
+    private static List<String> named(Task t, String type, String account, List<String> ids) {
+        return (ids.isEmpty() ? List.of(ANY) : ids).stream().map(id -> t.arn("ec2", account + ":" + type + "/" + id)).toList();
+    }
+
+    private static String bucket(Task t) {
+        String url = t.values(STORE).isEmpty() ? t.values("--export").get(0).replaceFirst("^(s3://[^/]+).*", "$1")
+                : t.values(STORE).get(0);
+        return "arn:" + t.partition() + ":s3:::" + url.substring("s3://".length()).replaceFirst("/$", "");
+    }
+
+    private static List<String> files(Task t) {
+        return Stream.concat(Stream.of("config", "cluster-completed.spec", "backups/etcd/*/control/*"),
+                t.is(SNAPSHOT) ? Stream.of("kops-version.txt")
+                        : t.is(INSPECT) ? Stream.of("backups/etcd/*/*Z-*/etcd.backup.gz") : Stream.of())
+                .map(file -> bucket(t) + "/" + cluster(t).get(0) + "/" + file).toList();
+    }
+
+    /** A rolled-back volume with which a node has gone on is marked as live again. */
+    private static List<String> fixedKeys(Task t) {
+        List<String> own = t.has("--retire") ? List.of(OwnTags.parked(ANY), OwnTags.RETIRED_BY) : List.of(OwnTags.STATE);
+        return Stream.concat(liveKeys(t).stream(), own.stream()).toList();
+    }
+
+    private static List<String> liveKeys(Task t) {
+        return List.of(LiveTags.NAME, LiveTags.KUBERNETES_CLUSTER, EtcdTag.PREFIX + ANY, LiveTags.ROLE_MASTER,
+                LiveTags.ROLE_CONTROL_PLANE, LiveTags.clusterKey(t.cluster()));
+    }
+
+    /** The least policy for a task, as IAM reads it. The policy has no statement when the task asks AWS for nothing. */
+    public static Map<String, Object> policy(Task task) {
+        return policy(List.of(task));
+    }
+
+    /** The same for several tasks, which mean one region and one cluster and name no single resource. */
+    public static Map<String, Object> policy(List<Task> tasks) {
+        Map<String, List<Row>> byName = new LinkedHashMap<>();
+        for (Row row : TABLE) {
+            if (tasks.stream().anyMatch(row.when)) {
+                byName.computeIfAbsent(row.name, name -> new ArrayList<>()).add(row);
+            }
+        }
+        Map<String, Object> policy = new LinkedHashMap<>();
+        policy.put("Version", "2012-10-17");
+        policy.put("Statement", byName.values().stream().map(rows -> statement(rows, tasks.get(0))).toList());
+        return policy;
+    }
+
+    private static Map<String, Object> statement(List<Row> rows, Task task) {
+        Map<String, Object> statement = new LinkedHashMap<>();
+        statement.put("Sid", rows.get(0).name);
+        statement.put("Effect", "Allow");
+        statement.put("Action", one(rows.stream().flatMap(row -> row.actions.stream()).toList()));
+        statement.put("Resource", one(rows.get(0).resources.apply(task)));
+        Map<String, Map<String, Object>> conditions = new LinkedHashMap<>();
+        for (If condition : rows.get(0).conditions) {
+            List<String> values = condition.values.apply(task);
+            if (!values.isEmpty()) {
+                String operator = operator(condition, values);
+                conditions.computeIfAbsent(operator, name -> new LinkedHashMap<>()).put(condition.key, one(values));
+            }
+        }
+        if (!conditions.isEmpty()) {
+            statement.put("Condition", conditions);
+        }
+        return statement;
+    }
+
+    /** A list of one is written as its text, as people write policies. */
+    private static Object one(List<String> values) {
+        return values.size() == 1 ? values.get(0) : values;
+    }
+
+    /** Texts are compared with wildcards only where there are any. */
+    private static String operator(If condition, List<String> values) {
+        if (!condition.operator.endsWith("String")) {
+            return condition.operator;
+        }
+        boolean hasWildcard = values.stream().anyMatch(value -> value.contains(ANY));
+        return condition.operator + (hasWildcard ? "Like" : "Equals");
+    }
+}

@@ -1,0 +1,131 @@
+package command;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.TreeMap;
+
+import aws.AwsSettings;
+import aws.Connection;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+import report.CommandWords;
+import cluster.Generation;
+
+/** The options that say where AWS is, as whom it is asked, and which readers must be satisfied. */
+public final class AwsOptions {
+    @Option(names = "--region", paramLabel = "REGION", converter = TextForm.Region.class,
+            description = "the AWS region (default: as the AWS SDK finds it)")
+    private String region;
+
+    @Option(names = "--profile", paramLabel = "NAME", converter = TextForm.Name.class,
+            description = "a profile of the AWS config files")
+    private String profile;
+
+    @Option(names = "--endpoint-url", paramLabel = "URL", converter = Endpoint.class,
+            description = "another EC2 endpoint, such as a practice cloud (also AWS_ENDPOINT_URL)")
+    private URI endpoint;
+
+    @Option(names = "--kops-version", paramLabel = "X.Y", converter = KopsVersion.class,
+            description = "the kops whose tag readers must be satisfied (default: as the live volumes show)")
+    private AskedVersion version;
+
+    private record AskedVersion(String text, Generation generation) {
+    }
+
+    Connection connect(Map<String, String> env) {
+        return Connection.open(Optional.ofNullable(region), Optional.ofNullable(profile), Optional.ofNullable(endpoint), env);
+    }
+
+    /** The same, in another region and perhaps with another profile. */
+    Connection connect(Map<String, String> env, String otherRegion, Optional<String> otherProfile) {
+        return Connection.open(Optional.of(otherRegion), otherProfile.or(() -> Optional.ofNullable(profile)),
+                Optional.ofNullable(endpoint), env);
+    }
+
+    /** The region that options and environment name; {@code *} where nobody would know without asking. */
+    String region(Map<String, String> env) {
+        return Optional.ofNullable(region).or(() -> AwsSettings.region(profile != null, env)).filter(AwsSettings::isRegion)
+                .orElse("*");
+    }
+
+    /** The profile that options and environment name. */
+    String profile(Map<String, String> env) {
+        return AwsSettings.profile(Optional.ofNullable(profile), env);
+    }
+
+    /** The roles that the profile assumes. */
+    List<String> roles(Map<String, String> env) {
+        return AwsSettings.roles(Optional.ofNullable(profile), env);
+    }
+
+    Optional<Generation> generation() {
+        return Optional.ofNullable(version).map(AskedVersion::generation);
+    }
+
+    /** The version as words, for a command that must judge alike. */
+    String versionAgain() {
+        return again("--kops-version", version == null ? null : version.text);
+    }
+
+    /** The other options as words, for a command line that speaks to the same AWS. */
+    String whereAgain() {
+        return whereAgain(region, Optional.empty());
+    }
+
+    String whereAgain(String otherRegion, Optional<String> otherProfile) {
+        return again("--region", otherRegion) + again("--profile", otherProfile.orElse(profile))
+                + again("--endpoint-url", endpoint);
+    }
+
+    /** The same as variables, for programs that take no options of ours. */
+    Map<String, String> asVariables() {
+        Map<String, String> variables = new TreeMap<>();
+        Optional.ofNullable(region).ifPresent(name -> variables.put("AWS_REGION", name));
+        Optional.ofNullable(profile).ifPresent(name -> variables.put("AWS_PROFILE", name));
+        Optional.ofNullable(endpoint).ifPresent(url -> variables.put("AWS_ENDPOINT_URL", url.toString()));
+        return variables;
+    }
+
+    private static String again(String option, Object value) {
+        return value == null ? "" : " " + option + " " + CommandWords.quoted(value.toString());
+    }
+
+    /** The endpoint among arguments that are not parsed yet. */
+    static Optional<URI> endpointIn(String[] args) {
+        List<String> words = List.of(args);
+        int option = words.indexOf("--endpoint-url");
+        return option < 0 || option + 1 == args.length ? Optional.empty() : Optional.of(new Endpoint().convert(args[option + 1]));
+    }
+
+    static final class Endpoint implements ITypeConverter<URI> {
+        @Override
+        public URI convert(String value) {
+            return AwsSettings.endpoint(value).orElseThrow(() -> new TypeConversionException(
+                    AwsSettings.shown(value) + " is no URL like http://127.0.0.1:4566"));
+        }
+    }
+
+    static final class KopsVersion implements ITypeConverter<AskedVersion>, Typed.Form {
+        /** As kops prints it: "Version 1.32.0 (git-v1.32.0)", and "Client version: 1.32.0" in later ones. */
+        private static final Pattern PRINTED = Pattern.compile("(?i)(?:kops |client )*version:? v?(\\d+\\.\\d+\\S*).*");
+
+        @Override
+        public List<String> meant(String typed) {
+            String bare = Typed.bare(typed);
+            return List.of(PRINTED.matcher(bare).replaceFirst("$1"));
+        }
+
+        @Override
+        public AskedVersion convert(String value) {
+            try {
+                return new AskedVersion(value, Generation.ofKopsVersion(value));
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package command;
+
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import picocli.CommandLine.Option;
+
+import report.CommandWords;
+
+/** The options that say which cluster and which of its etcd clusters are meant. */
+public abstract class ClusterOptions {
+    /** The variable that kops itself reads. */
+    private static final String KOPS_CLUSTER_NAME = "KOPS_CLUSTER_NAME";
+
+    abstract Optional<String> option();
+
+    abstract Set<String> etcds();
+
+    /** The cluster that was named, by option or by environment. */
+    public final Optional<String> cluster(Map<String, String> env) {
+        String name = option().orElse(env.getOrDefault(KOPS_CLUSTER_NAME, "")).strip();
+        return name.isEmpty() ? Optional.empty() : Optional.of(name);
+    }
+
+    /** The cluster as words, when only the environment names it: the printed command line must work elsewhere too. */
+    final String clusterAgain(Map<String, String> env) {
+        return option().isPresent() ? "" : cluster(env).map(c -> " --cluster " + CommandWords.quoted(c)).orElse("");
+    }
+
+    /** For commands that take every cluster of the region when none is named. */
+    public static final class AnyCluster extends ClusterOptions {
+        @Option(names = "--cluster", paramLabel = "NAME", converter = TextForm.ClusterName.class,
+                description = "the kops cluster (default: KOPS_CLUSTER_NAME, else every cluster that the region shows)")
+        private String cluster;
+
+        @Option(names = "--etcd", paramLabel = "NAME", converter = TextForm.EtcdName.class,
+                description = "only this etcd cluster: main, events, cilium, leases; repeatable (default: all)")
+        private Set<String> etcds = new LinkedHashSet<>();
+
+        @Override
+        Optional<String> option() {
+            return Optional.ofNullable(cluster);
+        }
+
+        @Override
+        Set<String> etcds() {
+            return etcds;
+        }
+    }
+
+    /** For commands that change a cluster, which must therefore be named. */
+    public static final class NamedCluster extends ClusterOptions {
+        @Option(names = "--cluster", paramLabel = "NAME", converter = TextForm.ClusterName.class,
+                description = "the kops cluster (default: KOPS_CLUSTER_NAME); one of the two must name it")
+        private String cluster;
+
+        @Option(names = "--etcd", paramLabel = "NAME", converter = TextForm.EtcdName.class,
+                description = "only this etcd cluster: main, events, cilium, leases; repeatable (default: all that need it)")
+        private Set<String> etcds = new LinkedHashSet<>();
+
+        @Override
+        Optional<String> option() {
+            return Optional.ofNullable(cluster);
+        }
+
+        @Override
+        Set<String> etcds() {
+            return etcds;
+        }
+    }
+}

@@ -1,0 +1,319 @@
+package command;
+
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Plan;
+import cluster.PlannedChange;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.QuorumJudgement;
+import cluster.Verdict;
+
+import aws.AwsFailure;
+import ec2.ChangeMaker;
+import ec2.Lookout;
+
+import picocli.CommandLine.Mixin;
+
+import report.Foreseen;
+import report.Outcome;
+
+import restore.Proposal;
+import restore.Restore;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A command that shows a plan and carries it out only with --yes. Showing and carrying out are one
+ * path.
+ */
+public abstract class PlannedCommand extends OpsCommand {
+    @Mixin private ClusterOptions.NamedCluster cluster;
+
+    @Mixin private PlanOptions options;
+
+    /**
+     * How the command ended, with the judgement of the volumes now and the changes that were made.
+     */
+    public record Ended(Outcome outcome, List<EtcdCluster> judged, List<PlannedChange> done) {}
+
+    @Override
+    protected final ClusterOptions options() {
+        return cluster;
+    }
+
+    /**
+     * Whether this command line is a step to a healthy cluster, so that its report names the next.
+     */
+    protected boolean leadsHome() {
+        return false;
+    }
+
+    /** Words that the command line which carries the plan out needs beside the given ones. */
+    protected List<String> wordsToName(Proposal proposal) {
+        return proposal.restore().map(Restore::wordsToName).orElse(List.of());
+    }
+
+    protected final boolean isYes() {
+        return options.isYes();
+    }
+
+    /** Whether the operator named the plan to be carried out. */
+    protected final boolean isPlanNamed() {
+        return options.isNamed();
+    }
+
+    /**
+     * Refuses, shows the plan or carries it out.
+     *
+     * @param planner what the same command proposes at another look
+     * @param maker makes the changes
+     * @param afterwards adds to the report what only the end shows, also when the command ended in
+     *     a failure
+     * @throws Foreseen when a guard refused, or when nothing could be done
+     */
+    protected final Outcome carryOut(
+            Proposal proposal,
+            Function<Facts, Proposal> planner,
+            Lookout lookout,
+            ChangeMaker maker,
+            Consumer<Ended> afterwards) {
+        return carryOut(proposal, lookout, new StepGuard(lookout, planner), maker, afterwards);
+    }
+
+    /** The same, with a guard of the command's own. */
+    protected final Outcome carryOut(
+            Proposal proposal,
+            Lookout lookout,
+            PlanExecution.Guard guard,
+            ChangeMaker maker,
+            Consumer<Ended> afterwards) {
+        Plan plan = proposal.plan();
+        List<PlannedChange> open = plan.open(proposal.facts());
+        PlanExecution execution = new PlanExecution(report(), plan, open, this::say);
+        if (!proposal.refusals().isEmpty()) {
+            execution.notReached();
+            throw refused(proposal, lookout, afterwards);
+        }
+        if (!options.isYes() || open.isEmpty() || options.differs(plan)) {
+            return shown(proposal, open.isEmpty(), lookout, afterwards);
+        }
+        Outcome made = execution.run(stop(), maker, guard);
+        return ended(made, execution, proposal, lookout, afterwards);
+    }
+
+    /** The refusal to throw, after the report has all that is known. */
+    private Foreseen refused(Proposal proposal, Lookout lookout, Consumer<Ended> afterwards) {
+        String look = commandLine("verify-quorum-volumes", "--cluster", proposal.cluster());
+        Foreseen refusal = refuse(proposal.refusals(), look);
+        List<EtcdCluster> judged = judge(proposal.facts(), proposal.cluster());
+        guide(proposal.cluster(), proposal.facts(), List.of());
+        afterwards.accept(new Ended(Outcome.REFUSED, judged, List.of()));
+        return refusal;
+    }
+
+    /** Changes nothing, and says which command line carries the plan out. */
+    private Outcome shown(
+            Proposal proposal, boolean nothing, Lookout lookout, Consumer<Ended> afterwards) {
+        List<EtcdCluster> judged = judge(proposal.facts(), proposal.cluster());
+        options.check(proposal.plan(), sameCommand(List.of()));
+        if (!nothing) {
+            List<String> words = new ArrayList<>(wordsToName(proposal));
+            words.addAll(PlanOptions.agreeingTo(proposal.plan()));
+            report().next(sameCommand(words));
+        } else {
+            guide(proposal.cluster(), proposal.facts(), List.of());
+        }
+        Outcome shown = nothing ? Outcome.UNCHANGED : Outcome.PLANNED;
+        afterwards.accept(new Ended(shown, judged, List.of()));
+        return shown;
+    }
+
+    /**
+     * The next step, where this command was one. Who cannot ask AWS any more has its own next line.
+     */
+    private void guide(String cluster, Facts facts, List<PlannedChange> done) {
+        if (!leadsHome()) {
+            return;
+        }
+        try {
+            // Nodes may have come or gone while the changes were made.
+            wayHome(done.isEmpty() ? facts : queries().withNodes(facts), cluster, List.of(), done);
+        } catch (AwsFailure unseen) {
+            report().next(commandLine("verify-quorum-volumes", "--cluster", cluster));
+        }
+    }
+
+    /** Judges what the changes have led to, which decides how the command ended. */
+    private Outcome ended(
+            Outcome made,
+            PlanExecution execution,
+            Proposal proposal,
+            Lookout lookout,
+            Consumer<Ended> afterwards) {
+        Facts now = now(lookout, proposal.facts(), execution.done());
+        List<EtcdCluster> judged = judge(now, proposal.cluster());
+        Outcome outcome = made;
+        if (made == Outcome.DONE && !isRight(judged, proposal)) {
+            outcome = Outcome.PARTIAL;
+        }
+        boolean isWhole =
+                outcome == Outcome.DONE || execution.failure().isEmpty() && !stop().isAsked();
+        if (isWhole) {
+            guide(proposal.cluster(), now, execution.done());
+        } else if (outcome != Outcome.UNCHANGED) {
+            report().next(sameCommand(List.of()));
+        }
+        afterwards.accept(new Ended(outcome, judged, execution.done()));
+        Optional<AwsFailure> failure = execution.failure();
+        if (failure.isEmpty() || outcome == Outcome.PARTIAL) {
+            return outcome;
+        }
+        if (outcome == Outcome.REFUSED) {
+            throw foreseen(failure.get(), outcome, sameCommand(List.of()));
+        }
+        throw foreseen(failure.get());
+    }
+
+    /**
+     * Whether the etcd clusters of the plan are as it should have left them. Somebody may have
+     * changed something beside the last step. Each etcd cluster that is not right is reported.
+     */
+    private boolean isRight(List<EtcdCluster> judged, Proposal proposal) {
+        Map<String, Verdict> expected = new HashMap<>();
+        Facts end = proposal.after(console().time().instant());
+        for (EtcdCluster etcd :
+                QuorumJudgement.judge(end, proposal.cluster(), generation(), Set.of())) {
+            expected.put(etcd.etcd(), etcd.verdict());
+        }
+        boolean isRight = true;
+        for (EtcdCluster etcd : judged) {
+            Verdict now = etcd.verdict();
+            boolean isBad = now == Verdict.AMBIGUOUS || now == Verdict.LOST;
+            boolean isChanged =
+                    proposal.plan().changes().stream().anyMatch(c -> c.etcd().equals(etcd.etcd()));
+            if (isBad && isChanged && now != expected.get(etcd.etcd())) {
+                String what =
+                        "every change is made, and "
+                                + etcd.etcd()
+                                + " is "
+                                + now.word()
+                                + " all the same";
+                report().add(Problem.error(ProblemCode.CHANGED_MEANWHILE, etcd.etcd(), what));
+                isRight = false;
+            }
+        }
+        return isRight;
+    }
+
+    /**
+     * What EC2 shows now. When EC2 cannot be asked any more, what the changes that were made must
+     * have led to.
+     */
+    private static Facts now(Lookout lookout, Facts before, List<PlannedChange> done) {
+        try {
+            return lookout.now();
+        } catch (AwsFailure unseen) {
+            return PlannedChange.applied(done, before);
+        }
+    }
+
+    /**
+     * Looks at the world again before each step of a plan. The step is taken only if the same
+     * command, begun now, would lead to the same end, and if nothing speaks against it by now.
+     */
+    private final class StepGuard implements PlanExecution.Guard {
+        /** EC2 may show an old state once more after it showed the new one. */
+        private static final Duration SECOND_LOOK = Duration.ofSeconds(1);
+
+        private final Lookout lookout;
+        private final Function<Facts, Proposal> planner;
+        private Facts seen;
+
+        /**
+         * @param planner what the same command would propose at another look
+         */
+        StepGuard(Lookout lookout, Function<Facts, Proposal> planner) {
+            this.lookout = lookout;
+            this.planner = planner;
+        }
+
+        /**
+         * Looks again before the first of these changes, or after the last change when none is
+         * left.
+         *
+         * @throws AwsFailure of code ChangedMeanwhile when they must not be made any more
+         */
+        @Override
+        public void before(List<PlannedChange> left) {
+            seen = lookout.now();
+            Optional<String> against = against(left, seen);
+            if (against.isPresent()) {
+                stop().pause(SECOND_LOOK);
+                seen = lookout.look();
+                against(left, seen)
+                        .ifPresent(
+                                why -> {
+                                    throw AwsFailure.changedMeanwhile(
+                                            left.isEmpty()
+                                                    ? "looking again after the last change"
+                                                    : "looking again before changing "
+                                                            + resource(left.get(0)),
+                                            why);
+                                });
+            }
+        }
+
+        private static String resource(PlannedChange change) {
+            return change.resource().isEmpty() ? change.target() : change.resource();
+        }
+
+        private Optional<String> against(List<PlannedChange> left, Facts now) {
+            Proposal again = planner.apply(now);
+            if (!again.refusals().isEmpty()) {
+                return Optional.of(again.refusals().get(0).summary());
+            }
+            return new Plan(left).end(now).equals(again.plan().end(now))
+                    ? Optional.empty()
+                    : Optional.of(
+                            "the etcd volumes or their snapshots are not as the plan needs them any"
+                                    + " more");
+        }
+
+        /**
+         * Another volume that claims the member of the one that was just tagged, and that was not
+         * there at the look before.
+         */
+        @Override
+        public Optional<String> duplicateOf(PlannedChange made) {
+            List<String> before = rivals(made, seen);
+            return rivals(made, lookout.now()).stream()
+                    .filter(id -> !before.contains(id))
+                    .findFirst();
+        }
+
+        private List<String> rivals(PlannedChange made, Facts facts) {
+            List<String> rivals = new ArrayList<>();
+            for (EtcdCluster etcd :
+                    QuorumJudgement.judge(
+                            facts, namedCluster(), Optional.empty(), Set.of(made.etcd()))) {
+                for (EtcdCluster.Member member : etcd.members()) {
+                    List<String> ids = new ArrayList<>();
+                    member.claims().forEach(claim -> ids.add(claim.volume().id()));
+                    if (ids.removeIf(made.resource()::equals)) {
+                        rivals.addAll(ids);
+                    }
+                }
+            }
+            return rivals;
+        }
+    }
+}

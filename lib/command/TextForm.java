@@ -1,0 +1,339 @@
+package command;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import aws.AwsSettings;
+import cluster.QuorumJudgement;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+import cluster.Characters;
+import report.Report;
+import restore.RestoreRequest.Stage;
+import cluster.SnapshotRecord;
+
+/** The form that an option's value must have. */
+public abstract class TextForm implements ITypeConverter<String> {
+    private final String regex;
+    private final String otherwise;
+
+    /** @param otherwise what is said of another value, such as "is no volume id like vol-0123456789abcdef0" */
+    protected TextForm(String regex, String otherwise) {
+        this.regex = regex;
+        this.otherwise = otherwise;
+    }
+
+    @Override
+    public String convert(String value) {
+        if (!value.matches(regex)) {
+            throw wrong(value, otherwise);
+        }
+        return value;
+    }
+
+    private static TypeConversionException wrong(String value, String otherwise) {
+        return new TypeConversionException(AwsSettings.shown(value) + " " + otherwise
+                + Characters.odd(value).map(what -> ": " + what).orElse(""));
+    }
+
+    /** A name that somebody else gave. An empty one is most often a variable of a script that is not set. */
+    public static class Name extends TextForm implements Typed.Form {
+        public Name() {
+            super("(?s).*\\S.*", "is no name");
+        }
+
+        @Override
+        public List<String> meant(String typed) {
+            String bare = Typed.bare(typed);
+            return bare.isEmpty() ? List.of() : List.of(bare);
+        }
+    }
+
+    /** A cluster's name is a DNS name, which people copy from a URL too. A tag may hold any other text. */
+    public static final class ClusterName extends Name {
+        private static final String LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
+        private static final Pattern DNS = Pattern.compile(LABEL + "(\\." + LABEL + ")*");
+        /** kops names the API server api.CLUSTER, and keeps the spec at s3://BUCKET/CLUSTER. */
+        private static final Pattern URL = Pattern.compile("(?i)(?:https?://(?:api\\.(?:internal\\.)?)?|s3://[^/]+/)([^/:?#]+).*");
+
+        /** Whether kops takes the name for a cluster (pkg/apis/kops/validation). */
+        public static boolean isPossible(String name) {
+            return DNS.matcher(name).matches();
+        }
+
+        @Override
+        public List<String> meant(String typed) {
+            String place = URL.matcher(Typed.bare(typed)).replaceFirst("$1").replaceFirst("/$", "");
+            return Typed.allFitting(place, ClusterName::isPossible);
+        }
+    }
+
+    /** EC2 writes the types in small letters. Which there are is left to EC2. */
+    public static final class VolumeType extends Name {
+        private static final Pattern TYPE = Pattern.compile("([a-z]+\\d?)");
+
+        @Override
+        public List<String> meant(String typed) {
+            return Typed.allFitting(typed, TYPE);
+        }
+    }
+
+    /** People also take the name from a tag or from a pod: k8s.io/etcd/main, etcd-main. */
+    public static final class EtcdName extends Name {
+        private static final Pattern NAME = Pattern.compile("(?:(?:k8s\\.io/)?etcd[-/])?(" + String.join("|",
+                QuorumJudgement.KNOWN_ETCDS) + ")");
+        private static final Pattern OTHER = Pattern.compile("([a-z0-9-]+)");
+
+        @Override
+        public List<String> meant(String typed) {
+            return Stream.of(NAME, OTHER).map(form -> Typed.allFitting(typed, form)).filter(names -> !names.isEmpty()).findFirst()
+                    .orElseGet(() -> super.meant(typed));
+        }
+    }
+
+    /** People also name a zone, or write the region in capitals as a variable. */
+    public static final class Region implements ITypeConverter<String>, Typed.Form {
+        /** A region of AWS, perhaps with what makes a zone of it: eu-central-1a, us-west-2-lax-1a, us-east-1-wl1-bos-wlz-1. */
+        private static final Pattern PLACE = Pattern.compile("([a-z]{2,5}(?:-[a-z]+)+-\\d{1,2})"
+                + "(?:[a-z]|-[a-z]{3}-\\d{1,2}[a-z]|-wl\\d-[a-z]{3}-wlz-\\d)?");
+
+        @Override
+        public String convert(String value) {
+            if (!AwsSettings.isRegion(value)) {
+                throw wrong(value, "is no region like eu-central-1");
+            }
+            return value;
+        }
+
+        @Override
+        public List<String> meant(String typed) {
+            return Typed.allFitting(typed, PLACE);
+        }
+    }
+
+    public static final class StageWord implements ITypeConverter<Stage> {
+        @Override
+        public Stage convert(String value) {
+            return Stream.of(Stage.values()).filter(s -> s.name().toLowerCase(Locale.ROOT).equals(value)).findFirst()
+                    .orElseThrow(() -> new TypeConversionException("'" + value + "' is none of quorum, rest, all"));
+        }
+    }
+
+    /** How much of something is wanted. */
+    public static final class Amount implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String value) {
+            if (!value.matches("[1-9]\\d{0,8}")) {
+                throw wrong(value, "is no number of 1 or more");
+            }
+            return Integer.valueOf(value);
+        }
+    }
+
+    /** For how long a snapshot can be locked (EC2 API reference, LockSnapshot). */
+    public static final class LockDays implements ITypeConverter<Integer>, Typed.Form {
+        private static final Pattern DAYS = Pattern.compile("0*([1-9]\\d*) ?(?:days?|d)?");
+
+        @Override
+        public Integer convert(String value) {
+            if (!value.matches("[1-9]\\d{0,4}") || Integer.parseInt(value) > 36_500) {
+                throw wrong(value, "is no number of days from 1 to 36500");
+            }
+            return Integer.valueOf(value);
+        }
+
+        @Override
+        public List<String> meant(String typed) {
+            return Typed.allFitting(typed, DAYS);
+        }
+    }
+
+    /** A member's name becomes a part of a DNS name, and no part of a DNS name is longer than 63 characters. */
+    public static final class MemberName extends TextForm {
+        public MemberName() {
+            super("[A-Za-z0-9][A-Za-z0-9_-]{0,62}", "is no member's name: letters, digits, dash and underscore, at most 63");
+        }
+    }
+
+    /**
+     * A set's name becomes a tag value and stands in command lines. A scheduler names the time of a run as RFC 3339 has it, which
+     * is written as in the name of a run.
+     */
+    public static final class SetName extends TextForm implements Typed.Form {
+        public SetName() {
+            super(SnapshotRecord.SET_NAME, "is no set name: letters, digits, dot, dash and underscore, at most 64; "
+                    + "or a time like 2026-11-21T02:00:00Z");
+        }
+
+        @Override
+        public String convert(String value) {
+            try {
+                return Report.RUN_TIME.format(OffsetDateTime.parse(value));
+            } catch (DateTimeParseException noTime) {
+                return super.convert(value);
+            }
+        }
+
+        /** Every command line that we print has the one form of the name. */
+        @Override
+        public List<String> meant(String typed) {
+            return Typed.allFitting(typed, text -> Typed.fits(this, text)).stream().map(this::convert).toList();
+        }
+    }
+
+    /** The AWS console copies an id as an ARN. */
+    private abstract static class Id extends TextForm implements Typed.Form {
+        private static final Pattern ARN = Pattern.compile("arn:[^\\s,/]*/");
+
+        Id(String regex, String otherwise) {
+            super(regex, otherwise);
+        }
+
+        @Override
+        public List<String> meant(String typed) {
+            return Typed.allFitting(ARN.matcher(typed).replaceAll(""), text -> Typed.fits(this, text));
+        }
+    }
+
+    public static final class VolumeId extends Id {
+        public VolumeId() {
+            super("vol-([0-9a-f]{8}|[0-9a-f]{17})", "is no volume id like vol-0123456789abcdef0");
+        }
+    }
+
+    public static final class SnapshotId extends Id {
+        public SnapshotId() {
+            super("snap-([0-9a-f]{8}|[0-9a-f]{17})", "is no snapshot id like snap-0123456789abcdef0");
+        }
+    }
+
+    /** A restore is named after its source and counted. */
+    public static final class RestoreName extends TextForm {
+        public RestoreName() {
+            super("[A-Za-z0-9][A-Za-z0-9._-]{0,150}\\.\\d{1,6}", "is no restore like 20261121T020304Z-7f3a.1");
+        }
+    }
+
+    /**
+     * The form of durations in options: {@code 90s}, {@code 15m}, {@code 26h}, {@code 7d}, and as people write them: {@code 1h30m},
+     * {@code 26 hours}, {@code PT26H}. A capital M alone may mean months, so it is not taken.
+     */
+    public static final class DurationForm implements ITypeConverter<Duration>, Typed.Form {
+        private static final Pattern SHORT = Pattern.compile("\\d{1,9}(ms|s|m|h|d)");
+        /** Durations of ISO 8601, in which a month is no M behind the T. */
+        private static final Pattern ISO = Pattern.compile("(?i)P(?=.)(?:(\\d{1,9})W)?(?:(\\d{1,9})D)?"
+                + "(?:T(?=.)(?:(\\d{1,9})H)?(?:(\\d{1,9})M)?(?:(\\d{1,9})S)?)?()");
+        private static final Pattern WORDS = Pattern.compile("(?=.)" + part("(?i:w|weeks?)") + part("(?i:d|days?)")
+                + part("(?i:h|hrs?|hours?)") + part("(?:m|(?i:mins?|minutes?))") + part("(?i:s|secs?|seconds?)") + part("ms"));
+
+        /** What the groups of both patterns count. */
+        private static final List<Duration> UNITS = List.of(Duration.ofDays(7), Duration.ofDays(1), Duration.ofHours(1),
+                Duration.ofMinutes(1), Duration.ofSeconds(1), Duration.ofMillis(1));
+        private static final List<String> NAMES = List.of("w", "d", "h", "m", "s", "ms");
+
+        private static String part(String unit) {
+            return "(?:(\\d{1,9})[\\s\\p{Z}]*" + unit + "(?![A-Za-z])(?:[,\\s\\p{Z}]|and )*)?";
+        }
+
+        /** Such as 1.5h. With more digits the point may part thousands. */
+        private static final Pattern DECIMAL = Pattern.compile("(\\d{1,6}\\.\\d{1,2})([\\s\\p{Z}]*[A-Za-z]+)");
+
+        @Override
+        public Duration convert(String value) {
+            Matcher decimal = DECIMAL.matcher(value);
+            if (decimal.matches()) {
+                BigDecimal unit = BigDecimal.valueOf(convert("1" + decimal.group(2)).toMillis());
+                return Duration.ofMillis(unit.multiply(new BigDecimal(decimal.group(1))).longValue());
+            }
+            for (Pattern pattern : List.of(WORDS, ISO)) {
+                Matcher form = pattern.matcher(value);
+                if (form.matches()) {
+                    return sum(form);
+                }
+            }
+            throw new TypeConversionException(AwsSettings.shown(value) + " is no duration like 90s, 15m, 26h, 1h30m or 7d");
+        }
+
+        private static Duration sum(Matcher form) {
+            Duration sum = Duration.ZERO;
+            for (int n = 0; n < UNITS.size(); n++) {
+                String number = form.group(n + 1);
+                if (number != null && !number.isEmpty()) {
+                    sum = sum.plus(UNITS.get(n).multipliedBy(Long.parseLong(number)));
+                }
+            }
+            return sum;
+        }
+
+        /** In the short form, which every version takes. */
+        @Override
+        public List<String> meant(String typed) {
+            if (SHORT.matcher(typed).matches()) {
+                return List.of(typed);
+            }
+            String bare = Typed.bare(typed).replaceFirst("^\\+", "");
+            for (String text : List.of(bare, bare.replaceFirst("\\.$", ""))) {
+                try {
+                    return List.of(shortest(convert(text)));
+                } catch (TypeConversionException other) {
+                    continue;
+                }
+            }
+            return List.of(typed);
+        }
+
+        private static String shortest(Duration duration) {
+            int unit = 1; // the short form has no weeks
+            while (duration.toMillis() % UNITS.get(unit).toMillis() != 0) {
+                unit++;
+            }
+            return duration.toMillis() / UNITS.get(unit).toMillis() + NAMES.get(unit);
+        }
+    }
+
+    /**
+     * The variables that name what options name too, as they are meant. A file of variables that is
+     * read by no shell leaves its quotes in the values.
+     */
+    public static final class TypedVariables {
+        private static final Map<String, Typed.Form> NAMES =
+                Map.of(
+                        "KOPS_CLUSTER_NAME", new TextForm.ClusterName(),
+                        "AWS_REGION", new TextForm.Region(),
+                        "AWS_DEFAULT_REGION", new TextForm.Region(),
+                        "AWS_PROFILE", new TextForm.Name(),
+                        "AWS_DEFAULT_PROFILE", new TextForm.Name());
+
+        private static final Pattern PLACES =
+                Pattern.compile("KOPS_STATE_STORE|AWS_ENDPOINT_URL(_\\w+)?|(?i:https?_proxy)");
+
+        private TypedVariables() {}
+
+        /** Variables of other programs stay as they are. */
+        public static Map<String, String> meant(Map<String, String> env) {
+            Map<String, String> meant = new HashMap<>(env);
+            NAMES.forEach((name, form) -> meant.computeIfPresent(name, (n, value) -> one(value, form)));
+            meant.replaceAll(
+                    (name, value) -> PLACES.matcher(name).matches() ? Typed.bare(value) : value);
+            return meant;
+        }
+
+        /** A variable that is set to nothing, or to quotes around nothing, is as good as unset. */
+        private static String one(String value, Typed.Form form) {
+            if (Typed.bare(value).isEmpty()) {
+                return "";
+            }
+            List<String> meant = form.meant(value);
+            return meant.size() == 1 ? meant.get(0) : value;
+        }
+    }
+}

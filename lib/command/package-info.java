@@ -1,0 +1,22 @@
+//SOURCES AwsOptions.java
+//SOURCES ClusterOptions.java
+//SOURCES Names.java
+//SOURCES OpsCommand.java
+//SOURCES OutputFile.java
+//SOURCES PlanExecution.java
+//SOURCES PlanOptions.java
+//SOURCES PlannedCommand.java
+//SOURCES ReportingCommand.java
+//SOURCES StepLines.java
+//SOURCES TextForm.java
+//SOURCES Typed.java
+//DEPS info.picocli:picocli:4.7.7
+//DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
+//DEPS com.fasterxml.jackson.core:jackson-core:2.23.1
+//DEPS com.fasterxml.jackson.core:jackson-annotations:2.23
+
+/**
+ * What commands share: their options, typed input, error handling, how a plan is shown and carried out, and what AWS's failures
+ * mean to the operator.
+ */
+package command;

@@ -1,0 +1,157 @@
+package scripts.copies;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+import cluster.Snapshot;
+import cluster.PlannedChange;
+import aws.AwsFailure;
+import aws.Connection;
+import aws.Retries;
+import ec2.Admission;
+import ec2.ChangeMaker;
+import ec2.Ec2Queries;
+import ec2.Ec2Writer;
+
+/**
+ * Copies snapshots into the region of its connection. CopySnapshot takes no client token, so before each call the region is
+ * searched for a copy that a lost reply or another run may have left.
+ */
+public final class SnapshotCopier implements ChangeMaker {
+    private static final List<Duration> LOOKS = Retries.seconds(0, 1, 2, 5, 10);
+    private static final Duration NEWS = Duration.ofSeconds(30);
+
+    private final Ec2Queries queries;
+    private final Ec2Writer writer;
+    private final How how;
+    private final Map<String, Map<String, String>> tags;
+    private final FindCopy standing;
+    private final Consumer<String> told;
+    private final long end;
+    private final Set<String> copied = new HashSet<>();
+
+    /**
+     * How the copies are made.
+     *
+     * @param from    the region of the sources
+     * @param key     the KMS key of the copies; without it the key that the account uses in the region
+     * @param minutes the time in which EC2 must complete each copy; 0 leaves it to EC2
+     * @param lock    days for which each copy is locked
+     * @param longest how long to wait until all copies are completed; zero for not at all
+     */
+    public record How(String from, Optional<String> key, int minutes, Optional<Integer> lock, Duration longest) {
+    }
+
+    /** Finds the copy of a snapshot that stands. */
+    @FunctionalInterface
+    public interface FindCopy {
+        Optional<Snapshot> of(String source);
+    }
+
+    /**
+     * @param tags the tags of each copy, by the id of its source
+     * @param told is told what is waited for
+     */
+    public SnapshotCopier(Connection there, How how, Map<String, Map<String, String>> tags, FindCopy standing,
+                          Consumer<String> told) {
+        this.queries = new Ec2Queries(there);
+        this.writer = new Ec2Writer(there);
+        this.how = how;
+        this.tags = tags;
+        this.standing = standing;
+        this.told = told;
+        this.end = there.stop().nanos() + how.longest.toNanos();
+    }
+
+    /** The sources that this run copied: EC2 may show a new copy with a delay. */
+    public Set<String> copied() {
+        return copied;
+    }
+
+    @Override
+    public ChangeResult make(PlannedChange change) {
+        Copying copying = new Copying(change.target());
+        boolean already = copying.isDone();
+        if (!already) {
+            Retries.make(writer.stop(), copying);
+        }
+        return new ChangeResult(copying.copy, already);
+    }
+
+    private final class Copying implements Retries.Step {
+        private final String source;
+        private String copy = "";
+
+        private Copying(String source) {
+            this.source = source;
+        }
+
+        @Override
+        public void act() {
+            copy = writer.copySnapshot(how.from, source, how.key, how.minutes, tags.get(source));
+            copied.add(source);
+        }
+
+        @Override
+        public boolean isDone() {
+            copy = Retries.asked(writer.stop(), () -> standing.of(source)).map(Snapshot::id).orElse("");
+            return !copy.isEmpty();
+        }
+
+        /** EC2 shows a new copy with a delay. */
+        @Override
+        public List<Duration> looks() {
+            return Retries.seconds(0, 1, 2, 3);
+        }
+
+        /** Waits while EC2 makes as many copies as it takes at once. Other tools' copies count too. */
+        @Override
+        public Optional<Duration> pause(AwsFailure failure, int attempt) {
+            if (!failure.isPassing() || isLate()) {
+                return Optional.empty();
+            }
+            told.accept("Still waiting to copy " + source + ": " + failure.code());
+            return Optional.of(Admission.PAUSE);
+        }
+    }
+
+    private boolean isLate() {
+        return writer.stop().nanos() > end;
+    }
+
+    /** Waits until the copy is completed, and locks it. */
+    @Override
+    public String settled(PlannedChange change) {
+        String copy = change.resource();
+        long news = writer.stop().nanos() + NEWS.toNanos();
+        for (int look = 0; !how.longest.isZero() && !writer.stop().isAsked(); look++) {
+            writer.stop().pause(LOOKS.get(Math.min(look, LOOKS.size() - 1)));
+            boolean isLast = isLate(); // before the look: this machine may have slept since the one before
+            List<Snapshot> now = Retries.asked(writer.stop(), () -> queries.snapshots(List.of(copy)));
+            if (now.stream().anyMatch(Snapshot::isCompleted)) {
+                break;
+            }
+            if (now.stream().anyMatch(Snapshot::isFailed) || isLast) {
+                throw AwsFailure.notCopied(copy, inWords(now));
+            }
+            if (writer.stop().nanos() > news) {
+                told.accept("Still waiting for " + copy + ": " + now.stream().mapToInt(Snapshot::progress).sum() + " %");
+                news += NEWS.toNanos();
+            }
+        }
+        if (how.lock.isPresent()) {
+            int days = how.lock.get();
+            Retries.make(writer.stop(), () -> writer.lock(copy, days));
+        }
+        return copy;
+    }
+
+    private static String inWords(List<Snapshot> now) {
+        return now.isEmpty() ? "gone" : now.get(0).state() + ", " + now.get(0).progress() + " %";
+    }
+}

@@ -1,0 +1,70 @@
+package scripts.metrics;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import sets.Freshness;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+
+/**
+ * Sets as OpenMetrics text. Times are given and no ages, since an age would stand still once nobody looks any more. A time of 0
+ * stands for no set, so that one rule of an alert finds both.
+ */
+public final class SetMetrics {
+    private static final String OURS = "etcd_ops_";
+
+    private final List<String> lines = new ArrayList<>();
+    private final String region;
+    private final List<Freshness> all;
+
+    private SetMetrics(String region, List<Freshness> all) {
+        this.region = region;
+        this.all = all;
+    }
+
+    public static String of(String region, List<Freshness> all, Instant now) {
+        SetMetrics metrics = new SetMetrics(region, all);
+        metrics.gauge("newest_restorable_set_start_timestamp_seconds", "Oldest moment in the newest set that could be restored",
+                f -> f.counts().flatMap(SnapshotSet::oldestStartAt).orElse(Instant.EPOCH).getEpochSecond());
+        metrics.gauge("newest_restorable_set_skew_seconds", "Time between the first and the last moment of this set",
+                f -> f.counts().map(s -> s.skew().toMillis() / 1000.0).orElse(0.0));
+        if (all.stream().anyMatch(f -> f.proof().isRead())) {
+            metrics.gauge("newest_restorable_set_startable_members", "Members that can start from this set, as its data shows",
+                    f -> f.proof().newestFirst().size());
+        }
+        metrics.head("sets", "Sets by verdict");
+        for (Freshness of : all) {
+            SnapshotSets.byVerdict(of.all()).forEach((verdict, count) ->
+                    metrics.sample("sets", metrics.labels(of) + ",verdict=\"" + verdict + "\"", count));
+        }
+        metrics.head("verify_timestamp_seconds", "When the sets were looked at");
+        metrics.sample("verify_timestamp_seconds", "region=\"" + escaped(region) + "\"", now.getEpochSecond());
+        metrics.lines.add("# EOF");
+        return String.join("\n", metrics.lines);
+    }
+
+    private void gauge(String name, String help, Function<Freshness, Number> value) {
+        head(name, help);
+        all.forEach(of -> sample(name, labels(of), value.apply(of)));
+    }
+
+    private void head(String name, String help) {
+        lines.add("# TYPE " + OURS + name + " gauge");
+        lines.add("# HELP " + OURS + name + " " + help + ".");
+    }
+
+    private void sample(String name, String labels, Number value) {
+        lines.add(OURS + name + "{" + labels + "} " + value);
+    }
+
+    private String labels(Freshness of) {
+        return "region=\"" + escaped(region) + "\",cluster=\"" + escaped(of.cluster()) + "\",etcd=\"" + escaped(of.etcd()) + "\"";
+    }
+
+    /** A cluster's name comes from a tag, which may hold anything. */
+    private static String escaped(String value) {
+        return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    }
+}

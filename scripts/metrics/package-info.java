@@ -1,0 +1,4 @@
+//SOURCES SetMetrics.java
+
+/** The Prometheus metrics of verify-snapshots. */
+package scripts.metrics;

@@ -1,0 +1,176 @@
+package scripts.volumes;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import cluster.Facts;
+import cluster.PlannedChange;
+import cluster.Volume;
+import restore.Restore;
+import cluster.OwnTags;
+import aws.AwsFailure;
+import aws.Retries;
+import ec2.ChangeMaker;
+import ec2.Ec2Writer;
+import ec2.Lookout;
+import ec2.TagChanger;
+
+/**
+ * Makes the changes of a restore: tags, and volumes, for which it waits until they can be used. The client token is made from the restore's name and the member. So the
+ * same call gives the same volume, and neither a lost reply nor a second run makes a second volume.
+ */
+public final class VolumeMaker implements ChangeMaker {
+    /** EC2's own waiter sleeps 15 s and does not notice a volume that failed; most volumes are there in 1.5 s. */
+    private static final List<Duration> LOOKS = List.of(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(2));
+    /** A new volume may be unseen for a moment. A volume that stays unseen for so many looks is gone. */
+    private static final int UNSEEN = 5;
+    private static final int TOKENS = 3;
+
+    private final Lookout lookout;
+    private final Ec2Writer writer;
+    private final Restore restore;
+    private final int rate;
+    private final Duration longest;
+    private final Map<String, Integer> tokens = new HashMap<>();
+    private final Set<String> made = new HashSet<>();
+    private final Set<String> alive = new HashSet<>();
+    private final Map<String, Integer> unseen = new HashMap<>();
+    private Facts counted;
+    private Facts before;
+
+    /**
+     * @param rate    the speed in MiB/s at which data is loaded; 0 leaves the speed to EC2
+     * @param longest how long a volume may be in the making
+     */
+    public VolumeMaker(Lookout lookout, Ec2Writer writer, Restore restore, int rate, Duration longest) {
+        this.lookout = lookout;
+        this.writer = writer;
+        this.restore = restore;
+        this.rate = rate;
+        this.longest = longest;
+    }
+
+    @Override
+    public ChangeResult make(PlannedChange change) {
+        if (change.action() != PlannedChange.Action.CREATE_VOLUME) {
+            return new TagChanger(lookout, writer).make(change);
+        }
+        boolean already = !change.resource().isEmpty();
+        return new ChangeResult(already ? change.resource() : make(change.target()), already);
+    }
+
+    /**
+     * Asks for a volume and returns its id. A token whose volume failed is of no use for half a day (measured by the EBS CSI
+     * driver's authors), so another token is tried. A token is never used again with other parameters.
+     */
+    private String make(String target) {
+        Restore.NewVolume volume = restore.newVolumes().get(target);
+        while (true) {
+            int number = tokens.merge(target, 1, Integer::sum);
+            String token = token(volume.tags().get(OwnTags.CLUSTER) + "\n" + target, number);
+            before = before == null ? lookout.now() : before;
+            try {
+                lookout.expectChange();
+                String id = Retries.asked(writer.stop(), () -> writer.createVolume(volume.spec(), rate, volume.tags(), token));
+                if (number < TOKENS && isRetired(id)) {
+                    continue;
+                }
+                made.add(id);
+                return id;
+            } catch (AwsFailure failure) {
+                if (number >= TOKENS || !failure.code().equals("IdempotentParameterMismatch")) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    /** kops deletes our tags from live volumes. So an earlier restore can have had the same name, and its token still counts. */
+    private boolean isRetired(String id) {
+        return before.volume(id).flatMap(v -> v.tag(OwnTags.RETIRED_BY)).isPresent();
+    }
+
+    private String token(String what, int number) {
+        try {
+            byte[] text = (restore.id() + "\n" + what + (number == 1 ? "" : "\n" + number)).getBytes(StandardCharsets.UTF_8);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    /**
+     * Waits until a volume can be used, or until asked to stop, and returns its id. A volume that is dead at first sight is EC2's
+     * answer to the token of a volume that failed before. Then another is made with the next token.
+     *
+     * @throws AwsFailure of code VolumeFailed when there is none
+     */
+    @Override
+    public String settled(PlannedChange creation) {
+        String target = creation.target();
+        String id = creation.resource();
+        while (!isUsable(id)) {
+            if (alive.contains(id) || tokens.getOrDefault(target, 0) >= TOKENS) {
+                throw AwsFailure.volumeFailed(id, state(lookout.now(), id));
+            }
+            id = make(target);
+        }
+        return id;
+    }
+
+    /** Waits for one volume. False when it is gone or in error. */
+    private boolean isUsable(String id) {
+        long end = writer.stop().nanos() + longest.toNanos();
+        for (int look = 0; !writer.stop().isAsked(); look++) {
+            boolean isLast = writer.stop().nanos() > end; // before the look: this machine may have slept since the one before
+            String state = state(look(look > 0), id);
+            if (state.equals("available") || state.equals("in-use")) {
+                return true;
+            }
+            if (!state.equals("creating") && (!state.isEmpty() || unseen.getOrDefault(id, 0) >= UNSEEN)) {
+                return false;
+            }
+            if (isLast) {
+                throw AwsFailure.volumeFailed(id, state);
+            }
+            writer.stop().pause(LOOKS.get(Math.min(look, LOOKS.size() - 1)));
+        }
+        return true;
+    }
+
+    /** A look counts for all new volumes, since they become ready side by side. */
+    private Facts look(boolean again) {
+        Facts now = Retries.asked(writer.stop(), () -> again ? lookout.look() : lookout.now());
+        if (now != counted) {
+            count(now);
+            counted = now;
+        }
+        return now;
+    }
+
+    /** Remembers which volumes were seen alive, and how often a new one was not seen. */
+    private void count(Facts now) {
+        for (Volume volume : now.volumes()) {
+            if (volume.exists() && !volume.isInError()) {
+                alive.add(volume.id());
+            }
+        }
+        for (String id : made) {
+            if (now.volume(id).isEmpty()) {
+                unseen.merge(id, 1, Integer::sum);
+            }
+        }
+    }
+
+    private static String state(Facts facts, String id) {
+        return facts.volume(id).map(Volume::state).orElse("");
+    }
+}

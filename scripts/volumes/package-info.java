@@ -1,0 +1,4 @@
+//SOURCES VolumeMaker.java
+
+/** Creates volumes from snapshots, for restore-volume. */
+package scripts.volumes;

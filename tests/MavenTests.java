@@ -1,0 +1,168 @@
+///usr/bin/env jbang "$0" "$@" ; exit $?
+//DESCRIPTION The project's own tests
+//JAVA 17+
+//RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Translates the arguments of {@code ./jbang test} into Maven calls and prints the totals. */
+public final class MavenTests {
+    private static final int FAILED = 1;
+    private static final int NONE_RAN = 2;
+
+    private static final String HELP =
+            """
+            Usage: %s test [WORD... | --all | --rest | --ci]
+
+              (nothing)  the everyday tests, which need only a JDK and Maven
+              WORD...    the tests whose Class.method contains one of the words
+              --all      every test
+              --rest     every test except the everyday tests
+              --ci       the tests that .ci/run adds to the everyday tests
+
+            Exit codes: 0 all passed, 1 a test failed, 2 no test ran
+            """;
+
+    /** Surefire's closing line. The line for a single class continues with its duration. */
+    private static final Pattern TOTALS =
+            Pattern.compile("Tests run: (\\d+), Failures: (\\d+), Errors: (\\d+), Skipped: (\\d+)$");
+
+    /** Many slow tests wait for etcd most of the time, so more of them run than there are cores. */
+    private static final String WAITING_FORKS = "-DforkCount=1.5C";
+
+    private final Path root;
+    private int passed;
+    private int failed;
+    private int skipped;
+
+    private MavenTests(Path root) {
+        this.root = root;
+    }
+
+    public static void main(String[] args) throws InterruptedException {
+        String launcher = System.getenv().getOrDefault("ETCD_OPS_LAUNCHER", "jbang");
+        if (List.of(args).contains("-h") || List.of(args).contains("--help")) {
+            System.out.print(HELP.formatted(launcher));
+            return;
+        }
+        List<List<String>> calls = mavenCalls(List.of(args));
+        if (calls.isEmpty()) {
+            exit("unknown arguments: " + String.join(" ", args), launcher + " test --help");
+        }
+        Optional<Path> root = checkout();
+        if (root.isEmpty()) {
+            exit("the tests need a checkout", "git clone, then run this command in the clone");
+        }
+        MavenTests tests = new MavenTests(root.get());
+        try {
+            for (List<String> options : calls) {
+                tests.runMaven(options);
+            }
+        } catch (IOException failure) {
+            exit("running Maven: " + failure.getMessage(), "sudo apt-get install maven");
+        }
+        System.exit(tests.printTotals());
+    }
+
+    /** The options of each Maven call. Empty if the arguments are invalid. */
+    private static List<List<String>> mavenCalls(List<String> args) {
+        List<String> alone = List.of("-Dgroups=alone", "-DexcludedGroups=", "-DforkCount=1");
+        return switch (String.join(" ", args)) {
+            case "" -> List.of(List.of());
+            case "--ci" -> List.of(List.of("-Dgroups=ci", "-DexcludedGroups="));
+            case "--all" -> List.of(List.of("-DexcludedGroups=alone", WAITING_FORKS), alone);
+            case "--rest" ->
+                    List.of(
+                            List.of("-Dgroups=ci,slow", "-DexcludedGroups=alone", WAITING_FORKS),
+                            alone);
+            default -> {
+                if (args.stream().anyMatch(word -> word.startsWith("-"))) {
+                    yield List.of();
+                }
+                String test =
+                        "-Dtest="
+                                + args.stream()
+                                        .map(MavenTests::patternFor)
+                                        .collect(Collectors.joining(","));
+                yield List.of(List.of(test, "-DforkCount=1"));
+            }
+        };
+    }
+
+    /** Surefire's pattern for the tests whose Class.method contains the word. */
+    private static String patternFor(String word) {
+        if (word.contains(".")) {
+            return "*" + word.replace('.', '#') + "*";
+        }
+        return "*" + word + "*,*Test#*" + word + "*";
+    }
+
+    /** The checkout of the launcher that was typed, or else the one around this directory. */
+    private static Optional<Path> checkout() {
+        return Stream.of(System.getenv().getOrDefault("JBANG_LAUNCH_CMD", ""), "")
+                .map(start -> Path.of(start).toAbsolutePath())
+                .flatMap(start -> Stream.iterate(start, at -> at != null, Path::getParent))
+                .filter(folder -> Files.exists(folder.resolve("tests/MavenTests.java")))
+                .findFirst();
+    }
+
+    private void runMaven(List<String> options) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("mvn", "-B", "--no-transfer-progress"));
+        command.addAll(List.of("-f", "tests/pom.xml", "test"));
+        command.addAll(List.of("-DfailIfNoTests=false", "-Dsurefire.failIfNoSpecifiedTests=false"));
+        command.addAll(options);
+        if (System.getenv("LIVES") != null) {
+            command.add("-Djunit.jupiter.execution.timeout.default=1d");
+        }
+        ProcessBuilder builder = new ProcessBuilder(command).directory(root.toFile());
+        // Compilation is about twice as fast if Maven's JVM does not optimize itself.
+        builder.environment().putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
+        Process maven = builder.redirectErrorStream(true).start();
+        Runtime.getRuntime().addShutdownHook(new Thread(maven::destroy));
+        int failedBefore = failed;
+        try (BufferedReader output = maven.inputReader()) {
+            output.lines().forEach(this::forward);
+        }
+        // A compile error or a crashed JVM is a failure that no total reports.
+        if (maven.waitFor() != 0 && failed == failedBefore) {
+            failed++;
+        }
+    }
+
+    private void forward(String line) {
+        System.err.println(line);
+        Matcher totals = TOTALS.matcher(line);
+        if (totals.find()) {
+            int newlyFailed = Integer.parseInt(totals.group(2)) + Integer.parseInt(totals.group(3));
+            int newlySkipped = Integer.parseInt(totals.group(4));
+            passed += Integer.parseInt(totals.group(1)) - newlyFailed - newlySkipped;
+            failed += newlyFailed;
+            skipped += newlySkipped;
+        }
+    }
+
+    /** Returns the exit code. */
+    private int printTotals() {
+        String skips = skipped == 0 ? "" : ", " + skipped + " skipped";
+        System.out.println(passed + " passed, " + failed + " failed" + skips);
+        if (failed > 0) {
+            return FAILED;
+        }
+        return passed == 0 ? NONE_RAN : 0;
+    }
+
+    private static void exit(String error, String tryCommand) {
+        System.err.println("Error: " + error + "\nTry: " + tryCommand);
+        System.exit(NONE_RAN);
+    }
+}

@@ -1,0 +1,352 @@
+package docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import cluster.Reason;
+import cluster.Verdict;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import cluster.PlannedChange;
+import cluster.ProblemCode;
+import report.Outcome;
+import sets.SnapshotSet;
+import scripts.CopySnapshots;
+import scripts.FixTags;
+import scripts.GameDay;
+import scripts.InspectSnapshot;
+import scripts.PruneSnapshots;
+import scripts.RestoreVolume;
+import scripts.SnapshotAll;
+import scripts.VerifyQuorumVolumes;
+import scripts.VerifySnapshots;
+import support.Checkout;
+
+/** What CONTRIBUTING and REPORTS.md say of the tree, held against the tree. */
+public class RepositoryTest {
+    private static final Path ROOT = Checkout.root();
+    private static final String REHEARSAL = "tests/rehearsal/";
+    /** What a package may import beside itself. The order has no way back, so no two packages can need each other. */
+    private static final Map<String, List<String>> MAY_KNOW = packages(
+            "lib/cluster", List.of("java."),
+            "lib/sets", List.of("java.", "cluster."),
+            "lib/restore", List.of("java.", "cluster.", "sets."),
+            "lib/steps", List.of("java.", "cluster.", "sets.", "restore."),
+            "lib/image", List.of("java.", "cluster.", "sets.", "com.fasterxml.jackson."),
+            "lib/report", List.of("java.", "cluster.", "sets.", "picocli.", "com.fasterxml.jackson."),
+            "lib/ec2", List.of("java.", "cluster.", "sets.", "restore.", "report.", "javax.net.ssl.", "javax.xml.stream.",
+                    "software.amazon.awssdk."),
+            "lib/store", List.of("java.", "cluster.", "ec2.", "picocli.", "software.amazon.awssdk."),
+            "lib/direct", List.of("java.", "cluster.", "sets.", "report.", "image.", "ec2.", "picocli.",
+                    "com.fasterxml.jackson.", "software.amazon.awssdk."),
+            "lib/cli", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "report.", "ec2.", "picocli.",
+                    "com.fasterxml.jackson.", "com.sun.net.httpserver.", "javax.net.ssl."),
+            "scripts/copies", List.of("java.", "cluster.", "sets."),
+            "scripts/retention", List.of("java.", "cluster.", "sets."),
+            "scripts/schedule", List.of("java.", "ec2.", "com.fasterxml.jackson."),
+            "scripts/etcd", List.of("java.", "javax.net."),
+            "scripts/proof", List.of("java.", "javax.net.ssl.", "etcd.", "cluster.", "report.", "image.", "picocli.",
+                    "com.fasterxml.jackson."),
+            "scripts/export", List.of("java.", "cluster.", "report.", "ec2.", "store.", "cli.", "image.", "picocli.", "etcd.", "proof.",
+                    "com.fasterxml.jackson."),
+            REHEARSAL + "disk", List.of("java."),
+            REHEARSAL + "s3", List.of("java.", "javax.xml.", "org.w3c.dom."),
+            REHEARSAL + "iam", List.of("java."),
+            REHEARSAL + "practice", List.of("java.", "javax.", "disk.", "iam.", "s3.", "com.sun.net.httpserver.", "org.w3c.dom."),
+            REHEARSAL + "node", List.of("java.", "javax.", "disk.", "etcd.", "practice.", "picocli.",
+                    "com.fasterxml.jackson.", "com.sun.net.httpserver.", "org.w3c.dom.", "org.xml.sax."),
+            REHEARSAL + "gameday", List.of("java.", "report.", "node.", "disk.", "etcd.", "practice.", "com.fasterxml.jackson.",
+                    "org.w3c.dom."));
+
+    /** The files that are commands. Each folder beside them is a package that only some of them need. */
+    private static List<Path> scripts() {
+        return javaFiles("scripts").stream().filter(f -> f.getParent().endsWith("scripts")).toList();
+    }
+
+    public static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static List<Path> javaFiles(String... folders) {
+        List<Path> files = new ArrayList<>();
+        for (String folder : folders) {
+            try (Stream<Path> found = Files.walk(ROOT.resolve(folder))) {
+                found.filter(f -> f.toString().endsWith(".java")).sorted().forEach(files::add);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        assertFalse(files.isEmpty());
+        return files;
+    }
+
+    private static List<String> all(String regex, String text) {
+        return Pattern.compile(regex, Pattern.MULTILINE).matcher(text).results().map((MatchResult m) -> m.group(1)).toList();
+    }
+
+    private static Map<String, List<String>> packages(Object... foldersAndNames) {
+        Map<String, List<String>> packages = new LinkedHashMap<>();
+        for (int n = 0; n < foldersAndNames.length; n += 2) {
+            @SuppressWarnings("unchecked") List<String> names = (List<String>) foldersAndNames[n + 1];
+            packages.put((String) foldersAndNames[n], names);
+        }
+        return packages;
+    }
+
+    static Set<String> packages() {
+        return MAY_KNOW.keySet();
+    }
+
+    @Test
+    void every_folder_of_sources_is_a_package_of_the_table() {
+        Set<String> folders = javaFiles("lib", "scripts", "tests/rehearsal").stream()
+                .map(f -> ROOT.relativize(f.getParent()).toString()).filter(f -> !f.equals("scripts") && !f.equals("lib/launcher"))
+                .collect(Collectors.toCollection(TreeSet::new));
+        assertEquals(folders, new TreeSet<>(packages()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("packages")
+    void a_package_imports_only_what_it_may_know(String folder) {
+        String own = folder.substring(folder.lastIndexOf('/') + 1) + ".";
+        for (Path file : javaFiles(folder)) {
+            for (String name : all("^import (?:static )?([\\w.]+);", read(file))) {
+                assertTrue(name.startsWith(own) || MAY_KNOW.get(folder).stream().anyMatch(name::startsWith),
+                        file + " imports " + name);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("packages")
+    void a_package_info_names_every_file_of_its_package_once_in_order(String folder) {
+        List<String> files = javaFiles(folder).stream().map(f -> f.getFileName().toString())
+                .filter(f -> !f.equals("package-info.java")).toList();
+        assertEquals(files, all("^//SOURCES (\\S+)$", read(ROOT.resolve(folder + "/package-info.java"))));
+    }
+
+    @Test
+    void one_class_alone_writes_to_EC2_and_it_deletes_nothing_but_tags_and_marked_snapshots() {
+        for (Path file : javaFiles("lib", "scripts")) {
+            String code = read(file);
+            String name = file.getFileName().toString();
+            List<String> calls = all("\\bec2\\s*\\.(\\w+)\\(", code);
+            if (name.equals("Ec2Writer.java")) {
+                assertEquals(List.of(), calls.stream()
+                        .filter(c -> !c.matches("(create|copy|lock)\\w+|deleteTags|deleteSnapshot")).toList());
+            } else if (name.equals("Ec2Queries.java")) {
+                assertEquals(List.of(), calls.stream().filter(c -> !c.matches("(describe|list)\\w+")).toList());
+            } else if (!name.equals("Connection.java")) {
+                assertFalse(code.contains("Ec2Client"), name + " must not hold a client");
+            }
+        }
+    }
+
+    @Test
+    void every_script_has_an_alias_of_its_name_and_description_and_a_row_in_its_page() throws Exception {
+        JsonNode aliases = new ObjectMapper().readTree(ROOT.resolve("jbang-catalog.json").toFile()).get("aliases");
+        Map<String, String> catalog = new TreeMap<>();
+        aliases.properties().forEach(a -> catalog.put(
+                scriptOf(a.getValue()), a.getKey() + ": " + a.getValue().get("description").asText()));
+        Map<String, String> scripts = new TreeMap<>();
+        for (Path file : scripts()) {
+            String alias = kebab(file);
+            scripts.put("scripts/" + file.getFileName(), alias + ": " + all("^//DESCRIPTION (.*)$", read(file)).get(0));
+            assertTrue(read(ROOT.resolve("scripts/README.md")).contains("| `" + alias + "` |"), alias + " in scripts/README.md");
+            // JBang then builds a command in a third of the processor's time.
+            assertEquals("[\"-J-XX:TieredStopAtLevel=1\",\"-J-XX:+UseSerialGC\"]",
+                    aliases.get(alias).path("compile-options").toString(), alias);
+        }
+        scripts.put("tests/RunTests.java", "test: The project's own tests");
+        assertEquals(scripts, catalog);
+    }
+
+    /** The script that an alias names, or that its class in the source of all aliases begins. */
+    private static String scriptOf(JsonNode alias) {
+        String source = alias.get("script-ref").asText();
+        if (!alias.has("main")) {
+            return source;
+        }
+        String type = alias.get("main").asText().replace("launcher.Aliases$", "");
+        String text = read(ROOT.resolve(source));
+        String script = "scripts/" + all("interface " + type + " [^\"]*\"(\\w+)", text).get(0) + ".java";
+        assertTrue(read(ROOT.resolve("lib/launcher/Commands.java")).contains("//SOURCES ../../" + script), script);
+        for (Path file : javaFiles("lib/report", "lib/ec2", script)) {
+            all("^//RUNTIME_OPTIONS (.*)$", read(file)).forEach(line -> assertTrue((text + alias).contains(line), line + " for " + type));
+        }
+        return script;
+    }
+
+    private static String kebab(Path file) {
+        return file.getFileName().toString().replace(".java", "").replaceAll("(?<=.)([A-Z])", "-$1").toLowerCase();
+    }
+
+    /** Without this, JBang makes no fat jar: see {@code report.Start}. */
+    @Test
+    void every_script_can_be_exported_by_jbang() {
+        for (Path file : scripts()) {
+            assertTrue(read(file).contains("\n//MAIN report.Start\n//FILES etcd-ops-command=" + file.getFileName() + "\n"),
+                    file.toString());
+        }
+    }
+
+    static Stream<Class<?>> commands() {
+        return Stream.of(CopySnapshots.class, FixTags.class, GameDay.class, InspectSnapshot.class, PruneSnapshots.class,
+                RestoreVolume.class, SnapshotAll.class, VerifyQuorumVolumes.class, VerifySnapshots.class);
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void a_commands_help_says_what_its_alias_says(Class<?> type) {
+        Path file = ROOT.resolve("scripts/" + type.getSimpleName() + ".java");
+        Command command = type.getAnnotation(Command.class);
+        assertEquals(kebab(file), command.name());
+        assertEquals(all("^//DESCRIPTION (.*)$", read(file)).get(0), command.description()[0]);
+    }
+
+    @Test
+    void dependencies_are_exact_and_everywhere_the_same() {
+        List<String> deps = javaFiles("lib", "scripts", "tests").stream()
+                .flatMap(f -> all("^//DEPS (.*:.*)$", read(f)).stream()).distinct().toList();
+        List<String> modules = deps.stream().map(d -> d.substring(0, d.lastIndexOf(':'))).toList();
+        assertEquals(modules.stream().distinct().toList(), modules);
+        deps.forEach(d -> assertTrue(d.matches("[\\w.-]+:[\\w.-]+:\\d+\\.\\d+(\\.\\d+)?(@fatjar)?"), d));
+    }
+
+    @Test
+    void the_tests_are_compiled_with_every_library_of_what_they_test() {
+        List<String> known = all("^//DEPS (.*)$", read(ROOT.resolve("tests/RunTests.java")));
+        assertEquals(List.of(), javaFiles("lib", "scripts", "tests/rehearsal").stream()
+                .flatMap(f -> all("^//DEPS (.*:.*)$", read(f)).stream()).filter(dep -> !known.contains(dep)).distinct().toList());
+    }
+
+    @Test
+    void the_class_path_has_one_light_http_client() {
+        String path = System.getProperty("java.class.path");
+        assertTrue(path.contains("url-connection-client"), path);
+        assertEquals(List.of("2.23", "2.23.1", "2.23.1"),
+                all("/jackson-(?:annotations|core|databind)-([\\d.]+)\\.jar", path).stream().sorted().toList());
+        assertFalse(Stream.of("netty", "httpclient", "httpcore", "apache-client", "aws-crt").anyMatch(path::contains), path);
+    }
+
+    @Test
+    void reports_md_has_a_line_for_every_reason() {
+        String page = read(ROOT.resolve("REPORTS.md"));
+        for (Reason.Code code : Reason.Code.values()) {
+            String sentence = code.sentence().replace("%s", "KEY").replace("<", "&lt;").replace(">", "&gt;");
+            String line = "| `" + code + "` | " + sentence + " | " + code.remedy() + " |";
+            assertTrue(page.contains(line), "REPORTS.md needs the line\n" + line);
+        }
+    }
+
+    @Test
+    void reports_md_has_a_line_for_every_problem_code_and_for_every_old_spelling() {
+        String page = read(ROOT.resolve("REPORTS.md"));
+        for (ProblemCode code : ProblemCode.values()) {
+            String line = "| `" + code + "` | " + code.sentence() + " | " + code.remedy() + " |";
+            assertTrue(page.contains(line), "REPORTS.md needs the line\n" + line);
+            String old = "| `" + code + "` | `" + code.word() + "` |";
+            assertEquals(!code.word().equals(code.name()), page.contains(old), old);
+        }
+    }
+
+    @Test
+    void the_tables_of_exit_codes_are_one_and_the_same() {
+        Map<Integer, List<String>> words = Arrays.stream(Outcome.values()).collect(Collectors.groupingBy(
+                Outcome::exitCode, TreeMap::new, Collectors.mapping(Outcome::word, Collectors.toList())));
+        words.put(Outcome.USAGE, List.of());
+        for (String page : List.of("scripts/README.md", "REPORTS.md")) {
+            List<String> rows = read(ROOT.resolve(page)).lines().filter(l -> l.matches("\\| \\d+ \\|.*")).toList();
+            assertEquals(words.keySet().stream().sorted().map(Object::toString).toList(),
+                    rows.stream().map(row -> row.split(" ")[1]).toList(), page);
+        }
+        for (String row : read(ROOT.resolve("REPORTS.md")).lines().filter(l -> l.matches("\\| \\d+ \\|.*")).toList()) {
+            words.get(Integer.valueOf(row.split(" ")[1]))
+                    .forEach(w -> assertTrue(row.contains("`" + w + "`"), row + " lacks " + w));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void a_commands_help_names_its_exit_codes_in_its_own_words_and_ends_with_examples(Class<?> type) {
+        Command command = type.getAnnotation(Command.class);
+        Set<String> known = Arrays.stream(Outcome.values()).map(o -> Integer.toString(o.exitCode()))
+                .collect(Collectors.toCollection(TreeSet::new));
+        known.add(Integer.toString(Outcome.USAGE));
+        List<String> codes = Arrays.stream(command.exitCodeList()).map(line -> line.split(":")[0]).toList();
+        assertTrue(known.containsAll(codes) && codes.containsAll(List.of("0", "2", "130")), codes.toString());
+        List<String> examples = Arrays.stream(command.footer()).filter(line -> line.startsWith("  ./jbang ")).toList();
+        assertTrue(examples.size() == 1 || examples.size() == 2, examples.toString());
+        CommandSpec spec = CommandSpec.forAnnotatedObject(type);
+        for (String example : examples) {
+            assertTrue(example.startsWith("  ./jbang " + command.name()), example);
+            all("(--[a-z-]+)", example.split("\\|")[0]).forEach(option ->
+                    assertTrue(spec.findOption(option) != null, option + " in" + example));
+        }
+    }
+
+    @Test
+    void reports_md_names_every_field_verdict_and_problem() {
+        String page = read(ROOT.resolve("REPORTS.md"));
+        List<String> said = List.of("new Problem\\(\\s*\"(\\w+)\"", "\\.put(?:Array|Object|Null)?\\(\"([a-z_]+)\"",
+                "\"((?:No|Garbled|Not|Changed)[A-Z]\\w+)\"");
+        List<String> decided = List.of("(?:refuse|unproven|Proof|tag|change)\\([^;]*?\"([A-Z]+_[A-Z_]+)\"");
+        List<String> words = new ArrayList<>(Stream.concat(
+                words(said, "lib/cli", "lib/report", "lib/ec2", REHEARSAL + "gameday", "scripts"),
+                words(decided, "lib/restore")).distinct().sorted().toList());
+        Stream.of(Verdict.values()).map(Verdict::word).forEach(words::add);
+        Stream.of(SnapshotSet.Verdict.values()).map(SnapshotSet.Verdict::word).forEach(words::add);
+        Stream.of(PlannedChange.Action.values()).map(PlannedChange.Action::word).forEach(words::add);
+        assertEquals(List.of(), words.stream().filter(w -> !page.contains("`" + w + "`")).toList());
+    }
+
+    private static Stream<String> words(List<String> regexes, String... folders) {
+        return javaFiles(folders).stream().map(RepositoryTest::read)
+                .flatMap(code -> regexes.stream().flatMap(regex -> all(regex, code).stream()));
+    }
+
+    @Test
+    void no_test_waits_for_a_time_or_measures_one() {
+        Pattern clock = Pattern.compile("Thread\\.sleep|nanoTime|currentTimeMillis|@Timeout|TimeUnit\\.\\w+\\.sleep");
+        List<String> allowed = List.of("Await.java", "RepositoryTest.java");
+        try (Stream<Path> tests = Files.list(ROOT.resolve("tests"))) {
+            assertEquals(List.of(), tests.filter(f -> f.toString().endsWith(".java"))
+                    .filter(f -> !allowed.contains(f.getFileName().toString()) && clock.matcher(read(f)).find()).toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void sources_are_plain_ascii_since_javac_reads_them_in_the_users_locale() {
+        assertEquals(List.of(), javaFiles("lib", "scripts", "tests").stream()
+                .filter(f -> !read(f).chars().allMatch(c -> c < 128)).toList());
+    }
+}

@@ -1,0 +1,90 @@
+package incidents;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.StreamSupport;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import practice.Cloud;
+import practice.Fault;
+import practice.Settings;
+import practice.World;
+import practice.Worlds;
+import practice.PracticeFixture;
+import support.Harness;
+
+/** Deleted is not gone: what the commands say of volumes and snapshots in the Recycle Bin. */
+class RecycleBinTest {
+    private static final World LOST = Worlds.named("quorum-lost");
+    private static final String MAIN_A = Worlds.volumeId(Worlds.CLUSTER, "main", "a");
+
+    private Cloud cloud;
+
+    @BeforeEach
+    void start() {
+        cloud = Cloud.start(LOST, Settings.defaults().recycleBin(Duration.ofDays(7)).snapshotTakes(Duration.ZERO));
+    }
+
+    @AfterEach
+    void close() {
+        cloud.close();
+    }
+
+    private void delete(String kind, String id) throws Exception {
+        String action = "Action=Delete" + kind + "&" + kind + "Id=" + id;
+        assertEquals(200, PracticeFixture.send(cloud, action, "practice").status());
+    }
+
+    private static List<String> ofTheBin(Harness.Ran ran) {
+        return StreamSupport.stream(ran.json().get("problems").spliterator(), false)
+                .filter(p -> p.get("code").asText().matches("IN_RECYCLE_BIN|BIN_UNREAD"))
+                .map(p -> p.get("severity").asText() + " " + p.get("resource").asText("") + " "
+                        + p.get("hint").asText()).toList();
+    }
+
+    @Test
+    void a_deleted_volume_of_a_member_is_named_with_the_command_that_brings_it_back() throws Exception {
+        delete("Volume", MAIN_A);
+        Harness harness = new Harness(cloud.endpoint());
+        Harness.Ran ran = harness.verify().mustEnd("lost", 20);
+        String command = "aws ec2 restore-volume-from-recycle-bin --volume-id " + MAIN_A;
+        assertTrue(ofTheBin(ran).get(0).startsWith("warning " + MAIN_A + " " + command), ran.out());
+        assertEquals(1, ofTheBin(ran).size(), ran.out());
+        assertTrue(ran.next().stream().anyMatch(next -> next.startsWith(command)), ran.out());
+        Harness.Ran plan = harness.restoreVolume("--cluster", Worlds.CLUSTER, "--set", "night-1");
+        assertTrue(ofTheBin(plan).get(0).startsWith("warning " + MAIN_A), plan.out());
+    }
+
+    @Test
+    void a_deleted_snapshot_of_a_set_is_named() throws Exception {
+        Harness harness = new Harness(cloud.endpoint());
+        harness.snapshotAll("--set", "tonight", "--no-wait");
+        World.Snapshot taken = cloud.snapshots().stream().filter(s -> s.description().endsWith("set tonight")).findFirst()
+                .orElseThrow();
+        assertEquals(List.of(), ofTheBin(harness.verify()));
+        delete("Snapshot", taken.id());
+        assertTrue(ofTheBin(harness.verify()).get(0).startsWith("warning " + taken.id()
+                + " aws ec2 restore-snapshot-from-recycle-bin --snapshot-id " + taken.id()));
+    }
+
+    @Test
+    void who_may_not_look_into_the_bin_is_told_so() {
+        cloud.fault(Fault.next("ListVolumesInRecycleBin", Fault.Kind.DENIED));
+        Harness.Ran ran = new Harness(cloud.endpoint()).verify().mustEnd("lost", 20);
+        assertEquals(1, ofTheBin(ran).size());
+        assertTrue(ofTheBin(ran).get(0).startsWith("note "), ran.out());
+    }
+
+    @Test
+    void a_cluster_that_misses_no_volume_does_not_ask() {
+        try (Cloud healthy = Cloud.start(Worlds.named("three-masters"))) {
+            new Harness(healthy.endpoint()).verify().mustEnd("healthy", 0);
+            assertTrue(healthy.journal().stream().noneMatch(r -> r.action().contains("RecycleBin")));
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package launcher;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import practice.Cloud;
+import practice.Worlds;
+import support.Checkout;
+import support.Processes;
+
+/** A user without a clone adds the catalog once and runs `jbang verify-quorum-volumes@ops` from any folder. */
+@Tag("slow")
+class CatalogTest {
+    private static final Path ROOT = Checkout.root();
+    private static final String OURS = ROOT.resolve("jbang").toString();
+    /** As JBang's own launcher does. Ours would be named in the lines that are printed. */
+    private static final String INSTALLED = """
+            #!/bin/sh
+            export JBANG_LAUNCH_CMD="$0"
+            output=$(java -cp '%s' dev.jbang.Main "$@")
+            code=$?
+            [ $code != 255 ] || eval "exec $output"
+            printf '%%s\\n' "$output"
+            exit $code
+            """;
+
+    private static final Pattern PAGE = Pattern.compile("[^ \"]*runbooks/([a-z0-9-]+)\\.md");
+
+    @TempDir
+    private Path folder;
+
+    /** {@code jar} takes a main class without a package only where no library is a module. */
+    @Test
+    void an_alias_runs_from_a_catalog_on_disk_and_from_a_fat_jar() throws Exception {
+        runsFrom(ROOT.resolve("jbang-catalog.json").toString());
+        Map<String, String> env = Map.of("JBANG_DIR", folder.resolve("jbang dir").toString());
+        Processes.Ended made = Processes.run(folder, env, jbang(), "export", "fatjar", "-O", "one.jar", "verify-quorum-volumes@ops");
+        assertEquals(0, made.code(), made.err());
+        String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
+        Processes.Ended ended = Processes.run(folder, java, "-jar", "one.jar", "--help");
+        assertEquals(0, ended.code(), ended.err());
+        assertTrue(ended.out().startsWith("Usage: verify-quorum-volumes "), ended.out());
+        assertEquals(2, Processes.run(folder, java, "-jar", "one.jar", "--no-such").code());
+    }
+
+    @Test
+    void an_alias_runs_from_a_catalog_over_plain_http() throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", CatalogTest::serve);
+        server.start();
+        try {
+            runsFrom("http://127.0.0.1:" + server.getAddress().getPort() + "/jbang-catalog.json");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void a_packed_catalog_has_the_pages_that_its_commands_name() throws Exception {
+        assertEquals(0, Processes.run(folder, OURS, "package", "site/").code());
+        runsFrom(folder.resolve("site/jbang-catalog.json").toString());
+        assertTrue(Files.exists(folder.resolve("site/runbooks/commands.sh")));
+    }
+
+    /** A JBang that was installed, and not by us. */
+    private String jbang() throws Exception {
+        Path program = folder.resolve("jbang");
+        if (!Files.exists(program)) {
+            assertEquals(0, Processes.run(folder, OURS, "version").code()); // fetches JBang
+            Path cache = Path.of(System.getProperty("user.home"), ".cache/etcd-ops");
+            try (Stream<Path> files = Files.list(cache)) {
+                Path jar = files.filter(f -> f.getFileName().toString().matches("jbang-[\\d.]+\\.jar")).findFirst().orElseThrow();
+                Files.writeString(program, String.format(INSTALLED, jar));
+            }
+            assertTrue(program.toFile().setExecutable(true));
+        }
+        return program.toString();
+    }
+
+    private void runsFrom(String catalog) throws Exception {
+        try (Cloud cloud = Cloud.start(Worlds.named("two-volumes-gone"))) {
+            Map<String, String> env = Map.of("JBANG_DIR", folder.resolve("jbang dir").toString(),
+                    "AWS_ENDPOINT_URL", cloud.endpoint().toString(),
+                    "ETCD_OPS_LAUNCHER", ""); // which ./jbang sets where it runs these tests
+            Processes.Ended added = Processes.run(folder, env, jbang(), "catalog", "add", "--name", "ops", catalog);
+            assertEquals(0, added.code(), added.err());
+            Processes.Ended ended = Processes.run(folder, env, jbang(), "verify-quorum-volumes@ops", "--etcd", "main");
+            assertEquals(20, ended.code(), ended.err());
+            JsonNode report = new ObjectMapper().readTree(ended.out());
+            assertEquals("lost", report.get("outcome").asText());
+            assertTrue(report.at("/next/0").asText().startsWith("jbang snapshot-all@ops "), ended.out());
+            assertTrue(pages(ended.out()).contains("quorum-lost"), ended.out());
+            Processes.Ended second = Processes.run(folder, env, jbang(), "restore-volume@ops", "--help");
+            assertTrue(second.out().startsWith("Usage: restore-volume "), second.out() + second.err());
+            assertEquals("", second.err(), "the second command needs no build");
+        }
+    }
+
+    /** The pages that a report names, each of which can be opened from here. */
+    private static List<String> pages(String report) throws IOException {
+        List<String> pages = new ArrayList<>();
+        String here = ROOT.toString(); // may have a space
+        for (MatchResult page : PAGE.matcher(report.replace(here, "ROOT")).results().toList()) {
+            String address = page.group().replace("ROOT", here);
+            String text = address.startsWith("http") ? new String(URI.create(address).toURL().openStream().readAllBytes(), UTF_8)
+                    : Files.readString(Path.of(address));
+            assertTrue(text.startsWith("# "), address);
+            pages.add(page.group(1));
+        }
+        return pages;
+    }
+
+    private static void serve(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            Path file = ROOT.resolve(exchange.getRequestURI().getPath().substring(1)).normalize();
+            boolean found = file.startsWith(ROOT) && Files.isRegularFile(file);
+            byte[] body = found ? Files.readAllBytes(file) : new byte[0];
+            exchange.sendResponseHeaders(found ? 200 : 404, found ? body.length : -1);
+            exchange.getResponseBody().write(body);
+        }
+    }
+}

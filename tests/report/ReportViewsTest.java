@@ -1,0 +1,109 @@
+package report;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import org.junit.jupiter.api.Test;
+
+import picocli.CommandLine.Command;
+
+import report.Report.WayStep;
+import command.ReportingCommand;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The same report as JSON, as a table, as a line and as a page. */
+class ReportViewsTest {
+    private static final List<WayStep> WAY =
+            List.of(
+                    new WayStep(
+                            "./jbang snapshot-all --cluster c",
+                            "save what is left",
+                            Duration.ofSeconds(40)),
+                    new WayStep(
+                            "./jbang fix-tags --cluster c --yes",
+                            "fix 2 tags",
+                            Duration.ofSeconds(61)));
+
+    /** A command that finds what a test gives it. */
+    @Command(name = "verify-quorum-volumes")
+    private static final class Shown extends ReportingCommand {
+        private final Consumer<Report> found;
+        private String page = "";
+
+        private Shown(Consumer<Report> found) {
+            this.found = found;
+        }
+
+        @Override
+        protected Outcome work() {
+            found.accept(report());
+            page = JudgementPage.of(report()).html();
+            return Outcome.LOST;
+        }
+    }
+
+    private static String shown(String output, Consumer<Report> found) {
+        return run(new Shown(found), output);
+    }
+
+    private static String run(Shown command, String output) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
+        Console console =
+                new Console(stream, stream, false, false, Map.of(), InstantSource.system());
+        command.run(new String[] {"-o", output}, console);
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void the_way_is_in_every_view() throws Exception {
+        JsonNode json = new ObjectMapper().readTree(shown("json", report -> report.way(WAY)));
+        assertEquals(
+                "[{\"line\":\"./jbang snapshot-all --cluster c\",\"does\":\"save what is left\","
+                        + "\"takes_s\":40},{\"line\":\"./jbang fix-tags --cluster c --yes\","
+                        + "\"does\":\"fix 2 tags\",\"takes_s\":61}]",
+                json.get("way").toString());
+        String table = shown("table", report -> report.way(WAY));
+        String steps =
+                """
+                  # 1. Save what is left, 40 s
+                  ./jbang snapshot-all --cluster c
+                  # 2. Fix 2 tags, 1 min
+                  # Look again after each step.
+                """;
+        assertTrue(table.contains(steps), table);
+        Shown command = new Shown(report -> report.way(WAY));
+        run(command, "json");
+        String above = command.page.substring(0, command.page.indexOf("</section>"));
+        assertTrue(
+                above.contains("<code class=\"command\">./jbang snapshot-all --cluster c</code>"),
+                above);
+    }
+
+    @Test
+    void no_line_ends_between_a_time_and_its_unit() {
+        for (int length = 1; length < 130; length++) {
+            WayStep step =
+                    new WayStep("./jbang snapshot-all", "x".repeat(length), Duration.ofMinutes(2));
+            String table = shown("table", report -> report.way(List.of(step)));
+            assertTrue(table.contains(" 2 min\n"), table);
+        }
+    }
+
+    @Test
+    void a_healthy_report_has_an_empty_way() throws Exception {
+        JsonNode json = new ObjectMapper().readTree(shown("json", report -> {}));
+        assertEquals("[]", json.get("way").toString());
+    }
+}

@@ -1,0 +1,81 @@
+package restore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.QuorumJudgement;
+import cluster.Verdict;
+
+import org.junit.jupiter.api.Test;
+
+import practice.World;
+import practice.Worlds;
+
+import restore.RestoreRequest.Stage;
+
+import sets.SnapshotSets;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import cluster.DecisionsTest;
+import scripts.RestoreGuardsTest;
+import support.TruthTable;
+
+/** What commands would do, tried one after the other on facts alone. */
+class ProposalsTest {
+    private static final String C = Worlds.CLUSTER;
+    private static final Instant LATER = Instant.parse("2027-01-01T00:00:00Z");
+
+    private static Proposals of(Facts facts) {
+        return new Proposals(facts, C, SnapshotSets.of(C, List.copyOf(facts.snapshots().values())));
+    }
+
+    private static EtcdCluster main(Facts facts) {
+        return QuorumJudgement.judge(facts, C, Optional.empty(), Set.of("main")).get(0);
+    }
+
+    @Test
+    void a_restore_and_its_rest_can_be_tried_in_memory() {
+        Facts lost = DecisionsTest.facts(RestoreGuardsTest.LOST);
+        assertEquals(Verdict.LOST, main(lost).verdict());
+        Proposal quorum = of(lost).ofSet("s1", Set.of("main"), Stage.QUORUM);
+        assertTrue(quorum.helps(), quorum.refusals().toString());
+        assertEquals(
+                "restore-volume --cluster " + C + " --etcd main --set s1",
+                String.join(" ", quorum.words()));
+
+        Facts restored = quorum.after(LATER);
+        assertEquals(Verdict.DEGRADED, main(restored).verdict());
+        assertFalse(of(restored).ofSet("s1", Set.of("main"), Stage.QUORUM).helps());
+        Proposal back = of(restored).ofRollback("s1.1", Set.of());
+        assertEquals(Verdict.LOST, main(back.after(LATER)).verdict());
+    }
+
+    @Test
+    void an_empty_volume_can_be_tried_in_memory() {
+        World oneLost = RestoreGuardsTest.SNAPSHOTTED.without(TruthTable.vol("main", "c"));
+        Proposal empty = of(DecisionsTest.facts(oneLost)).ofNothing("main", "c");
+        assertTrue(empty.helps(), empty.refusals().toString());
+        assertEquals(Optional.empty(), missing(empty.after(LATER)));
+    }
+
+    private static Optional<String> missing(Facts facts) {
+        return main(facts).members().stream()
+                .filter(member -> member.claims().isEmpty())
+                .map(EtcdCluster.Member::name)
+                .findFirst();
+    }
+
+    @Test
+    void fixed_tags_can_be_tried_in_memory() {
+        Facts wrong = DecisionsTest.facts(Worlds.named("tags-wrong"));
+        Proposal fixes = of(wrong).ofTags(Set.of(), Optional.empty());
+        assertTrue(fixes.helps(), fixes.refusals().toString());
+        assertEquals(Verdict.HEALTHY, main(fixes.after(LATER)).verdict());
+    }
+}

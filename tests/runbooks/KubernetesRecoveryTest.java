@@ -1,0 +1,173 @@
+package runbooks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import etcd.EtcdProgram;
+
+import node.PracticeCluster;
+import node.RealServices;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import practice.CommandRunner;
+import practice.Settings;
+import practice.World;
+import practice.Worlds;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import etcd.EtcdManagers;
+import practice.PracticeFixture;
+import support.Checkout;
+import support.Processes;
+
+/**
+ * The main job on real programs: three kubelets run etcd-manager, etcd and kube-apiserver as static
+ * pods. Two volumes are lost, and the blocks of quorum-lost are pasted as they are. Only AWS, ssh
+ * and the kops CLI are simulated. The transcript is printed.
+ */
+@Tag("alone")
+class KubernetesRecoveryTest {
+    private static final int IN_THE_SET = 50;
+    private static final int IN_ALL = 100;
+
+    private static final List<String> HELPERS =
+            List.of(
+                    ". runbooks/commands.sh && . tests/rehearsal/incidents/.incident",
+                    """
+                    api_is_ready() {
+                        for node in $(nodes); do
+                            on_node $node kubectl get --raw /readyz && echo " from $node" || return
+                        done
+                    }\
+                    """,
+                    """
+                    create() {
+                        on_node $(nodes eu-central-1a) "for n in \\$(seq $1 $2); do
+                            kubectl create configmap map-\\$n --from-literal=value=v\\$n -o name || exit
+                        done" | wc -l
+                    }\
+                    """);
+
+    @TempDir private Path folder;
+    private Map<String, String> environment = Map.of();
+
+    @Test
+    void every_ConfigMap_survives_the_loss_of_two_volumes() throws Exception {
+        Path manager = EtcdManagers.needs(EtcdManagers.NEWEST);
+        assumeTrue(RealServices.lacks().isEmpty(), RealServices.lacks());
+        assumeTrue(
+                EtcdProgram.installed().stream().anyMatch(e -> e.minor().matches("3\\.[56]")),
+                "etcd 3.5 or 3.6 is not on the PATH");
+        for (String tool : List.of("aws", "jq", "curl")) {
+            assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");
+        }
+        // A first build would start a process in the background, and print into the transcript.
+        Processes.run(Checkout.root(), "./jbang", "verify-quorum-volumes", "--version");
+        MachineState before = MachineState.now();
+        World world = Worlds.named("three-masters");
+        Settings settings = Settings.defaults().snapshotTakes(Duration.ofSeconds(1));
+        try (PracticeCluster cluster =
+                PracticeCluster.withKubernetes(world, settings, manager, System.err::println)) {
+            assertTrue(cluster.nodes().areReal(), cluster.nodes().manager());
+            environment =
+                    new CommandRunner(cluster.cloud(), world, cluster.environment(Worlds.CLUSTER))
+                            .settings();
+            loseQuorum();
+            followTheRunbook();
+            readEverythingBack();
+        }
+        before.assertNothingAdded();
+    }
+
+    private void loseQuorum() throws Exception {
+        List<List<String>> answers =
+                typed(
+                        "incident",
+                        "wait_until 600 api_is_ready",
+                        "create 1 " + IN_THE_SET,
+                        "./jbang snapshot-all --quiet -o line --set night-1",
+                        "create " + (IN_THE_SET + 1) + " " + IN_ALL,
+                        "lose b c",
+                        "wait_until 300 check_access $(nodes)",
+                        "! on_node $(nodes eu-central-1a) kubectl --request-timeout 5s"
+                                + " create configmap no-quorum --dry-run=server");
+        assertEquals(List.of("" + IN_THE_SET), answers.get(1));
+        assertEquals(List.of("" + (IN_ALL - IN_THE_SET)), answers.get(3));
+    }
+
+    /** The page shows the keys of its own example, so only the exit codes are compared. */
+    private void followTheRunbook() throws Exception {
+        RunbookPage.Part page = RunbookPage.read("runbooks/quorum-lost.md").parts().get(0);
+        List<String> commands = page.commands().stream().map(RunbookPage.Command::text).toList();
+        Path session = Files.createDirectory(folder.resolve("runbook"));
+        List<List<String>> answers = RunbookShell.paste(commands, environment, session).answers();
+        print(commands, answers);
+        int next = 0;
+        for (RunbookPage.Block block : page.blocks()) {
+            List<String> output = new ArrayList<>();
+            answers.subList(next, next + block.commands().size()).forEach(output::addAll);
+            next += block.commands().size();
+            assertEquals(
+                    failures(block.shown()),
+                    failures(output),
+                    block.text() + "\n" + String.join("\n", output));
+        }
+    }
+
+    private void readEverythingBack() throws Exception {
+        String list =
+                "on_node $(nodes eu-central-1%s) kubectl get configmaps -o json | jq -r '.items[] |"
+                        + " .metadata.name + \"=\" + .data.value' | sort -V | xargs";
+        List<List<String>> answers =
+                typed(
+                        "check",
+                        "wait_until 300 api_is_ready",
+                        list.formatted("a"),
+                        list.formatted("b"),
+                        list.formatted("c"),
+                        "create 0 0");
+        List<String> expected =
+                IntStream.rangeClosed(1, IN_ALL).mapToObj(n -> "map-" + n + "=v" + n).toList();
+        for (List<String> ofOneServer : answers.subList(1, 4)) {
+            assertEquals(List.of(String.join(" ", expected)), ofOneServer);
+        }
+        assertEquals(List.of("1"), answers.get(4), "the cluster accepts writes again");
+    }
+
+    /** The output of each command. All of them must succeed. */
+    private List<List<String>> typed(String name, String... commands) throws Exception {
+        List<String> all = new ArrayList<>(HELPERS);
+        all.addAll(List.of(commands));
+        Path session = Files.createDirectory(folder.resolve(name));
+        List<List<String>> answers = RunbookShell.run(all, environment, session).answers();
+        answers = answers.subList(HELPERS.size(), answers.size());
+        print(List.of(commands), answers);
+        for (List<String> answer : answers) {
+            assertEquals(List.of(), failures(answer), String.join("\n", answer));
+        }
+        return answers;
+    }
+
+    private static List<String> failures(List<String> output) {
+        return output.stream()
+                .filter(line -> line.matches("\\[exit \\d+]|still running .*"))
+                .toList();
+    }
+
+    private static void print(List<String> commands, List<List<String>> answers) {
+        for (int n = 0; n < answers.size(); n++) {
+            System.err.println("$ " + commands.get(n));
+            answers.get(n).forEach(System.err::println);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package runbooks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import cluster.Reason;
+import cluster.Verdict;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import practice.Worlds;
+import cluster.ProblemCode;
+import cluster.ReportCode;
+import docs.RepositoryTest;
+import scripts.FixTags;
+import scripts.InspectSnapshot;
+import scripts.PracticeCloud;
+import scripts.RestoreVolume;
+import scripts.Scheduled;
+import scripts.SnapshotAll;
+import scripts.VerifyQuorumVolumes;
+import scripts.VerifySnapshots;
+import support.Checkout;
+import support.Processes;
+
+/** What is checked of a runbook without running it: its sections, its links, and whether the commands and codes exist. */
+class RunbookFormTest {
+    private static final List<String> SECTIONS = List.of("Meaning", "Impact", "Not this?", "Before you touch anything",
+            "First: is there a backup in S3?", "Steps", "Roll back", "Afterwards");
+    private static final Map<String, Class<?>> COMMANDS = Map.of("fix-tags", FixTags.class, "restore-volume",
+            RestoreVolume.class, "snapshot-all", SnapshotAll.class, "verify-quorum-volumes", VerifyQuorumVolumes.class,
+            "practice-cloud", PracticeCloud.class, "inspect-snapshot", InspectSnapshot.class,
+            "scheduled", Scheduled.class, "verify-snapshots", VerifySnapshots.class);
+    private static final Pattern LINK = Pattern.compile("\\[[^\\]]+]\\(([^)]+)\\)");
+    private static final Pattern OURS = Pattern.compile("\\./jbang ([a-z-]+)([^\n`|]*)");
+    private static final Pattern CODE = Pattern.compile("`([A-Z]+(?:_[A-Z]+)+)`");
+
+    static Stream<RunbookPage> pages() {
+        return RunbookPage.all().filter(page -> page.name().startsWith("runbooks/"));
+    }
+
+    static Stream<RunbookPage> runbooks() {
+        return pages().filter(page -> !page.name().matches(".*/(README|node-access)\\.md"));
+    }
+
+    private static String text(RunbookPage page) {
+        return String.join("\n", page.lines());
+    }
+
+    private static List<String> headings(RunbookPage page) {
+        return page.lines().stream().filter(l -> l.startsWith("## ")).map(l -> l.substring(3)).toList();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("runbooks")
+    void a_runbook_has_every_section_in_order_and_stands_in_the_index(RunbookPage page) {
+        assertEquals(SECTIONS, headings(page).stream().filter(SECTIONS::contains).toList(), page.name());
+        assertTrue(!page.parts().isEmpty(), page.name() + " runs nothing");
+        String file = page.name().substring("runbooks/".length());
+        assertTrue(RepositoryTest.read(Checkout.root().resolve("runbooks/README.md")).contains("(" + file), file);
+        assertTrue(text(page).contains("protokube"), page.name() + " has no branch for protokube");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("pages")
+    void every_link_resolves(RunbookPage page) {
+        Path folder = Checkout.root().resolve(page.name()).getParent();
+        Matcher link = LINK.matcher(text(page));
+        while (link.find()) {
+            String[] target = link.group(1).split("#", 2);
+            Path file = target[0].isEmpty() ? Checkout.root().resolve(page.name()) : folder.resolve(target[0]).normalize();
+            assertTrue(Files.exists(file), page.name() + " links to " + link.group(1));
+            if (target.length > 1) {
+                Set<String> anchors = RepositoryTest.read(file).lines().filter(l -> l.startsWith("#"))
+                        .map(RunbookFormTest::anchor)
+                        .collect(Collectors.toCollection(TreeSet::new));
+                assertTrue(anchors.contains(target[1]), page.name() + " links to " + link.group(1) + ", there are " + anchors);
+            }
+        }
+    }
+
+    /** The anchor that GitHub makes from a heading. */
+    private static String anchor(String heading) {
+        return heading.replaceFirst("^#+ ", "").toLowerCase().replaceAll("[^a-z0-9 _-]", "").replace(' ', '-');
+    }
+
+    /** Also checks commands that stand in the prose and are not run. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("pages")
+    void every_command_of_ours_exists_with_the_options_it_is_given(RunbookPage page) {
+        for (int n = 0; n < page.lines().size(); n++) {
+            Matcher ours = OURS.matcher(page.lines().get(n));
+            while (ours.find()) {
+                if (ours.group(1).equals("package")) { // of the launcher itself
+                    continue;
+                }
+                String where = page.name() + ":" + (n + 1) + ": " + ours.group();
+                assertTrue(COMMANDS.containsKey(ours.group(1)), where);
+                Set<String> known = options(COMMANDS.get(ours.group(1)));
+                String ofOurs = ours.group(2).replaceAll("\\$\\([^)]*\\)", "").split(" -- ")[0];
+                Arrays.stream(ofOurs.split("\\s+")).filter(word -> word.matches("--?[a-z][a-z-]*"))
+                        .forEach(option -> assertTrue(known.contains(option), where + " knows no " + option));
+            }
+        }
+    }
+
+    private static Set<String> options(Class<?> type) {
+        Set<String> names = new TreeSet<>(List.of("--help", "--version", "-h", "-V"));
+        if (type == PracticeCloud.class) { // picocli cannot make an instance
+            Arrays.stream(type.getDeclaredFields()).map(field -> field.getAnnotation(Option.class)).filter(Objects::nonNull)
+                    .forEach(option -> names.addAll(List.of(option.names())));
+        } else {
+            CommandSpec.forAnnotatedObject(type).options().forEach(option -> names.addAll(List.of(option.names())));
+        }
+        return names;
+    }
+
+    @Test
+    void each_command_that_changes_or_judges_is_a_step_of_some_runbook() {
+        Set<String> used = runbooks().flatMap(page -> page.parts().stream()).flatMap(part -> part.commands().stream())
+                .flatMap(command -> OURS.matcher(command.text()).results()).map(m -> m.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
+        assertEquals(Set.of("fix-tags", "inspect-snapshot", "restore-volume", "scheduled", "snapshot-all", "verify-quorum-volumes",
+                "verify-snapshots"), used);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("pages")
+    void every_code_that_a_page_names_is_one_that_a_report_can_hold(RunbookPage page) {
+        Set<String> codes = Stream.concat(Arrays.stream(Reason.Code.values()), Arrays.stream(ProblemCode.values()))
+                .map(ReportCode::word).collect(Collectors.toCollection(TreeSet::new));
+        Arrays.stream(Verdict.values()).forEach(verdict -> codes.add(verdict.name()));
+        CODE.matcher(text(page)).results().map(m -> m.group(1)).forEach(code ->
+                assertTrue(codes.contains(code), page.name() + " names " + code));
+    }
+
+    /** A block is pasted as a whole, so a plan and what carries it out stand in two blocks: a person reads the plan in between. */
+    @Test
+    void nobody_pastes_a_plan_together_with_what_carries_it_out() {
+        List<String> both = RunbookPage.all().flatMap(page -> page.parts().stream()).flatMap(part -> part.blocks().stream())
+                .map(RunbookPage.Block::text).filter(text -> Pattern.compile("(?s)-plan\\.json\"(\\n|$).*(--yes|as_planned)").matcher(text).find())
+                .toList();
+        assertEquals(List.of(), both);
+    }
+
+    /** The pages promise that their blocks work in sh and in bash; {@link RunbookTest} runs them in bash. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("pages")
+    void sh_reads_every_block(RunbookPage page) throws Exception {
+        for (RunbookPage.Part part : page.parts()) {
+            for (RunbookPage.Block block : part.blocks()) {
+                Processes.Ended read = Processes.run(Checkout.root(), "sh", "-n", "-c", block.text());
+                assertEquals(0, read.code(), page.name() + ":" + block.end() + ": " + read.err());
+                for (String ofBash : List.of("[[", "<(", "<<<", "&>", "$'")) {
+                    assertFalse(block.text().contains(ofBash), page.name() + ":" + block.end() + " has " + ofBash);
+                }
+            }
+        }
+    }
+
+    /** A restore that has begun has moved the data away. Without its command, etcd-manager opens an empty etcd to clients. */
+    @Test
+    void no_text_deletes_a_restore_command_while_etcd_may_run() {
+        Stream<String> remedies = Arrays.stream(ProblemCode.values()).map(ProblemCode::remedy);
+        assertEquals(List.of(), Stream.concat(remedies, RunbookPage.all().map(RunbookFormTest::text))
+                .filter(text -> text.contains("delete-command")).toList());
+    }
+
+    /** Each of these makes blank volumes with all live tags where volumes are missing or not found. */
+    @ParameterizedTest
+    @ValueSource(strings = {"quorum-lost", "single-master", "roll-back-a-restore", "volumes-not-mounted"})
+    void a_page_for_a_lost_quorum_forbids_what_makes_blank_volumes_before_its_first_command(String name) {
+        String text = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));
+        String before = text.substring(0, text.indexOf("```sh"));
+        for (String command : List.of("`kops update cluster`", "`kops reconcile cluster`", "`terraform apply`")) {
+            assertTrue(before.matches("(?s).*\\*\\*[^*]*Let nobody run[^*]*" + Pattern.quote(command) + "[^*]*\\*\\*.*"), command);
+        }
+    }
+
+    @Test
+    void every_page_begins_in_a_world_and_after_an_incident_that_exist() {
+        List<String> missing = new ArrayList<>();
+        RunbookPage.all().flatMap(page -> page.parts().stream()).forEach(part -> {
+            if (Worlds.all().stream().noneMatch(world -> world.name().equals(part.world()))
+                    || !Files.isRegularFile(Checkout.root().resolve(part.incident().isEmpty() ? "README.md" : part.incident()))) {
+                missing.add(part + " " + part.world() + " " + part.incident());
+            }
+        });
+        assertEquals(List.of(), missing);
+    }
+
+    /** The number that mismatch returns is the first line of the page that the output does not match. */
+    @Test
+    void an_elision_stands_for_what_it_says_and_no_more() {
+        List<String> shown = List.of("vol-[..]  ok", "[...]", "end");
+        assertEquals("OptionalInt.empty", RunbookOutput.mismatch(shown, List.of("vol-1  ok", "end")).toString());
+        assertEquals("OptionalInt.empty", RunbookOutput.mismatch(shown, List.of("vol-1  ok", "x", "y", "end")).toString());
+        assertEquals("OptionalInt[0]", RunbookOutput.mismatch(shown, List.of("vol-1  gone", "end")).toString());
+        assertEquals("OptionalInt[2]", RunbookOutput.mismatch(shown, List.of("vol-1  ok", "x")).toString());
+        assertEquals("OptionalInt[3]", RunbookOutput.mismatch(shown, List.of("vol-1  ok", "end", "x")).toString());
+        assertEquals(List.of("vol-[..]  ok", "[...]", "the end"),
+                RunbookOutput.blessed(shown, List.of("vol-1  ok", "x", "the end")));
+        assertEquals(List.of("snap-[..]", "[...]", "end"),
+                RunbookOutput.blessed(shown, List.of("snap-0123456789abcdef0", "x", "end")));
+    }
+
+    @Test
+    void no_elision_hides_that_a_command_failed() {
+        List<String> shown = List.of("[...]");
+        assertEquals("OptionalInt.empty", RunbookOutput.mismatch(shown, List.of("x")).toString());
+        assertEquals("OptionalInt[1]", RunbookOutput.mismatch(shown, List.of("x", "[exit 1]")).toString());
+        assertEquals(List.of("[...]", "[exit 1]"), RunbookOutput.blessed(shown, List.of("x", "[exit 1]")));
+    }
+}

@@ -1,0 +1,155 @@
+package runbooks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import docs.RepositoryTest;
+import support.Checkout;
+
+/**
+ * A page whose blocks marked {@code sh} are run. Such a block holds commands only, so that it can
+ * be pasted as a whole. What it shows stands in the block marked {@code text} that follows at once.
+ */
+public record RunbookPage(String name, List<String> lines, List<Part> parts) {
+    static final Path ROOT = Checkout.root();
+    private static final String FENCE = "```";
+    private static final Pattern WORLD =
+            Pattern.compile(
+                    "<!-- world: (\\S+)(?: --(etcd|etcd-manager))?"
+                            + "(?: --etcd-version (\\d\\.\\d))?(?:; after (\\S+))? -->");
+
+    /**
+     * The blocks that one shell runs: all between a comment that names a world and the next such
+     * comment.
+     *
+     * @param runs {@code etcd} for nodes that run etcd, {@code etcd-manager} for nodes that run the
+     *     real etcd-manager
+     * @param version the line of etcd beside the real etcd-manager; empty for the newest
+     */
+    record Part(
+            String page,
+            int line,
+            String world,
+            String runs,
+            String version,
+            String incident,
+            List<Block> blocks) {
+        boolean etcd() {
+            return !runs.isEmpty();
+        }
+
+        List<Command> commands() {
+            return blocks.stream().flatMap(block -> block.commands().stream()).toList();
+        }
+
+        @Override
+        public String toString() {
+            return page + ":" + line;
+        }
+    }
+
+    /**
+     * Commands to paste, and the lines that they show.
+     *
+     * @param end the line that closes the block of commands
+     */
+    record Block(List<Command> commands, int end, List<String> shown) {
+        String text() {
+            return String.join("\n", commands.stream().map(Command::text).toList());
+        }
+    }
+
+    /** A command as typed, with its further lines, which are indented. */
+    record Command(int line, String text) {}
+
+    public static Stream<RunbookPage> all() {
+        List<String> names = new ArrayList<>(List.of("README.md", "REPORTS.md"));
+        String[] runbooks =
+                ROOT.resolve("runbooks").toFile().list((folder, name) -> name.endsWith(".md"));
+        Stream.of(runbooks).sorted().forEach(name -> names.add("runbooks/" + name));
+        return names.stream().map(RunbookPage::read);
+    }
+
+    static RunbookPage read(String name) {
+        List<String> lines = RepositoryTest.read(ROOT.resolve(name)).lines().toList();
+        List<Part> parts = new ArrayList<>();
+        for (int n = 0; n < lines.size(); n++) {
+            Matcher world = WORLD.matcher(lines.get(n));
+            if (world.matches()) {
+                parts.add(
+                        new Part(
+                                name,
+                                n + 1,
+                                world.group(1),
+                                Objects.toString(world.group(2), ""),
+                                Objects.toString(world.group(3), ""),
+                                Objects.toString(world.group(4), ""),
+                                new ArrayList<>()));
+            } else if (lines.get(n).equals(FENCE + "sh") && !parts.isEmpty()) {
+                Block block = block(name, lines, n + 1);
+                parts.get(parts.size() - 1).blocks().add(block);
+                n = block.end() - 1;
+            }
+        }
+        return new RunbookPage(name, lines, parts);
+    }
+
+    private static Block block(String page, List<String> lines, int first) {
+        List<Command> commands = new ArrayList<>();
+        int n = first;
+        for (; !lines.get(n).equals(FENCE); n++) {
+            String line = lines.get(n);
+            if (!line.startsWith(" ")) {
+                commands.add(new Command(n + 1, line));
+                continue;
+            }
+            if (commands.isEmpty()) {
+                throw new IllegalStateException(
+                        page + ":" + (n + 1) + ": a block begins with a command");
+            }
+            Command begun = commands.remove(commands.size() - 1);
+            commands.add(new Command(begun.line(), begun.text() + "\n" + line));
+        }
+        return new Block(commands, n + 1, shown(lines, n + 1));
+    }
+
+    /** The lines of the block that follows at once; none where no such block follows. */
+    private static List<String> shown(List<String> lines, int after) {
+        boolean follows =
+                lines.size() > after + 1
+                        && lines.get(after).isEmpty()
+                        && lines.get(after + 1).equals(FENCE + "text");
+        if (!follows) {
+            return List.of();
+        }
+        List<String> rest = lines.subList(after + 2, lines.size());
+        return List.copyOf(rest.subList(0, rest.indexOf(FENCE)));
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+
+    /** Replaces the lines that the page's own blocks show. */
+    void rewrite(List<Block> blocks, List<List<String>> shown) throws IOException {
+        List<String> page = new ArrayList<>(lines);
+        for (int n = blocks.size() - 1; n >= 0; n--) {
+            Block block = blocks.get(n);
+            int before = block.shown().isEmpty() ? 0 : block.shown().size() + 3;
+            page.subList(block.end(), block.end() + before).clear();
+            if (!shown.get(n).isEmpty()) {
+                page.add(block.end(), FENCE);
+                page.addAll(block.end(), shown.get(n));
+                page.addAll(block.end(), List.of("", FENCE + "text"));
+            }
+        }
+        Files.writeString(ROOT.resolve(name), String.join("\n", page) + "\n");
+    }
+}

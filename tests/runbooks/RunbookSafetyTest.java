@@ -1,0 +1,324 @@
+package runbooks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.Cloud;
+import practice.CommandRunner;
+import practice.World;
+import practice.Worlds;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import docs.RepositoryTest;
+import practice.PracticeFixture;
+import support.Checkout;
+import support.Processes;
+
+/**
+ * The order of the checks in {@code runbooks/commands.sh}, and their races. Stubs answer for a
+ * cluster of three nodes, and keep its state in files next to {@code $CALLS}.
+ */
+@Tag("ci")
+class RunbookSafetyTest {
+    private static final String AWS =
+            """
+            state=${CALLS%/*}
+            case $* in
+                *--instance-ids*) for word; do case $word in i-*) echo $word ;; esac; done ;;
+                *describe-instances*) printf 'i-1\\ni-2\\ni-3\\n' ;;
+                *describe-volumes*Tags*) printf 'a/a,b,c\\nb/a,b,c\\n' ;;
+                *describe-volumes*State*) echo available ;;
+                *describe-volumes*)
+                    for node in i-1 i-2 i-3; do
+                        case $* in *$node*) cat "$state/volume-of-$node" 2>/dev/null || : ;; esac
+                    done ;;
+                *detach-volume*) echo "detach $4" >>"$CALLS" && rm "$state"/volume-of-* ;;
+                *_etcd_backup.meta*) echo "{\\"etcdVersion\\":\\"${BACKUP_OF:-3.5.31}\\"}" ;;
+                *etcd.backup.gz*) echo data | gzip ;;
+                's3 cp s3://config/c/kops-version.txt -') [ -n "$KOPS" ] && printf %s "$KOPS" ;;
+                's3 ls'*) ;;
+                *) exit 1 ;;
+            esac
+            """;
+
+    /** The etcd cluster has a new id once a restore command was issued. */
+    private static final String NODE =
+            """
+            id=$(($(grep -c restore-backup "$CALLS") + 1))
+            case $typed in
+                *status*)
+                    printf '[{"Status":{"header":{"cluster_id":%s,"revision":7},"leader":1}}]' $id ;;
+                *hash_data*) echo '[{"HashKV":{"hash":1}}]' ;;
+                *node_name | *answers_read) echo "$1 (member ${1#i-})" ;;
+                *can_restore* | *moved_data) ;;
+                *etcd_versions) printf '3.5.31\\n3.6.6\\n' ;;
+                *etcd_process) echo 1234 ;;
+                *save_data) echo "${DATA:-data}" ;;
+                *) echo "$1 ${typed#*; }" >>"$CALLS" ;;
+            esac
+            """;
+
+    @TempDir private Path folder;
+    private StubShell shell;
+
+    @BeforeEach
+    void stubs() throws IOException {
+        shell = new StubShell(folder);
+        Files.createFile(folder.resolve("calls"));
+        shell.program("aws", AWS);
+        shell.ssh(NODE);
+        shell.program("etcd-manager-ctl", "[ $2 = list-commands ] || echo \"$2\" >>\"$CALLS\"");
+        shell.program(
+                "kops",
+                """
+                echo '{"spec": {"configBase": "s3://config/c", "etcdClusters": [
+                    {"name": "main", "backups": {"backupStore": "s3://b"}},
+                    {"name": "events", "backups": {"backupStore": "s3://e"}}]}}'
+                """);
+    }
+
+    private Processes.Ended sh(String line) throws IOException, InterruptedException {
+        return shell.run("sh -c", line);
+    }
+
+    /** The nodes first run this, for example to fail or to change the state. */
+    private void nodesFirst(String cases) throws IOException {
+        shell.ssh("case \"$1 $typed\" in " + cases + " ;; esac\n" + NODE);
+    }
+
+    @Test
+    void a_volume_that_is_attached_during_the_stop_is_unmounted_and_detached() throws Exception {
+        nodesFirst(
+                "i-1*stop_here*) [ -s \"$CALLS\" ] || echo vol-late"
+                        + " >\"${CALLS%/*}/volume-of-i-2\"");
+        Processes.Ended ended = sh("stop_etcd i-1 i-2");
+        assertEquals(0, ended.code(), ended.err());
+        assertTrue(
+                shell.calls().endsWith("i-2 stop_here vol-late\ndetach vol-late\n"), shell.calls());
+    }
+
+    @Test
+    void a_stop_fails_if_volumes_keep_being_attached() throws Exception {
+        shell.program("aws", AWS.replace("rm \"$state\"/volume-of-*", ":"));
+        Files.writeString(folder.resolve("volume-of-i-1"), "vol-1\n");
+        Processes.Ended ended = sh("stop_etcd i-1");
+        assertEquals(1, ended.code());
+        assertTrue(ended.err().contains("keep being attached"), ended.err());
+    }
+
+    @Test
+    void the_API_servers_start_after_the_restored_data_is_served() throws Exception {
+        Processes.Ended ended = sh("restore_backup B");
+        assertEquals(0, ended.code(), ended.err());
+        assertTrue(shell.calls().endsWith("i-3 start_here kube-apiserver\n"), shell.calls());
+        assertTrue(ended.out().contains("3 members have the same data"), ended.out());
+    }
+
+    /** Once the API servers write to a half-restored main, it cannot be rolled back. */
+    @ParameterizedTest
+    @CsvSource({"i-3*ETCD=main*status*, false", "nothing, true"})
+    void a_restore_of_events_starts_the_API_servers_only_if_main_is_complete(
+            String failing, boolean areStarted) throws Exception {
+        nodesFirst(failing + ") exit 1");
+        Processes.Ended ended = sh("ETCD=events; restore_backup B");
+        assertEquals(0, ended.code(), ended.err());
+        assertEquals(areStarted, shell.calls().contains("kube-apiserver"), shell.calls());
+        assertEquals(!areStarted, ended.err().contains("start_api_servers"), ended.err());
+    }
+
+    @Test
+    void a_restore_that_cannot_restart_etcd_manager_says_that_its_command_is_pending()
+            throws Exception {
+        nodesFirst("i-2*end_pods*) exit 1");
+        Processes.Ended ended = sh("restore_backup B");
+        assertEquals(1, ended.code());
+        assertTrue(ended.err().contains("may still be pending"), ended.err());
+        assertFalse(shell.calls().contains("kube-apiserver"), shell.calls());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.6.5, 1.34.0, false",
+        "3.6.5, 1.34.1, false",
+        "3.6.6, 1.34.2, false",
+        "3.6.6, 1.35.0, false",
+        "3.6.6, 1.35.0-beta.1, false",
+        "3.6.6, '', false",
+        "3.6.6, 1.34.3, true",
+        "3.6.6, 1.34.10, true",
+        "3.6.6, 1.35.1, true",
+        "3.5.31, 1.34.0, true",
+        "3.5.31, '', true"
+    })
+    void a_backup_of_etcd_3_6_needs_a_kops_that_can_restore_it(
+            String etcd, String kops, boolean isIssued) throws Exception {
+        Processes.Ended ended =
+                sh("export BACKUP_OF=" + etcd + " KOPS=" + kops + "; restore_backup B");
+        assertEquals(isIssued, shell.calls().contains("restore-backup"), ended.err());
+        assertEquals(isIssued ? 0 : 1, ended.code(), ended.err());
+    }
+
+    /**
+     * The command that an export prints names the store, and may be pasted where kops is not set
+     * up.
+     */
+    @Test
+    void a_restore_from_a_named_store_does_not_need_kops() throws Exception {
+        shell.program("kops", "exit 1");
+        Processes.Ended ended =
+                sh(
+                        "export BACKUP_OF=3.6.6 KOPS=1.36.0;"
+                                + " restore_backup B s3://config/c/backups/etcd/main");
+        assertEquals(0, ended.code(), ended.err());
+    }
+
+    @Test
+    void a_restore_that_begins_just_before_the_stop_is_noticed() throws Exception {
+        nodesFirst(
+                "*moved_data | *log_here*) grep -q stop_here \"$CALLS\""
+                        + " && echo 'archiving etcd data directory'; exit 0");
+        Processes.Ended ended = sh("cancel_restore B");
+        assertEquals(1, ended.code(), ended.out());
+        assertTrue(ended.err().contains("Data was moved away"), ended.err());
+    }
+
+    @Test
+    void a_log_that_cannot_be_read_is_not_taken_for_an_empty_one() throws Exception {
+        nodesFirst("i-2*moved_data | i-2*log_here*) exit 1");
+        Processes.Ended ended = sh("cancel_restore B");
+        assertEquals(1, ended.code(), ended.out());
+        assertFalse(shell.calls().contains("delete-command"), shell.calls());
+    }
+
+    @Test
+    void copies_of_the_database_are_private_and_come_with_a_warning() throws Exception {
+        Processes.Ended ended =
+                sh("umask 022; EVIDENCE=; . runbooks/commands.sh; save_members i-1; umask");
+        Path copy = Path.of(ended.out().lines().findFirst().orElseThrow().substring(6));
+        assertEquals("rw-------", mode(copy));
+        assertEquals("rwx------", mode(copy.getParent()));
+        assertTrue(ended.err().contains("every Secret"), ended.err());
+        assertTrue(ended.out().endsWith("022\n"), "the umask of the shell stays: " + ended.out());
+    }
+
+    private static String mode(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void a_later_or_failed_save_keeps_the_earlier_copy() throws Exception {
+        sh("export DATA=first; save_members i-1; DATA=second; save_members i-1");
+        nodesFirst("*save_*) echo half && exit 1");
+        Processes.Ended failed = sh("save_members i-1");
+        assertEquals(1, failed.code());
+        assertTrue(failed.err().contains("NOT saved"), failed.err());
+        try (Stream<Path> copies = Files.list(folder.resolve("evidence"))) {
+            assertEquals(
+                    List.of("first\n", "second\n"),
+                    copies.map(RepositoryTest::read).sorted().toList());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"after-a-restore", "roll-back-a-restore"})
+    void a_runbook_that_continues_an_incident_keeps_its_folder_and_its_reports(String name) {
+        String page = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));
+        assertFalse(page.contains("EVIDENCE="), name + " opens a second folder");
+        assertFalse(page.matches("(?s).*\\$EVIDENCE/\\d.*"), name + " overwrites numbered reports");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"i-1", "i-1 i-1"})
+    void fewer_nodes_than_a_quorum_are_refused_before_any_is_started(String nodes)
+            throws Exception {
+        Processes.Ended ended = sh("start_quorum " + nodes);
+        assertEquals(1, ended.code());
+        assertTrue(ended.err().startsWith("main needs 2 of 3 members"), ended.err());
+        assertEquals("", shell.calls());
+    }
+
+    /** The real AWS CLI evaluates the queries. Only the node of member a holds a volume. */
+    @ParameterizedTest
+    @CsvSource({"a, 1", "b, 0"})
+    void the_quorum_is_counted_from_the_tags_and_the_attachments(String member, int code)
+            throws Exception {
+        assumeTrue(PracticeFixture.isInstalled("aws"), "aws is not installed");
+        World world = Worlds.named("two-volumes-gone");
+        try (Cloud cloud = Cloud.start(world)) {
+            Processes.Ended ended =
+                    Processes.run(
+                            Checkout.root(),
+                            new CommandRunner(cloud, world, Map.of()).settings(),
+                            "sh",
+                            "runbooks/commands.sh",
+                            "check_quorum",
+                            Worlds.instanceId(Worlds.CLUSTER, member));
+            assertEquals(code, ended.code(), ended.err());
+            assertEquals(code == 1, ended.err().startsWith("main needs 2 of 3"), ended.err());
+        }
+    }
+
+    @Test
+    void one_node_is_enough_next_to_another_that_holds_a_volume() throws Exception {
+        Files.writeString(folder.resolve("volume-of-i-3"), "vol-3\n");
+        assertEquals(0, sh("start_quorum i-1").code());
+    }
+
+    @Test
+    void a_quorum_says_that_it_has_a_leader_and_nothing_else() throws Exception {
+        nodesFirst("i-1*answers_read) echo 'no etcd runs' >&2 && exit 1");
+        Processes.Ended ended = sh("start_quorum i-1 i-2");
+        assertEquals(
+                "main has a leader: i-2 (member 2) answers a read\n", ended.out() + ended.err());
+    }
+
+    @Test
+    void a_quorum_without_a_leader_ends_with_a_next_step() throws Exception {
+        nodesFirst("*answers_read) exit 1");
+        Processes.Ended ended = sh("wait_until() { shift && \"$@\"; }; start_quorum i-1 i-2");
+        assertEquals(1, ended.code());
+        assertTrue(ended.err().endsWith("quorum-lost.md, step 2\n"), ended.err());
+        assertTrue(shell.calls().contains("i-2 log_here"), shell.calls());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bash -c", "zsh -fc"})
+    void the_commands_print_the_same_in_every_shell(String other) throws Exception {
+        assumeTrue(PracticeFixture.isInstalled(other.split(" ")[0]), other + " is not installed");
+        String line =
+                """
+                check_access $(nodes); save_members i-1; rm "$EVIDENCE"/i-*; start_quorum i-1
+                start_quorum i-1 i-2; has_leader i-3 i-3; restart_api_servers i-1; cancel_restore B
+                export BACKUP_OF=3.6.6 KOPS=1.35.0; restore_backup B; echo $?
+                """;
+        nodesFirst("i-3*answers_read) echo 'no etcd runs' >&2 && exit 1");
+        assertEquals(sh(line), shell.run(other, line));
+    }
+
+    @Test
+    void a_comparison_names_the_etcd_cluster_the_members_and_the_instances() throws Exception {
+        assertEquals(
+                """
+                events: 2 members have the same data at revision 7
+                  i-1 (member 1)
+                  i-2 (member 2)
+                """,
+                sh("ETCD=events; same_data i-1 i-2").out());
+    }
+}

@@ -1,0 +1,305 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import practice.Cloud;
+import practice.World;
+import practice.Worlds;
+import docs.RepositoryTest;
+import practice.PracticeFixture;
+import support.Checkout;
+import support.Moto;
+import support.Processes;
+import support.RestoreFixture;
+
+/** AWS's own runtime client runs what `scheduled` packs. cfn-lint, systemd and Kubernetes' schemas judge what it prints. */
+@Tag("slow")
+class ScheduledTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String C = Worlds.CLUSTER;
+    private static final String CLIENT = "com.amazonaws:aws-lambda-java-runtime-interface-client:2.9.0";
+    private static final Path ROOT = Checkout.root();
+
+    @TempDir
+    private static Path folder;
+    private static Path zip;
+
+    private static Processes.Ended scheduled(String... words) throws Exception {
+        String[] command = RestoreFixture.with(new String[] {"./jbang", "scheduled"}, words);
+        return Processes.run(ROOT, Map.of("KOPS_CLUSTER_NAME", C), command);
+    }
+
+    @BeforeAll
+    static void pack() throws Exception {
+        zip = folder.resolve("a.zip");
+        Processes.Ended ended = scheduled("--zip", zip.toString());
+        assertEquals(0, ended.code(), ended.err());
+    }
+
+    private static JsonNode template() throws Exception {
+        Processes.Ended ended = scheduled("--template");
+        assertEquals(0, ended.code(), ended.err());
+        return JSON.readTree(ended.out());
+    }
+
+    @Test
+    void the_zip_has_the_same_bytes_each_time_and_is_small_enough_for_lambda() throws Exception {
+        Path again = folder.resolve("b.zip");
+        assertEquals(0, scheduled("--zip", again.toString()).code());
+        assertArrayEquals(Files.readAllBytes(zip), Files.readAllBytes(again));
+        assertTrue(Files.size(zip) < 50_000_000, "Lambda takes no larger zip (Lambda quotas): " + Files.size(zip));
+        try (ZipFile files = new ZipFile(zip.toFile())) {
+            byte[] own = files.getInputStream(files.getEntry("Scheduled.class")).readAllBytes();
+            assertEquals(61, own[7], "the class is for Java 17, so every managed runtime since then can read it");
+            assertEquals(List.of(), files.stream().map(ZipEntry::getName)
+                    .filter(name -> !name.matches("lib/[^/]+\\.jar|([a-z0-9]+/)?[A-Z][\\w$]*\\.class")).toList());
+        }
+    }
+
+    /** The launcher builds a command anew when a source changes that the command names. Else an old zip would be packed. */
+    @Test
+    void the_script_names_every_source_of_the_commands_that_it_packs() {
+        String own = RepositoryTest.read(ROOT.resolve("scripts/Scheduled.java"));
+        for (String command : List.of("PruneSnapshots", "SnapshotAll", "VerifyQuorumVolumes", "VerifySnapshots")) {
+            assertEquals(List.of(), RepositoryTest.read(ROOT.resolve("scripts/" + command + ".java")).lines()
+                    .filter(line -> line.startsWith("//SOURCES ") && !own.contains(line + "\n")).toList(), command);
+        }
+    }
+
+    /** What the template makes of the cluster, as CloudFormation replaces the names in it. */
+    private static JsonNode resources() throws Exception {
+        return JSON.readTree(template().get("Resources").toString()
+                .replaceAll("\\{\"Fn::Sub\":(\"(?:[^\"\\\\]|\\\\.)*\")}", "$1").replace("${AWS::Region}", Worlds.REGION)
+                .replace("${AWS::Partition}", "aws").replace("${Cluster}", C));
+    }
+
+    private static LambdaRuntime lambda(Cloud cloud) throws Exception {
+        Processes.Ended jars = Processes.run(folder, ROOT.resolve("jbang").toString(), "info", "classpath", CLIENT);
+        assumeTrue(jars.code() == 0, CLIENT + " cannot be had from a Maven repository");
+        Path code = Files.createTempDirectory(folder, "code").resolve("task");
+        try (ZipFile files = new ZipFile(zip.toFile())) {
+            for (ZipEntry entry : files.stream().toList()) {
+                Path file = code.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(files.getInputStream(entry), file);
+            }
+        }
+        String cluster = resources().at("/SnapshotFunction/Properties/Environment/Variables/KOPS_CLUSTER_NAME").asText();
+        return new LambdaRuntime(jars.out().strip(), code, Map.of("KOPS_CLUSTER_NAME", cluster,
+                "AWS_REGION", Worlds.REGION, "AWS_ACCESS_KEY_ID", "lambda", "AWS_SECRET_ACCESS_KEY", "lambda",
+                "AWS_ENDPOINT_URL", cloud.endpoint().toString()));
+    }
+
+    private static String event(String command, String... args) throws IOException {
+        return JSON.writeValueAsString(Map.of("command", command, "args", args));
+    }
+
+    /** Each schedule of the template sends its own event, and the function may do what the template allows its role. */
+    @Test
+    void each_schedule_does_its_work_in_awss_own_runtime_under_the_role_of_the_template() throws Exception {
+        World world = Worlds.named("three-masters");
+        for (int hours = 1; hours < 4; hours++) {
+            world = world.plus(Worlds.set("h" + hours, world, Instant.now().minus(Duration.ofHours(hours))));
+        }
+        JsonNode resources = resources();
+        Map<String, String> outcomes = new HashMap<>();
+        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick()); LambdaRuntime lambda = lambda(cloud)) {
+            for (JsonNode resource : resources) {
+                if (resource.get("Type").asText().equals("AWS::Scheduler::Schedule")) {
+                    JsonNode target = resource.get("Properties").get("Target");
+                    String role = target.at("/Arn/Fn::GetAtt/0").asText().replace("Function", "Role");
+                    cloud.policy(resources.at("/" + role + "/Properties/Policies/0/PolicyDocument").toString());
+                    LambdaRuntime.Answer answer = lambda.invoke(target.get("Input").asText()
+                            .replace("<aws.scheduler.scheduled-time>", "2026-12-18T10:00:00Z"));
+                    assertTrue(!answer.isError(), () -> answer + cloud.journal().toString());
+                    outcomes.put(answer.body().get("command").asText(), answer.body().get("outcome").asText() + " "
+                            + StreamSupport.stream(answer.body().get("problems").spliterator(), false)
+                                    .filter(p -> p.get("code").asText().matches("UNTOLD|BIN_UNREAD")).count());
+                }
+            }
+            assertEquals(Map.of("snapshot-all", "done 0", "verify-snapshots", "fresh 0", "verify-quorum-volumes", "healthy 0",
+                    "prune-snapshots", "unchanged 0"), outcomes);
+        }
+    }
+
+    @Test
+    void an_event_that_comes_twice_makes_one_set_and_what_needs_a_look_is_an_error() throws Exception {
+        try (Cloud cloud = Cloud.start(Worlds.named("three-masters"), RestoreFixture.quick());
+                LambdaRuntime lambda = lambda(cloud)) {
+            String take = event("snapshot-all", "--set", "2026-12-18T10:00:00Z"); // as an account of a fleet is asked
+            assertEquals("done", lambda.invoke(take).body().get("outcome").asText());
+            assertEquals("unchanged", lambda.invoke(take).body().get("outcome").asText());
+            assertEquals(6, cloud.snapshots().size());
+            Map<String, String> errors = new HashMap<>(Map.of(
+                    event("verify-snapshots", "--cluster", C, "--max-age", "0s"),
+                    "verify-snapshots ended with 20: stale; STALE_SET",
+                    event("snapshot-all", "--bogus"), "snapshot-all ended with 2: wrong usage",
+                    event("snapshot-all", "--cluster", "no.such.cluster"), "snapshot-all ended with 20: refused; "));
+            for (String never : List.of("restore-volume", "fix-tags", "")) {
+                errors.put(event(never, "--cluster", C, "--yes"), "'" + never + "' never runs on a schedule");
+            }
+            for (Map.Entry<String, String> error : errors.entrySet()) {
+                LambdaRuntime.Answer answer = lambda.invoke(error.getKey());
+                assertTrue(answer.isError(), answer.toString());
+                assertTrue(answer.body().get("errorMessage").asText().startsWith(error.getValue()), answer.toString());
+            }
+            assertTrue(lambda.log().contains("Error: Unknown option: '--bogus'"), lambda.log());
+            assertTrue(lambda.log().lines().anyMatch(line -> line.startsWith("{\"format_version\":")), lambda.log());
+        }
+    }
+
+    /** AWS's own library writes the same line. */
+    @Test
+    void cloudwatch_gets_the_age_of_the_newest_set() throws Exception {
+        World world = Worlds.named("three-masters");
+        world = world.plus(Worlds.set("s1", world, Instant.now().minus(Duration.ofHours(2))));
+        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick()); LambdaRuntime lambda = lambda(cloud)) {
+            assertEquals("fresh", lambda.invoke(event("verify-snapshots", "--cluster", C)).body().get("outcome").asText());
+            List<String> lines = lambda.log().lines().filter(line -> line.startsWith("{\"_aws\":")).toList();
+            assertEquals(2, lines.size(), lambda.log());
+            JsonNode main = JSON.readTree(lines.get(0));
+            assertEquals("main " + C + " 2", main.get("Etcd").asText() + " " + main.get("Cluster").asText() + " "
+                    + main.get("NewestSetAge").asLong() / 3600);
+            Files.write(folder.resolve("metric.json"), lines);
+        }
+        Processes.Ended judged = Processes.python(folder, "aws_embedded_metrics", """
+                import json
+                from aws_embedded_metrics.logger.metrics_context import MetricsContext
+                from aws_embedded_metrics.serializers.log_serializer import LogSerializer
+                for line in map(json.loads, open("metric.json")):
+                    context = MetricsContext(namespace="etcd-ops")
+                    context.meta = {"Timestamp": line["_aws"]["Timestamp"]}
+                    context.set_dimensions([{"Cluster": line["Cluster"], "Etcd": line["Etcd"]}])
+                    context.put_metric("NewestSetAge", line["NewestSetAge"], "Seconds")
+                    print(line == json.loads(LogSerializer.serialize(context)[0]))
+                """);
+        assertEquals("True\nTrue\n", judged.out(), judged.err());
+    }
+
+    // ---- what is printed
+
+    private static void judged(String tool, String get, String... command) throws Exception {
+        assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed: " + get);
+        Processes.Ended ended = Processes.run(folder, command);
+        assertEquals(0, ended.code(), ended.out() + ended.err());
+    }
+
+    @Test
+    void cfn_lint_finds_nothing_in_the_template() throws Exception {
+        Path file = Files.writeString(folder.resolve("template.json"), template().toString());
+        judged("cfn-lint", "pip install cfn-lint", "cfn-lint", file.toString());
+    }
+
+    /** moto's CloudFormation makes the roles and functions, which this project did not write. */
+    @Test
+    void one_template_serves_every_cluster() throws Exception {
+        assumeTrue(PracticeFixture.isInstalled("aws"), "aws is not installed: pip install awscli");
+        Path file = Files.writeString(folder.resolve("of-all.json"), template().toString());
+        try (Moto moto = Moto.start()) {
+            Map<String, String> account = Map.of("AWS_ENDPOINT_URL", moto.endpoint().toString(), "AWS_ACCESS_KEY_ID", "test",
+                    "AWS_SECRET_ACCESS_KEY", "test", "AWS_DEFAULT_REGION", Worlds.REGION);
+            String words = "aws s3 mb s3://my-etcd-ops; aws s3api put-object --bucket my-etcd-ops --key 1.zip --body " + zip
+                    + "; aws cloudformation deploy --stack-name two --template-file " + file + " --capabilities "
+                    + "CAPABILITY_NAMED_IAM --parameter-overrides Bucket=my-etcd-ops Zip=1.zip Email=a@b.tld Cluster=two.tld; "
+                    + "for role in $(aws iam list-roles --query 'Roles[].RoleName' --output text); do "
+                    + "aws iam get-role-policy --role-name $role --policy-name commands; done";
+            Processes.Ended ended = Processes.run(folder, account, "bash", "-c", words);
+            assertTrue(ended.out().contains("RequestTag/etcd-ops/cluster': 'two.tld'"), ended.out() + ended.err());
+            assertTrue(!ended.out().contains(C), ended.out());
+        }
+    }
+
+    /** moto runs the state machine, and answers for Lambda. One of the two answers is none of ours. */
+    @Test
+    void one_machine_starts_the_functions_of_many_accounts() throws Exception {
+        Processes.Ended printed = scheduled("--fleet");
+        assertEquals(0, printed.code(), printed.err());
+        judged("cfn-lint", "pip install cfn-lint", "cfn-lint",
+                Files.writeString(folder.resolve("fleet.json"), printed.out()).toString());
+        assertEquals("[[\"SnapshotFunction\",\"Arn\"],[\"VerifyFunction\",\"Arn\"]]", resources()
+                .at("/FleetRole/Properties/Policies/0/PolicyDocument/Statement/0/Resource").findValues("Fn::GetAtt").toString()
+                .replace(" ", ""), "and not prune");
+        String definition = JSON.readTree(printed.out()).at("/Resources/Accounts/Properties/Definition").toString()
+                .replaceAll("\\{\"Fn::Sub\":(\"(?:[^\"\\\\]|\\\\.)*\")}", "$1").replace("${AWS::Partition}", "aws")
+                .replace("${AWS::Region}", Worlds.REGION).replace("${Stack}", "etcd-ops");
+        Path machine = Files.writeString(folder.resolve("machine.json"), definition);
+        String input = "{\"accounts\":[\"123456789012\",\"210987654321\"],\"function\":\"snapshot\","
+                + "\"event\":{\"command\":\"snapshot-all\"}}";
+        try (Moto moto = Moto.start()) {
+            Map<String, String> account = Map.of("AWS_ENDPOINT_URL", moto.endpoint().toString(), "AWS_ACCESS_KEY_ID", "test",
+                    "AWS_SECRET_ACCESS_KEY", "test", "AWS_DEFAULT_REGION", Worlds.REGION);
+            Processes.Ended ended = Processes.run(folder, account, "bash", "-c", "curl -s -d '{\"stepfunctions\": "
+                    + "{\"execute_state_machine\": true}, \"lambda\": {\"use_docker\": false}}' "
+                    + "$AWS_ENDPOINT_URL/moto-api/config; "
+                    + "curl -s -d '{\"results\": [\"{\\\"outcome\\\": \\\"done\\\"}\"], \"region\": \"" + Worlds.REGION
+                    + "\"}' $AWS_ENDPOINT_URL/moto-api/static/lambda-simple/response; "
+                    + "M=$(aws stepfunctions create-state-machine --name m --definition file://" + machine
+                    + " --role-arn arn:aws:iam::123456789012:role/r --query stateMachineArn --output text); "
+                    + "E=$(aws stepfunctions start-execution --state-machine-arn $M --name e --input '" + input
+                    + "' --query executionArn --output text); "
+                    + "for n in $(seq 50); do aws stepfunctions describe-execution --execution-arn $E --query '[status, output]' "
+                    + "--output text | grep -v RUNNING && break; sleep 0.2; done");
+            assertTrue(ended.out().matches("(?s).*SUCCEEDED\\s.*: \"123456789012\", .*: \"210987654321\", .*")
+                    && ended.out().contains("\"outcome\": \"done\"}") && ended.out().contains("\"outcome\": \"The JSONPath "),
+                    ended.out() + ended.err());
+        }
+    }
+
+    @Test
+    void systemd_accepts_every_unit() throws Exception {
+        Path units = Files.createDirectory(folder.resolve("units"));
+        Path typed = Files.createSymbolicLink(folder.resolve("a clone"), ROOT).resolve("jbang");
+        assertEquals(0, Processes.run(folder, typed.toString(), "scheduled", "--cluster", C, "--systemd", units.toString())
+                .code());
+        List<String> command = new ArrayList<>(List.of("systemd-analyze", "verify", "--man=no"));
+        try (Stream<Path> files = Files.list(units)) {
+            files.sorted().map(Path::toString).forEach(command::add);
+        }
+        assertEquals(3 + 8, command.size(), command.toString());
+        judged("systemd-analyze", "apt-get install systemd", command.toArray(String[]::new));
+    }
+
+    @Test
+    void kubernetes_schemas_accept_every_cronjob() throws Exception {
+        Processes.Ended ended = scheduled("--cronjob", "registry.mycompany.tld/etcd-ops:1", "--start");
+        assertEquals(0, ended.code(), ended.err());
+        JsonNode items = JSON.readTree(ended.out()).get("items");
+        assertEquals(5, items.size());
+        assertTrue(items.get(4).toString().contains("\"verify-snapshots\",\"--cluster\",\"" + Worlds.CLUSTER + "\",\"--start\""),
+                items.get(4).toString());
+        for (JsonNode job : items) {
+            Path file = Files.writeString(folder.resolve(job.at("/metadata/name").asText() + ".yaml"), job.toString());
+            judged("kubernetes-validate", "pip install kubernetes-validate", "kubernetes-validate", "--strict", file.toString());
+        }
+    }
+
+    @Test
+    void wrong_usage_ends_with_2() throws Exception {
+        assertEquals(2, scheduled().code());
+        assertEquals(2, scheduled("--template", "--cronjob", "x").code());
+        assertEquals(2, scheduled("--template", "--cluster", "a b").code());
+    }
+}

@@ -1,0 +1,160 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import org.junit.jupiter.api.Test;
+
+import scripts.schedule.Stack;
+import scripts.schedule.Stack.Fleet;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+
+/**
+ * The templates as CloudFormation resolves them in a stack set, which names each stack
+ * StackSet-NAME-UUID.
+ */
+class StackSetTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** No region has a longer name. */
+    private static final String REGION = "ap-southeast-1";
+
+    private static final int LONGEST_ROLE = 64;
+
+    private static Map<String, String> inStackSet(String name) {
+        return new HashMap<>(
+                Map.of(
+                        "AWS::StackName",
+                        "StackSet-etcd-ops-0a1b2c3d-1111-2222-3333-444455556666",
+                        "AWS::Region",
+                        REGION,
+                        "AWS::Partition",
+                        "aws",
+                        "AWS::AccountId",
+                        "123456789012",
+                        "Name",
+                        name,
+                        "Bucket",
+                        "my-etcd-ops",
+                        "BucketPerRegion",
+                        "yes",
+                        "Fleet",
+                        "123456789012",
+                        "Stack",
+                        "etcd-ops"));
+    }
+
+    /** A text with its references and functions replaced. */
+    private static String text(JsonNode value, Map<String, String> names, JsonNode conditions) {
+        if (value.has("Ref")) {
+            return names.get(value.get("Ref").asText());
+        }
+        if (value.has("Fn::Join")) {
+            return StreamSupport.stream(value.at("/Fn::Join/1").spliterator(), false)
+                    .map(part -> text(part, names, conditions))
+                    .collect(Collectors.joining(value.at("/Fn::Join/0").asText()));
+        }
+        if (value.has("Fn::If")) {
+            JsonNode condition = conditions.get(value.at("/Fn::If/0").asText());
+            return text(
+                    value.at(isTrue(condition, names) ? "/Fn::If/1" : "/Fn::If/2"),
+                    names,
+                    conditions);
+        }
+        String text = value.has("Fn::Sub") ? value.get("Fn::Sub").asText() : value.asText();
+        for (Map.Entry<String, String> name : names.entrySet()) {
+            text = text.replace("${" + name.getKey() + "}", name.getValue());
+        }
+        return text;
+    }
+
+    private static boolean isTrue(JsonNode condition, Map<String, String> names) {
+        if (condition.has("Fn::Not")) {
+            return !isTrue(condition.at("/Fn::Not/0"), names);
+        }
+        return text(condition.at("/Fn::Equals/0"), names, condition)
+                .equals(condition.at("/Fn::Equals/1").asText());
+    }
+
+    private static String property(JsonNode template, String path, Map<String, String> names) {
+        JsonNode value = template.at("/Resources/" + path);
+        assertTrue(!value.isMissingNode(), path);
+        return text(value, names, template.get("Conditions"));
+    }
+
+    @Test
+    void a_machine_starts_the_functions_and_roles_that_a_stack_set_makes() {
+        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld"));
+        Map<String, String> names = inStackSet("etcd-ops");
+        TreeSet<String> made = new TreeSet<>();
+        for (String function : new String[] {"Snapshot", "Verify"}) {
+            made.add(
+                    "function:"
+                            + property(
+                                    stack, function + "Function/Properties/FunctionName", names));
+        }
+        String role = property(stack, "FleetRole/Properties/RoleName", names);
+        made.add("role/" + role);
+        String machine =
+                JSON.valueToTree(Fleet.template())
+                        .toString()
+                        .replace("${Stack}", "etcd-ops")
+                        .replace("${AWS::Region}", REGION);
+        TreeSet<String> started = new TreeSet<>();
+        started.add(
+                "role/"
+                        + machine.replaceAll(
+                                "(?s).*States\\.Format\\('[^']*:role/([^']*)'.*", "$1"));
+        for (String function : new String[] {"snapshot", "verify"}) {
+            started.add(
+                    machine.replaceAll("(?s).*(function:[^']*)'.*", "$1").replace("{}", function));
+        }
+        assertEquals(started, made);
+        assertTrue(role.length() <= LONGEST_ROLE, role);
+    }
+
+    @Test
+    void the_longest_name_that_the_template_takes_fits_into_a_role() {
+        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld"));
+        String pattern = stack.at("/Parameters/Name/AllowedPattern").asText();
+        String longest = "";
+        while (("x" + longest).matches(pattern)) {
+            longest = "x" + longest;
+        }
+        String role = property(stack, "FleetRole/Properties/RoleName", inStackSet(longest));
+        assertTrue(longest.length() > 20 && role.length() <= LONGEST_ROLE, role);
+    }
+
+    /** AWS Lambda takes code only from a bucket of its own region. */
+    @Test
+    void each_region_may_have_a_bucket_of_its_own() {
+        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld"));
+        Map<String, String> names = inStackSet("etcd-ops");
+        assertEquals(
+                "my-etcd-ops-" + REGION,
+                property(stack, "SnapshotFunction/Properties/Code/S3Bucket", names));
+        names.put("BucketPerRegion", "no");
+        assertEquals(
+                "my-etcd-ops", property(stack, "SnapshotFunction/Properties/Code/S3Bucket", names));
+    }
+
+    @Test
+    void without_a_name_functions_are_named_after_their_stack() {
+        Map<String, String> names = inStackSet("");
+        names.put("AWS::StackName", "two");
+        assertEquals(
+                "two-snapshot",
+                property(
+                        JSON.valueToTree(Stack.template("two.tld")),
+                        "SnapshotFunction/Properties/FunctionName",
+                        names));
+    }
+}

@@ -1,0 +1,140 @@
+package store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import practice.Cloud;
+import practice.Fault;
+import practice.StateStore;
+import practice.World;
+import practice.Worlds;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.StreamSupport;
+import referee.RefereeEndpoint;
+import support.Harness;
+
+/** Rules of a bucket that delete control/ make etcd-manager throw a living cluster away. */
+class LifecycleTest {
+    private static final String MARKER =
+            Worlds.CLUSTER + "/backups/etcd/main/control/etcd-cluster-created";
+
+    /** The marker was written in a year in which no test runs, so that every date is to come. */
+    private static final World WORLD =
+            Worlds.named("three-masters")
+                    .withoutObjects("s3://my-kops-state/" + MARKER)
+                    .plus(
+                            new World.StoredObject(
+                                    "my-kops-state",
+                                    MARKER,
+                                    "{\"timestamp\":1}",
+                                    Instant.parse("2090-01-01T10:30:00Z")));
+
+    private static Harness.Ran verify(Cloud cloud, String rule) throws Exception {
+        RefereeEndpoint.local(cloud.endpoint())
+                .s3(
+                        "PUT /my-kops-state?lifecycle",
+                        "eu-central-1",
+                        Map.of(),
+                        "<LifecycleConfiguration><Rule><ID>tidy</ID>"
+                                + rule
+                                + "</Rule></LifecycleConfiguration>");
+        return new Harness(cloud.endpoint())
+                .verify("--etcd", "main", "--state-store", StateStore.URL)
+                .mustEnd("healthy", 0);
+    }
+
+    private static List<JsonNode> warnings(Harness.Ran ran) {
+        return StreamSupport.stream(ran.json().get("problems").spliterator(), false)
+                .filter(problem -> problem.get("code").asText().equals("MARKER_EXPIRES"))
+                .toList();
+    }
+
+    /** Ten buckets, of which four erase a cluster. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    everything after 13 days | 15 January 2090 | Enabled | <Filter><Prefix></Prefix></Filter> | <Expiration><Days>13</Days></Expiration>
+                    backups after 89 days | 1 April 2090 | Enabled | <Filter><Prefix>k8s.mycompany.tld/backups/</Prefix></Filter> | <Expiration><Days>89</Days></Expiration>
+                    everything on a day, in the old form | 14 January 2090 | Enabled | <Prefix></Prefix> | <Expiration><Date>2090-01-14T00:00:00.000Z</Date></Expiration>
+                    small objects of the cluster | 3 January 2090 | Enabled | <Filter><And><Prefix>k8s.</Prefix><ObjectSizeLessThan>1000</ObjectSizeLessThan></And></Filter> | <Expiration><Days>1</Days></Expiration>
+                    a rule that is off | '' | Disabled | <Filter><Prefix></Prefix></Filter> | <Expiration><Days>13</Days></Expiration>
+                    another cluster | '' | Enabled | <Filter><Prefix>other.mycompany.tld/</Prefix></Filter> | <Expiration><Days>13</Days></Expiration>
+                    older versions only | '' | Enabled | <Filter><Prefix></Prefix></Filter> | <NoncurrentVersionExpiration><NoncurrentDays>30</NoncurrentDays></NoncurrentVersionExpiration>
+                    objects with a tag | '' | Enabled | <Filter><Tag><Key>temporary</Key><Value>yes</Value></Tag></Filter> | <Expiration><Days>13</Days></Expiration>
+                    large objects | '' | Enabled | <Filter><ObjectSizeGreaterThan>1000</ObjectSizeGreaterThan></Filter> | <Expiration><Days>13</Days></Expiration>
+                    delete markers without versions | '' | Enabled | <Filter><Prefix></Prefix></Filter> | <Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>
+                    """)
+    void a_rule_that_erases_the_cluster_is_named_with_its_day(
+            String name, String day, String status, String filter, String action) throws Exception {
+        try (Cloud cloud = Cloud.start(WORLD)) {
+            List<JsonNode> warnings =
+                    warnings(verify(cloud, filter + "<Status>" + status + "</Status>" + action));
+            assertEquals(day.isEmpty() ? 0 : 1, warnings.size(), warnings.toString());
+            for (JsonNode warning : warnings) {
+                String said = warning.get("summary").asText();
+                assertTrue(said.startsWith("On " + day + " the lifecycle rule tidy"), said);
+            }
+        }
+    }
+
+    @Test
+    void a_rule_for_tagged_objects_counts_where_the_marker_has_the_tag() throws Exception {
+        try (Cloud cloud = Cloud.start(WORLD)) {
+            RefereeEndpoint.local(cloud.endpoint())
+                    .s3(
+                            "PUT /my-kops-state/" + MARKER + "?tagging",
+                            "eu-central-1",
+                            Map.of(),
+                            "<Tagging><TagSet><Tag><Key>temporary</Key><Value>yes</Value></Tag>"
+                                    + "</TagSet></Tagging>");
+            String rule =
+                    "<Filter><Tag><Key>temporary</Key><Value>yes</Value></Tag></Filter>"
+                            + "<Status>Enabled</Status><Expiration><Days>13</Days></Expiration>";
+            assertEquals(1, warnings(verify(cloud, rule)).size());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GLACIER, 1", "DEEP_ARCHIVE, 1", "GLACIER_IR, 0", "STANDARD_IA, 0"})
+    void a_rule_that_moves_backups_where_etcd_manager_cannot_read_them_is_named(
+            String storage, int named) throws Exception {
+        String rule =
+                "<Filter><Prefix></Prefix></Filter><Status>Enabled</Status><Transition><Days>30"
+                        + "</Days><StorageClass>"
+                        + storage
+                        + "</StorageClass></Transition>";
+        try (Cloud cloud = Cloud.start(WORLD)) {
+            Harness.Ran ran = verify(cloud, rule);
+            assertEquals(List.of(), warnings(ran), "the marker is not deleted");
+            assertEquals(
+                    named,
+                    ran.texts("problems", "code").stream()
+                            .filter("BACKUPS_ARCHIVED"::equals)
+                            .count(),
+                    ran.out());
+        }
+    }
+
+    @Test
+    void who_may_not_read_the_rules_is_told_so() throws Exception {
+        try (Cloud cloud = Cloud.start(WORLD)) {
+            cloud.fault(Fault.next("GetBucketLifecycleConfiguration", Fault.Kind.DENIED));
+            Harness.Ran ran =
+                    new Harness(cloud.endpoint())
+                            .verify("--etcd", "main", "--state-store", StateStore.URL)
+                            .mustEnd("healthy", 0);
+            assertTrue(ran.texts("problems", "code").contains("RULES_UNREAD"), ran.out());
+        }
+    }
+}
