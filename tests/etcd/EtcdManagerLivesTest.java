@@ -14,7 +14,6 @@ import node.PracticeCluster;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,7 +48,7 @@ import java.util.stream.LongStream;
  * that run the real etcd-manager and etcd: every node is replaced, and finds the volumes that the
  * life has left. LIVES_ON_NODES names other lives, separated by commas.
  */
-@Tag("slow")
+@org.junit.jupiter.api.Tag("slow")
 class EtcdManagerLivesTest {
     private static final String C = Worlds.CLUSTER;
     private static final List<String> ETCDS = List.of("main", "events");

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,7 +25,7 @@ import support.TruthTable;
 import support.TruthTableRow;
 
 /** The commands against moto, an EC2 that this project did not write. */
-@Tag("slow")
+@org.junit.jupiter.api.Tag("slow")
 class MotoTest {
     private static Moto moto;
 
