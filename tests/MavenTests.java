@@ -35,7 +35,8 @@ public final class MavenTests {
 
     /** Surefire's closing line. The line for a single class continues with its duration. */
     private static final Pattern TOTALS =
-            Pattern.compile("Tests run: (\\d+), Failures: (\\d+), Errors: (\\d+), Skipped: (\\d+)$");
+            Pattern.compile(
+                    "Tests run: (\\d+), Failures: (\\d+), Errors: (\\d+), Skipped: (\\d+)$");
 
     /** Many slow tests wait for etcd most of the time, so more of them run than there are cores. */
     private static final String WAITING_FORKS = "-DforkCount=1.5C";
@@ -125,7 +126,9 @@ public final class MavenTests {
             command.add("-Djunit.jupiter.execution.timeout.default=1d");
         }
         ProcessBuilder builder = new ProcessBuilder(command).directory(root.toFile());
-        // Compilation is about twice as fast if Maven's JVM does not optimize itself.
+        // Tests see the same environment here as under plain Maven or an IDE.
+        builder.environment().keySet().removeAll(List.of("ETCD_OPS_LAUNCHER", "JBANG_LAUNCH_CMD"));
+        // The optimizing compiler costs more than it saves in a short build.
         builder.environment().putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
         Process maven = builder.redirectErrorStream(true).start();
         Runtime.getRuntime().addShutdownHook(new Thread(maven::destroy));

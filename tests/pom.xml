@@ -191,5 +191,66 @@
       <activation><property><name>!test</name></property></activation>
       <properties><excludedGroups>ci,slow,alone</excludedGroups></properties>
     </profile>
+    <profile>
+      <!-- .ci/style runs this profile and passes the contents of .ci/older-files. -->
+      <id>style</id>
+      <properties><olderFiles>**</olderFiles></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs><arg>-Xlint:all</arg><arg>-Xmaxwarns</arg><arg>9999</arg></compilerArgs>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>3.5.1</version>
+            <configuration>
+              <baseDir>${root}</baseDir>
+              <upToDateChecking><enabled>false</enabled></upToDateChecking>
+              <java>
+                <includes>
+                  <include>lib/**/*.java</include>
+                  <include>scripts/**/*.java</include>
+                  <include>tests/**/*.java</include>
+                </includes>
+                <excludes><exclude>${olderFiles}</exclude></excludes>
+                <googleJavaFormat>
+                  <version>1.28.0</version>
+                  <style>AOSP</style>
+                  <reorderImports>true</reorderImports>
+                </googleJavaFormat>
+                <replaceRegex>
+                  <name>JBang reads its directives only without the space that the formatter adds</name>
+                  <searchRegex>^(///?) (usr/bin/env|JAVA|DEPS|SOURCES|DESCRIPTION|[A-Z]+_OPTIONS)\b</searchRegex>
+                  <replacement>$1$2</replacement>
+                </replaceRegex>
+              </java>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <dependencies>
+              <dependency>
+                <groupId>com.puppycrawl.tools</groupId>
+                <artifactId>checkstyle</artifactId>
+                <version>12.3.1</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <configLocation>${root}/.ci/checkstyle.xml</configLocation>
+              <sourceDirectories><directory>${root}</directory></sourceDirectories>
+              <includes>lib/**/*.java,scripts/**/*.java,tests/**/*.java</includes>
+              <excludes>${olderFiles}</excludes>
+              <includeResources>false</includeResources>
+              <includeTestResources>false</includeTestResources>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

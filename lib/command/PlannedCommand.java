@@ -1,5 +1,7 @@
 package command;
 
+import aws.AwsFailure;
+
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Plan;
@@ -9,7 +11,6 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
 
-import aws.AwsFailure;
 import ec2.ChangeMaker;
 import ec2.Lookout;
 

@@ -1,41 +1,32 @@
 package launcher;
 
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The main class of the jar in a packaged catalog. The first argument names the command. */
 public final class PackagedCommands {
     private static final int USAGE = 2;
-
-    private static final List<String> SCRIPTS =
-            List.of(
-                    "SnapshotAll",
-                    "VerifyQuorumVolumes",
-                    "VerifySnapshots",
-                    "PruneSnapshots",
-                    "RestoreVolume",
-                    "FixTags",
-                    "CopySnapshots",
-                    "InspectSnapshot",
-                    "Scheduled",
-                    "PracticeCloud",
-                    "GameDay",
-                    "Completion");
+    private static final Pattern SCRIPT = Pattern.compile("scripts/([A-Z][A-Za-z]*)\\.class");
 
     private PackagedCommands() {}
 
     public static void main(String[] args) throws Throwable {
         String name = args.length == 0 ? "help" : args[0];
-        Optional<String> script =
-                SCRIPTS.stream().filter(each -> commandOf(each).equals(name)).findFirst();
-        if (script.isPresent()) {
-            run(script.get(), Arrays.copyOfRange(args, 1, args.length));
+        Map<String, String> classes = classesByCommand();
+        if (classes.containsKey(name)) {
+            run(classes.get(name), Arrays.copyOfRange(args, 1, args.length));
         } else if (List.of("help", "-h", "--help").contains(name)) {
             System.out.println("Usage: java -jar etcd-ops.jar COMMAND [OPTIONS]\n\nCommands:");
-            SCRIPTS.forEach(each -> System.out.println("  " + commandOf(each)));
+            classes.keySet().forEach(command -> System.out.println("  " + command));
         } else {
             System.err.println("Error: this jar contains all commands. Name one first.");
             System.err.println("Try: java -jar etcd-ops.jar verify-quorum-volumes");
@@ -43,15 +34,23 @@ public final class PackagedCommands {
         }
     }
 
-    private static String commandOf(String script) {
-        return script.replaceAll("(?<=.)[A-Z]", "-$0").toLowerCase(Locale.ROOT);
+    private static Map<String, String> classesByCommand() throws IOException {
+        Map<String, String> classes = new TreeMap<>();
+        try (JarFile jar = new JarFile(System.getProperty("java.class.path"))) {
+            for (JarEntry entry : jar.stream().toList()) {
+                Matcher script = SCRIPT.matcher(entry.getName());
+                if (script.matches()) {
+                    String command = script.group(1).replaceAll("(?<=.)[A-Z]", "-$0");
+                    classes.put(command.toLowerCase(Locale.ROOT), "scripts." + script.group(1));
+                }
+            }
+        }
+        return classes;
     }
 
     private static void run(String script, String[] args) throws Throwable {
         try {
-            Class.forName("scripts." + script)
-                    .getMethod("main", String[].class)
-                    .invoke(null, (Object) args);
+            Class.forName(script).getMethod("main", String[].class).invoke(null, (Object) args);
         } catch (InvocationTargetException thrown) {
             throw thrown.getCause();
         }

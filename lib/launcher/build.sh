@@ -74,6 +74,10 @@ archive_later() { # beside the user's run: the first verdict must not wait for w
     now=$(date +%Y-%m-%d-%H) last=''
     { read -r last <"$build/tried"; } 2>/dev/null
     [ "$last" != "$now" ] && { echo "$now" >"$build/tried"; } 2>/dev/null || return 0
+    if [ "${ETCD_OPS_ARCHIVE-}" = wait ]; then
+        (make_archive) </dev/null >/dev/null 2>&1
+        return 0
+    fi
     (
         {
             trap '' HUP # The terminal may be closed before.
@@ -116,9 +120,9 @@ try_archive() { # Of the classes that Java 17 has packed, Java 25.0.3 makes an a
     watch '-XX:$kind="$part" -XX:ErrorFile="$part.error" -XX:-CreateCoredumpOnCrash' "launcher.TrainingRun $main"
 }
 
-watch() { # options of Java, main class. Java ends within a minute of its start, since nobody would look for it later.
+watch() { # options of Java, main class. In the background, Java is killed after 50 s, because nobody watches it.
     eval "nice -n 10 \"\$java\" $options $1 -cp \"\$classpath\" ${2-} &"
-    while kill -0 $! 2>/dev/null; do
+    while [ "${ETCD_OPS_ARCHIVE-}" != wait ] && kill -0 $! 2>/dev/null; do
         [ "$seconds" -lt 50 ] || kill -9 $!
         sleep 1
         seconds=$((seconds + 1))

@@ -1,11 +1,11 @@
 package store;
 
+import aws.AwsFailure;
+import aws.Connection;
+
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
-
-import aws.AwsFailure;
-import aws.Connection;
 
 import store.Lifecycles.LifecycleRule.StoredObject;
 

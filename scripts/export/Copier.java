@@ -1,15 +1,13 @@
 package scripts.export;
 
+import aws.AwsFailure;
+
 import cluster.Problem;
 import cluster.ProblemCode;
-
-import aws.AwsFailure;
 
 import etcd.EtcdProgram;
 import etcd.PrivateFolder;
 import etcd.RunningEtcd;
-
-import scripts.export.Ranking.ExportChoice.Chosen;
 
 import image.Copy;
 import image.DatabaseFile;
@@ -18,6 +16,7 @@ import image.Flaw;
 import image.Inspected;
 import image.Member;
 
+import scripts.export.Ranking.ExportChoice.Chosen;
 import scripts.proof.EtcdPrograms.MissingEtcd;
 import scripts.proof.MemberFiles;
 import scripts.proof.Workplace;

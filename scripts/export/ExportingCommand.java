@@ -1,9 +1,5 @@
 package scripts.export;
 
-import command.OpsCommand;
-import command.PlanExecution;
-import command.PlanOptions;
-
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.Problem;
@@ -12,13 +8,13 @@ import cluster.ProblemCode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import command.OpsCommand;
+import command.PlanExecution;
+import command.PlanOptions;
+
 import ec2.ChangeMaker.ChangeResult;
 
 import etcd.PrivateFolder;
-
-import scripts.export.Backup.Exported;
-import scripts.export.Ranking.ExportChoice;
-import scripts.export.Ranking.ExportChoice.Chosen;
 
 import image.Flaw;
 import image.Inspected;
@@ -26,12 +22,15 @@ import image.Inspected;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import scripts.proof.EtcdPrograms.EtcdOptions;
-import scripts.proof.Workplace;
-
 import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
+
+import scripts.export.Backup.Exported;
+import scripts.export.Ranking.ExportChoice;
+import scripts.export.Ranking.ExportChoice.Chosen;
+import scripts.proof.EtcdPrograms.EtcdOptions;
+import scripts.proof.Workplace;
 
 import store.BackupStore;
 import store.BackupStores;

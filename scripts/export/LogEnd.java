@@ -2,6 +2,13 @@ package scripts.export;
 
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import image.Crc32c;
+import image.Flaw;
+import image.Image;
+import image.ImageFile;
+import image.LogRecords;
+import image.Message;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,12 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
-import image.Crc32c;
-import image.Flaw;
-import image.Image;
-import image.ImageFile;
-import image.LogRecords;
-import image.Message;
 
 /**
  * The end of a copied log, to which records are added as etcd adds them (v3.6.12,

@@ -10,10 +10,10 @@ import image.Copy;
 import image.Flaw;
 import image.Inspected;
 
+import report.Report;
+
 import scripts.proof.KubernetesObject;
 import scripts.proof.KubernetesObject.Lost;
-
-import report.Report;
 
 import java.io.IOException;
 import java.util.ArrayList;

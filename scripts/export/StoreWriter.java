@@ -5,6 +5,9 @@ import aws.Connection;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
+import store.Lifecycles;
+import store.StoreReader;
+
 import java.io.FileInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -13,8 +16,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import store.Lifecycles;
-import store.StoreReader;
 
 /** The one class that writes to S3. It adds objects, and never replaces or deletes one. */
 public final class StoreWriter {

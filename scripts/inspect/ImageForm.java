@@ -1,5 +1,11 @@
 package scripts.inspect;
 
+import image.Bytes;
+import image.Flaw;
+import image.Image;
+import image.ImageFile;
+import image.Superblock;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -8,11 +14,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
-import image.Bytes;
-import image.Flaw;
-import image.Image;
-import image.ImageFile;
-import image.Superblock;
 
 /**
  * What a file is that was named as the image of a volume. People also have images compressed, in

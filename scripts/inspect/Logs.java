@@ -2,12 +2,13 @@ package scripts.inspect;
 
 import static report.Markup.escaped;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import report.Block;
 import report.Markup;
 import report.Tone;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 
 /**
  * The logs of an etcd cluster's members as bars, side by side. An entry has the same width in every

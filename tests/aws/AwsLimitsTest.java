@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,12 +24,19 @@ import report.Console;
 
 import restore.VolumeSpec;
 
+import scripts.Scheduled;
+
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Ec2Exception;
+
+import support.Await;
+import support.Harness;
+import support.RestoreFixture;
+import support.TruthTable;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -43,13 +51,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import scripts.Scheduled;
-import support.Await;
-import support.Harness;
-import support.RestoreFixture;
-import support.TruthTable;
 
 /** What AWS's documents say that it takes, refuses or makes wait. */
+@Tag("slow")
 class AwsLimitsTest {
     private static final World THREE = Worlds.named("three-masters");
     private static final String MAIN_A = TruthTable.vol("main", "a");

@@ -12,13 +12,14 @@ import practice.Settings;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
-import support.Harness;
-import support.RestoreFixture;
 
 /**
  * AWS may send an empty page although the list goes on. Each reader of a list has to read to its

@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import software.amazon.awssdk.services.s3.S3Client;
 
+import support.RecordingProxy;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +35,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import support.RecordingProxy;
 
 /**
  * Which server each client asks, with profiles in files. Two servers on loopback refuse all that

@@ -10,12 +10,17 @@ import ec2.Ec2Queries;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import practice.Cloud;
 import practice.World;
 import practice.Worlds;
+
+import support.Harness;
+import support.Processes;
+import support.SharedClasses;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -34,14 +39,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import support.Harness;
-import support.Processes;
-import support.SharedClasses;
 
 /**
  * What somebody is told whose sign-on has expired, for each form that a profile has. A server on
  * loopback stands in for the services that sign in, and refuses.
  */
+@Tag("slow")
 class SignInTest {
     private static final String SSO =
             "sso_account_id = 123456789012\nsso_role_name = ops\nsso_region = eu-central-1\n";
@@ -282,7 +285,7 @@ class SignInTest {
         Path config = Files.writeString(home.resolve("config"), config());
         installAwsCli();
         List<String> command = new ArrayList<>(SharedClasses.java());
-        command.add("SignInTest");
+        command.add("aws.SignInTest");
         command.addAll(expected.keySet());
         Map<String, String> env =
                 Map.of(

@@ -2,7 +2,7 @@
 //DESCRIPTION Measures how much inspect-snapshot fetches, and how fast, for databases of several sizes
 //JAVA 17+
 //SOURCES ../../scripts/InspectSnapshot.java
-//SOURCES ../Await.java
+//SOURCES ../support/Await.java
 //SOURCES ../../tests/rehearsal/disk/package-info.java
 //SOURCES ../../tests/rehearsal/iam/package-info.java
 //SOURCES ../../tests/rehearsal/s3/package-info.java
@@ -41,6 +41,8 @@ import practice.Cloud;
 import practice.Settings;
 import practice.World;
 import report.Console;
+import scripts.InspectSnapshot;
+import support.Await;
 
 /**
  * Fills a real etcd on a volume of 20 GiB, takes a snapshot while it runs, and reads the snapshot. Needs root, loop mounts and

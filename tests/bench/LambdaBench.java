@@ -1,7 +1,9 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Measures the scheduled function under the CPU and memory that AWS Lambda gives to each size
 //JAVA 17+
-//SOURCES ../LambdaRuntime.java
+//DEPS org.junit.platform:junit-platform-launcher:6.1.3
+//SOURCES ../support/Hermetic.java
+//SOURCES ../scripts/LambdaRuntime.java
 //SOURCES ../../scripts/VerifySnapshots.java
 //SOURCES ../../tests/rehearsal/disk/package-info.java
 //SOURCES ../../tests/rehearsal/iam/package-info.java
@@ -22,6 +24,7 @@ import practice.Cloud;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
+import scripts.LambdaRuntime;
 
 /**
  * Asks the function for verify-snapshots: once cold, from the start of its process, and three times warm. Needs root and cgroups

@@ -1,3 +1,6 @@
+package restore;
+
+import cluster.DecisionsTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.Arguments;
 import practice.World;
@@ -9,7 +12,7 @@ import practice.World;
 class TablesAtOnce {
     @Test
     void truths() {
-        DecisionsTest.rows().forEach(new DecisionsTest()::the_decisions_alone_keep_every_row_of_the_truth_table);
+        DecisionsTest.rows().forEach(row -> row.checkDecisions(DecisionsTest.facts(row.world())));
     }
 
     @Test

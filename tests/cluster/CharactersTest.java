@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import practice.Cloud;
 import practice.World;
 import practice.Worlds;
+
 import support.Harness;
 import support.TruthTable;
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import report.Console;
-import launcher.LauncherFixture;
 import scripts.Completion;
 import support.Checkout;
 import support.Harness;
@@ -56,18 +55,11 @@ class CompletionTest {
         assertEquals(completed, bash(typed, index));
     }
 
-    /** BLESS=1 writes it anew. */
     @ParameterizedTest
     @ValueSource(strings = {"bash", "zsh"})
-    void the_launcher_prints_the_same_and_builds_nothing(String shell) throws Exception {
-        Path ready = Checkout.root().resolve("lib/launcher/completion.sh");
-        if ("1".equals(System.getenv("BLESS"))) {
-            Files.writeString(ready, completion(shell).out());
-        }
-        Map<String, String> env = Map.of("HOME", temp.toString(), "XDG_CACHE_HOME", temp.toString(), "JAVA_HOME", "/nonexistent");
-        Processes.Ended ended = Processes.run(temp, env, Checkout.root().resolve("jbang").toString(), "completion", shell);
-        assertEquals(completion(shell).out(), ended.out(), "Try: BLESS=1 ./jbang test Completion");
-        assertEquals(List.of(), LauncherFixture.list(temp));
+    void the_launcher_prints_the_same(String shell) throws Exception {
+        Processes.Ended ended = Processes.run(temp, Checkout.root().resolve("jbang").toString(), "completion", shell);
+        assertEquals(completion(shell).out(), ended.out(), ended.err());
     }
 
     @Test

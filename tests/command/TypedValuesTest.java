@@ -15,14 +15,6 @@ import picocli.CommandLine;
 
 import report.Console;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 import scripts.CopySnapshots;
 import scripts.FixTags;
 import scripts.InspectSnapshot;
@@ -32,6 +24,15 @@ import scripts.Scheduled;
 import scripts.SnapshotAll;
 import scripts.VerifyQuorumVolumes;
 import scripts.VerifySnapshots;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** What people type and paste, for every option that takes the kind of value. A row is one form. */
 class TypedValuesTest {

@@ -15,13 +15,14 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+import support.TruthTable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import support.Harness;
-import support.RestoreFixture;
-import support.TruthTable;
 
 /**
  * A name that nothing has is a question about the command line. A name that is meant for certain
@@ -104,7 +105,7 @@ class UnknownNamesTest {
                 "copy-snapshots --cluster k8s.mycompny.tld --to-region eu-west-1"
                         + " | copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1",
                 "copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1 --set x1 --yes |"
-                    + " copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1 --set s1",
+                        + " copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1 --set s1",
                 "inspect-snapshot --cluster k8s.mycompany.tld --set=ss1"
                         + " | inspect-snapshot --cluster k8s.mycompany.tld --set=s1",
                 "verify-quorum-volumes --etcd mian | verify-quorum-volumes --etcd main",

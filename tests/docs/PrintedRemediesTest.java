@@ -15,6 +15,11 @@ import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
+import runbooks.RunbookPage;
+
+import support.Checkout;
+import support.Harness;
+
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,9 +27,6 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import runbooks.RunbookPage;
-import support.Checkout;
-import support.Harness;
 
 /**
  * What commands and pages tell an operator to do must exist, and must not lead into another loss.

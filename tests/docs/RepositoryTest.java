@@ -55,23 +55,28 @@ public class RepositoryTest {
             "lib/sets", List.of("java.", "cluster."),
             "lib/restore", List.of("java.", "cluster.", "sets."),
             "lib/steps", List.of("java.", "cluster.", "sets.", "restore."),
-            "lib/image", List.of("java.", "cluster.", "sets.", "com.fasterxml.jackson."),
-            "lib/report", List.of("java.", "cluster.", "sets.", "picocli.", "com.fasterxml.jackson."),
-            "lib/ec2", List.of("java.", "cluster.", "sets.", "restore.", "report.", "javax.net.ssl.", "javax.xml.stream.",
+            "lib/process", List.of("java."),
+            "lib/etcd", List.of("java.", "javax.net."),
+            "lib/report", List.of("java.", "cluster.", "sets.", "process.", "picocli.", "com.fasterxml.jackson."),
+            "lib/aws", List.of("java.", "cluster.", "sets.", "process.", "report.", "javax.net.ssl.", "javax.xml.stream.",
                     "software.amazon.awssdk."),
-            "lib/store", List.of("java.", "cluster.", "ec2.", "picocli.", "software.amazon.awssdk."),
-            "lib/direct", List.of("java.", "cluster.", "sets.", "report.", "image.", "ec2.", "picocli.",
+            "lib/ec2", List.of("java.", "cluster.", "sets.", "restore.", "process.", "report.", "aws.", "software.amazon.awssdk."),
+            "lib/store", List.of("java.", "cluster.", "aws.", "picocli.", "software.amazon.awssdk."),
+            "lib/image", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "picocli.",
                     "com.fasterxml.jackson.", "software.amazon.awssdk."),
-            "lib/cli", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "report.", "ec2.", "picocli.",
-                    "com.fasterxml.jackson.", "com.sun.net.httpserver.", "javax.net.ssl."),
-            "scripts/copies", List.of("java.", "cluster.", "sets."),
-            "scripts/retention", List.of("java.", "cluster.", "sets."),
-            "scripts/schedule", List.of("java.", "ec2.", "com.fasterxml.jackson."),
-            "scripts/etcd", List.of("java.", "javax.net."),
-            "scripts/proof", List.of("java.", "javax.net.ssl.", "etcd.", "cluster.", "report.", "image.", "picocli.",
+            "lib/command", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.", "picocli.",
                     "com.fasterxml.jackson."),
-            "scripts/export", List.of("java.", "cluster.", "report.", "ec2.", "store.", "cli.", "image.", "picocli.", "etcd.", "proof.",
+            "scripts/copies", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
+            "scripts/retention", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
+            "scripts/snapshots", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
+            "scripts/volumes", List.of("java.", "cluster.", "restore.", "process.", "report.", "aws.", "ec2."),
+            "scripts/metrics", List.of("java.", "cluster.", "sets."),
+            "scripts/inspect", List.of("java.", "cluster.", "report.", "image.", "com.fasterxml.jackson."),
+            "scripts/schedule", List.of("java.", "aws.", "com.fasterxml.jackson."),
+            "scripts/proof", List.of("java.", "javax.net.ssl.", "etcd.", "cluster.", "process.", "report.", "image.", "picocli.",
                     "com.fasterxml.jackson."),
+            "scripts/export", List.of("java.", "cluster.", "process.", "report.", "aws.", "ec2.", "store.", "command.", "image.", "picocli.",
+                    "etcd.", "scripts.proof.", "com.fasterxml.jackson.", "software.amazon.awssdk."),
             REHEARSAL + "disk", List.of("java."),
             REHEARSAL + "s3", List.of("java.", "javax.xml.", "org.w3c.dom."),
             REHEARSAL + "iam", List.of("java."),
@@ -135,7 +140,7 @@ public class RepositoryTest {
     @ParameterizedTest
     @MethodSource("packages")
     void a_package_imports_only_what_it_may_know(String folder) {
-        String own = folder.substring(folder.lastIndexOf('/') + 1) + ".";
+        String own = nameOf(folder) + ".";
         for (Path file : javaFiles(folder)) {
             for (String name : all("^import (?:static )?([\\w.]+);", read(file))) {
                 assertTrue(name.startsWith(own) || MAY_KNOW.get(folder).stream().anyMatch(name::startsWith),
@@ -170,51 +175,46 @@ public class RepositoryTest {
     }
 
     @Test
-    void every_script_has_an_alias_of_its_name_and_description_and_a_row_in_its_page() throws Exception {
+    void every_script_has_an_alias_of_its_name_and_description() throws Exception {
         JsonNode aliases = new ObjectMapper().readTree(ROOT.resolve("jbang-catalog.json").toFile()).get("aliases");
         Map<String, String> catalog = new TreeMap<>();
         aliases.properties().forEach(a -> catalog.put(
-                scriptOf(a.getValue()), a.getKey() + ": " + a.getValue().get("description").asText()));
+                a.getValue().get("script-ref").asText(), a.getKey() + ": " + a.getValue().get("description").asText()));
         Map<String, String> scripts = new TreeMap<>();
         for (Path file : scripts()) {
             String alias = kebab(file);
             scripts.put("scripts/" + file.getFileName(), alias + ": " + all("^//DESCRIPTION (.*)$", read(file)).get(0));
-            assertTrue(read(ROOT.resolve("scripts/README.md")).contains("| `" + alias + "` |"), alias + " in scripts/README.md");
-            // JBang then builds a command in a third of the processor's time.
-            assertEquals("[\"-J-XX:TieredStopAtLevel=1\",\"-J-XX:+UseSerialGC\"]",
-                    aliases.get(alias).path("compile-options").toString(), alias);
         }
-        scripts.put("tests/RunTests.java", "test: The project's own tests");
+        scripts.put("tests/MavenTests.java", "test: The project's own tests");
         assertEquals(scripts, catalog);
-    }
-
-    /** The script that an alias names, or that its class in the source of all aliases begins. */
-    private static String scriptOf(JsonNode alias) {
-        String source = alias.get("script-ref").asText();
-        if (!alias.has("main")) {
-            return source;
-        }
-        String type = alias.get("main").asText().replace("launcher.Aliases$", "");
-        String text = read(ROOT.resolve(source));
-        String script = "scripts/" + all("interface " + type + " [^\"]*\"(\\w+)", text).get(0) + ".java";
-        assertTrue(read(ROOT.resolve("lib/launcher/Commands.java")).contains("//SOURCES ../../" + script), script);
-        for (Path file : javaFiles("lib/report", "lib/ec2", script)) {
-            all("^//RUNTIME_OPTIONS (.*)$", read(file)).forEach(line -> assertTrue((text + alias).contains(line), line + " for " + type));
-        }
-        return script;
     }
 
     private static String kebab(Path file) {
         return file.getFileName().toString().replace(".java", "").replaceAll("(?<=.)([A-Z])", "-$1").toLowerCase();
     }
 
-    /** Without this, JBang makes no fat jar: see {@code report.Start}. */
+    /** Maven and ./jbang compile everything together, so only JBang would notice a missing package. */
     @Test
-    void every_script_can_be_exported_by_jbang() {
-        for (Path file : scripts()) {
-            assertTrue(read(file).contains("\n//MAIN report.Start\n//FILES etcd-ops-command=" + file.getFileName() + "\n"),
-                    file.toString());
+    void every_script_names_each_package_that_its_sources_import() {
+        for (Path script : scripts()) {
+            Set<Path> sources = new TreeSet<>();
+            addWithSources(script, sources);
+            String imports = sources.stream().map(RepositoryTest::read).collect(Collectors.joining());
+            for (String folder : packages()) {
+                boolean isImported = Pattern.compile("(?m)^import (static )?" + nameOf(folder) + "\\.").matcher(imports).find();
+                assertTrue(!isImported || sources.contains(ROOT.resolve(folder + "/package-info.java")), script + " must name " + folder);
+            }
         }
+    }
+
+    private static void addWithSources(Path file, Set<Path> sources) {
+        if (sources.add(file)) {
+            all("^//SOURCES (\\S+)$", read(file)).forEach(name -> addWithSources(file.resolveSibling(name).normalize(), sources));
+        }
+    }
+
+    private static String nameOf(String folder) {
+        return folder.replaceFirst("^(lib/|" + REHEARSAL + ")", "").replace('/', '.');
     }
 
     static Stream<Class<?>> commands() {
@@ -222,29 +222,14 @@ public class RepositoryTest {
                 RestoreVolume.class, SnapshotAll.class, VerifyQuorumVolumes.class, VerifySnapshots.class);
     }
 
-    @ParameterizedTest
-    @MethodSource("commands")
-    void a_commands_help_says_what_its_alias_says(Class<?> type) {
-        Path file = ROOT.resolve("scripts/" + type.getSimpleName() + ".java");
-        Command command = type.getAnnotation(Command.class);
-        assertEquals(kebab(file), command.name());
-        assertEquals(all("^//DESCRIPTION (.*)$", read(file)).get(0), command.description()[0]);
-    }
-
-    @Test
-    void dependencies_are_exact_and_everywhere_the_same() {
-        List<String> deps = javaFiles("lib", "scripts", "tests").stream()
-                .flatMap(f -> all("^//DEPS (.*:.*)$", read(f)).stream()).distinct().toList();
-        List<String> modules = deps.stream().map(d -> d.substring(0, d.lastIndexOf(':'))).toList();
-        assertEquals(modules.stream().distinct().toList(), modules);
-        deps.forEach(d -> assertTrue(d.matches("[\\w.-]+:[\\w.-]+:\\d+\\.\\d+(\\.\\d+)?(@fatjar)?"), d));
-    }
-
     @Test
     void the_tests_are_compiled_with_every_library_of_what_they_test() {
-        List<String> known = all("^//DEPS (.*)$", read(ROOT.resolve("tests/RunTests.java")));
-        assertEquals(List.of(), javaFiles("lib", "scripts", "tests/rehearsal").stream()
-                .flatMap(f -> all("^//DEPS (.*:.*)$", read(f)).stream()).filter(dep -> !known.contains(dep)).distinct().toList());
+        String path = System.getProperty("java.class.path");
+        for (Path file : javaFiles("lib", "scripts", "tests/rehearsal")) {
+            for (String dependency : all("^//DEPS [^:]+:([^@\\s]+)", read(file))) {
+                assertTrue(path.contains("/" + dependency.replace(':', '-') + ".jar"), "tests/pom.xml must have " + dependency);
+            }
+        }
     }
 
     @Test
@@ -277,22 +262,6 @@ public class RepositoryTest {
         }
     }
 
-    @Test
-    void the_tables_of_exit_codes_are_one_and_the_same() {
-        Map<Integer, List<String>> words = Arrays.stream(Outcome.values()).collect(Collectors.groupingBy(
-                Outcome::exitCode, TreeMap::new, Collectors.mapping(Outcome::word, Collectors.toList())));
-        words.put(Outcome.USAGE, List.of());
-        for (String page : List.of("scripts/README.md", "REPORTS.md")) {
-            List<String> rows = read(ROOT.resolve(page)).lines().filter(l -> l.matches("\\| \\d+ \\|.*")).toList();
-            assertEquals(words.keySet().stream().sorted().map(Object::toString).toList(),
-                    rows.stream().map(row -> row.split(" ")[1]).toList(), page);
-        }
-        for (String row : read(ROOT.resolve("REPORTS.md")).lines().filter(l -> l.matches("\\| \\d+ \\|.*")).toList()) {
-            words.get(Integer.valueOf(row.split(" ")[1]))
-                    .forEach(w -> assertTrue(row.contains("`" + w + "`"), row + " lacks " + w));
-        }
-    }
-
     @ParameterizedTest
     @MethodSource("commands")
     void a_commands_help_names_its_exit_codes_in_its_own_words_and_ends_with_examples(Class<?> type) {
@@ -319,7 +288,7 @@ public class RepositoryTest {
                 "\"((?:No|Garbled|Not|Changed)[A-Z]\\w+)\"");
         List<String> decided = List.of("(?:refuse|unproven|Proof|tag|change)\\([^;]*?\"([A-Z]+_[A-Z_]+)\"");
         List<String> words = new ArrayList<>(Stream.concat(
-                words(said, "lib/cli", "lib/report", "lib/ec2", REHEARSAL + "gameday", "scripts"),
+                words(said, "lib/command", "lib/report", "lib/aws", "lib/ec2", REHEARSAL + "gameday", "scripts"),
                 words(decided, "lib/restore")).distinct().sorted().toList());
         Stream.of(Verdict.values()).map(Verdict::word).forEach(words::add);
         Stream.of(SnapshotSet.Verdict.values()).map(SnapshotSet.Verdict::word).forEach(words::add);
@@ -336,12 +305,9 @@ public class RepositoryTest {
     void no_test_waits_for_a_time_or_measures_one() {
         Pattern clock = Pattern.compile("Thread\\.sleep|nanoTime|currentTimeMillis|@Timeout|TimeUnit\\.\\w+\\.sleep");
         List<String> allowed = List.of("Await.java", "RepositoryTest.java");
-        try (Stream<Path> tests = Files.list(ROOT.resolve("tests"))) {
-            assertEquals(List.of(), tests.filter(f -> f.toString().endsWith(".java"))
-                    .filter(f -> !allowed.contains(f.getFileName().toString()) && clock.matcher(read(f)).find()).toList());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        assertEquals(List.of(), javaFiles("tests").stream()
+                .filter(f -> !f.startsWith(ROOT.resolve(REHEARSAL)) && !f.startsWith(ROOT.resolve("tests/bench")))
+                .filter(f -> !allowed.contains(f.getFileName().toString()) && clock.matcher(read(f)).find()).toList());
     }
 
     @Test

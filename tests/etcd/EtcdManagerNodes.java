@@ -40,8 +40,8 @@ abstract class EtcdManagerNodes {
     /** The etcdctl beside the running etcd, in the container of etcd-manager. */
     private static final String ETCDCTL =
             "p=$(pgrep -o -x etcd) && export ETCDCTL_API=3 && etcdctl=/proc/$p/root$(dirname \"$(ps"
-                + " -o args= -p $p | cut -d ' ' -f 1)\")/etcdctl && $etcdctl --command-timeout 60s"
-                + " ";
+                    + " -o args= -p $p | cut -d ' ' -f 1)\")/etcdctl && $etcdctl --command-timeout 60s"
+                    + " ";
 
     private static final String CERTIFICATES =
             "--cacert /srv/kubernetes/kube-apiserver/etcd-ca.crt --cert"

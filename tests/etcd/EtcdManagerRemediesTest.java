@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import docs.RepositoryTest;
+
 import node.PracticeCluster;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -12,7 +14,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import practice.CommandRunner;
+import practice.PracticeFixture;
 import practice.Worlds;
+
+import runbooks.RunbookShell;
+
+import support.Checkout;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,10 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import docs.RepositoryTest;
-import practice.PracticeFixture;
-import runbooks.RunbookShell;
-import support.Checkout;
 
 /**
  * What the runbooks say of cases that no page begins with, done on nodes that run the real

@@ -21,6 +21,9 @@ import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +39,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import support.Harness;
-import support.RestoreFixture;
 
 /** What is left on volumes becomes a backup from which etcd's own tools bring every key back. */
 @Tag("slow")

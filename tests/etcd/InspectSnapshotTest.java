@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import disk.Disks;
 import disk.Tier;
 import node.Writer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import practice.Cloud;
@@ -30,6 +31,7 @@ import support.Harness;
 import support.RestoreFixture;
 
 /** Snapshots are read through the EBS direct APIs, with nothing made from them. */
+@Tag("slow")
 class InspectSnapshotTest {
     private static final String CLUSTER = "--cluster=" + Worlds.CLUSTER;
 

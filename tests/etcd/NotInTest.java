@@ -16,14 +16,15 @@ import practice.Worlds;
 
 import scripts.proof.KubernetesObject;
 
+import support.Harness;
+import support.RestoreFixture;
+
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
-import support.Harness;
-import support.RestoreFixture;
 
 /**
  * After a restore, a set of what was left and a set of what serves tell which objects were lost.

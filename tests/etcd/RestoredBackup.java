@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import node.EtcdClient;
 import node.Programs;
 
+import support.Await;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -19,7 +21,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
-import support.Await;
 
 /** An etcd that etcd's own tools have restored from a backup, as etcd-manager reads one. */
 final class RestoredBackup implements AutoCloseable {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import disk.DiskTest;
 import disk.Disks;
 import disk.Tier;
 
@@ -25,6 +26,11 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
+import support.Await;
+import support.Harness;
+import support.Processes;
+import support.RestoreFixture;
+
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,11 +44,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
-import disk.DiskTest;
-import support.Await;
-import support.Harness;
-import support.Processes;
-import support.RestoreFixture;
 
 /** A real etcd starts from the data of members, and serves what was written. */
 @SuppressWarnings("try")
@@ -199,7 +200,8 @@ class StartedSetTest {
     private Processes.Started begin(Path image, String... how) throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts.InspectSnapshot"));
+        command.addAll(
+                List.of("-cp", System.getProperty("java.class.path"), "scripts.InspectSnapshot"));
         command.addAll(List.of(how));
         command.addAll(List.of("--file", image.toString()));
         return Processes.start(folder, env(), command.toArray(String[]::new));

@@ -8,11 +8,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Path;
-import java.util.List;
 import support.Checkout;
 import support.Harness;
 import support.RestoreFixture;
+
+import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Volumes of members of etcd 3.7.4, taken while they wrote. They stand in the repository, so that

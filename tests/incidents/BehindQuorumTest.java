@@ -7,13 +7,14 @@ import org.junit.jupiter.api.Test;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+import support.TruthTable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import support.Harness;
-import support.RestoreFixture;
-import support.TruthTable;
 
 /**
  * Two members run and go on. Whatever brings back older data of the third makes the same mistake,

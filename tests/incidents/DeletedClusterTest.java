@@ -12,14 +12,15 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import support.Harness;
-import support.RestoreFixture;
 
 /** A cluster was deleted on purpose. Its sets hold every Secret, and cost money. */
 class DeletedClusterTest {

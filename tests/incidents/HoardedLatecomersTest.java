@@ -2,15 +2,17 @@ package incidents;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import cluster.DecisionsTest;
+
 import org.junit.jupiter.api.Test;
 
 import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
-import java.time.Instant;
-import cluster.DecisionsTest;
 import support.Harness;
+
+import java.time.Instant;
 
 /**
  * One node holds the volumes of all three members, and two members were added three days ago.

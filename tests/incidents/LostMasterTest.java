@@ -11,13 +11,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import support.Harness;
-import support.RestoreFixture;
 
 /** A master lost its volumes, and the others serve. It comes back on empty volumes. */
 class LostMasterTest {

@@ -12,10 +12,11 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
-import java.time.Instant;
 import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
+
+import java.time.Instant;
 
 /** Two volumes of main were lost, and `kops update` has made empty ones in their place. */
 class MaybeEmptySetsTest {

@@ -3,6 +3,7 @@ package incidents;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Problem;
@@ -16,6 +17,14 @@ import practice.World;
 import practice.Worlds;
 
 import restore.Restore;
+import restore.RestoreDecisionsTest;
+
+import scripts.RestoreKillMatrixTest;
+
+import support.Harness;
+import support.RestoreFixture;
+import support.RestoreProxy;
+import support.TruthTable;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,13 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import cluster.DecisionsTest;
-import restore.RestoreDecisionsTest;
-import scripts.RestoreKillMatrixTest;
-import support.Harness;
-import support.RestoreFixture;
-import support.RestoreProxy;
-import support.TruthTable;
 
 /**
  * The group of a control-plane node moved to another zone, and its volumes stayed behind. A node

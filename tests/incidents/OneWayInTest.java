@@ -2,6 +2,7 @@ package incidents;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import cluster.DecisionsTest;
 import cluster.Problem;
 
 import org.junit.jupiter.api.Test;
@@ -12,15 +13,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 import practice.World;
 import practice.Worlds;
 
+import restore.RestoreDecisionsTest;
+
+import scripts.RestoreGuardsTest;
+
+import support.RestoreFixture;
+import support.TruthTable;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import cluster.DecisionsTest;
-import restore.RestoreDecisionsTest;
-import scripts.RestoreGuardsTest;
-import support.RestoreFixture;
-import support.TruthTable;
 
 /** What one way into a restore refuses, every way refuses. */
 class OneWayInTest {

@@ -9,12 +9,13 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Another tool took snapshots of the same volumes after the newest set, and wrote nothing down. All

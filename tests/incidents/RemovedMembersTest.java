@@ -3,6 +3,7 @@ package incidents;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.QuorumJudgement;
@@ -13,14 +14,14 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+import support.TruthTable;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import cluster.DecisionsTest;
-import support.Harness;
-import support.RestoreFixture;
-import support.TruthTable;
 
 /**
  * A cluster went from three masters to one. The volumes of the others are left with their old tags,

@@ -8,11 +8,12 @@ import org.junit.jupiter.api.Test;
 import practice.World;
 import practice.Worlds;
 
-import java.time.Instant;
-import java.util.List;
 import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
+
+import java.time.Instant;
+import java.util.List;
 
 /** Of two volumes that claim a member, the one that nobody needs loses its live tags. */
 public class SpareVolumeTest {

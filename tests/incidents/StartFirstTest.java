@@ -3,6 +3,7 @@ package incidents;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import cluster.DecisionsTest;
 import cluster.QuorumJudgement;
 
 import org.junit.jupiter.api.Test;
@@ -10,16 +11,16 @@ import org.junit.jupiter.api.Test;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+import support.TruthTable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import cluster.DecisionsTest;
-import support.Harness;
-import support.RestoreFixture;
-import support.TruthTable;
 
 /**
  * Whoever starts the wrong members first loses writes, so all reports have to name the same ones.

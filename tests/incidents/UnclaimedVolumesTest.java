@@ -9,11 +9,12 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
-import java.time.Instant;
-import java.util.Map;
 import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
+
+import java.time.Instant;
+import java.util.Map;
 
 /**
  * Somebody deleted every tag of two volumes of main, and no node holds them. They have the newest

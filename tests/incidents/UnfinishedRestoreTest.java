@@ -9,13 +9,14 @@ import org.junit.jupiter.api.Test;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+import support.TruthTable;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import support.Harness;
-import support.RestoreFixture;
-import support.TruthTable;
 
 /** A restore or its rollback was killed, and nodes or kops have gone on since. */
 class UnfinishedRestoreTest {

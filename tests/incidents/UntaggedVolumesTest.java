@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import cluster.Content;
+import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Membership;
@@ -20,6 +21,10 @@ import practice.Worlds;
 import restore.Proposal;
 import restore.Proposals;
 
+import support.Harness;
+import support.RestoreFixture;
+import support.TruthTable;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,10 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import cluster.DecisionsTest;
-import support.Harness;
-import support.RestoreFixture;
-import support.TruthTable;
 
 /**
  * Who encrypted the volumes anew put clones without tags in their place, and deleted the originals.

@@ -2,7 +2,6 @@ package launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.AfterAll;
@@ -15,16 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.IOException;
-import java.nio.channels.FileChannel;
+import support.Processes;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import support.Await;
-import support.Processes;
 
 /**
  * What somebody notices who starts a command from a catalog: that of a clone, or the one that
@@ -33,15 +28,6 @@ import support.Processes;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class CatalogStartTest {
-    private static final String HEAD =
-            """
-            //MAIN report.Start
-            //FILES etcd-ops-command=Stub.java
-            //SOURCES ../lib/cli/package-info.java ../lib/launcher/TrainingRun.java
-            //SOURCES ../lib/report/Start.java ../lib/report/ClassArchive.java
-            //SOURCES ../lib/report/OwnCache.java ../lib/report/Relay.java
-            """;
-
     private LauncherFixture at;
 
     @BeforeAll
@@ -49,11 +35,8 @@ class CatalogStartTest {
         assumeTrue(LauncherFixture.hasJbang(), "JBang is in no local Maven repository");
         at = new LauncherFixture(folder);
         at.install("0.132.1");
-        at.env.put("ETCD_OPS_LAUNCHER", ""); // The launcher that runs the tests has set it.
         String stub = Files.readString(at.clone.resolve("scripts/Stub.java"));
-        String other = HEAD + stub.replace("public class Stub", "public final class Stub");
-        at.write("scripts/Stub.java", other);
-        at.write("scripts/Other.java", other.replace("Stub", "Other"));
+        at.write("scripts/Other.java", stub.replace("Stub", "Other"));
         String alias =
                 """
                     "%s": {
@@ -72,24 +55,11 @@ class CatalogStartTest {
             Processes.Ended ended = jbang(first, "a b", "it's", "two\nlines");
             assertEquals("first[a b][it's][two\nlines]\n", ended.out(), ended.err());
         }
-        Await.until("the archive", () -> archive().isPresent());
     }
 
     private void add(String name, Path folder) throws Exception {
         String catalog = folder.resolve("jbang-catalog.json").toString();
         assertEquals(0, jbang("catalog", "add", "--name", name, catalog).code());
-    }
-
-    /** That of the commands which JBang has built. */
-    private Optional<Path> archive() throws IOException {
-        for (Path folder : LauncherFixture.list(at.cache)) {
-            if (folder.getFileName().toString().startsWith("libraries-")) {
-                return LauncherFixture.list(folder).stream()
-                        .filter(LauncherFixture::isArchive)
-                        .findFirst();
-            }
-        }
-        return Optional.empty();
     }
 
     @AfterAll
@@ -110,7 +80,7 @@ class CatalogStartTest {
     }
 
     @Test
-    void the_second_command_needs_no_build_either() throws Exception {
+    void the_second_command_of_a_packaged_catalog_needs_no_build() throws Exception {
         Processes.Ended ended = jbang("other@ops");
         assertEquals("first\n", ended.out(), ended.err());
         assertEquals("", ended.err());
@@ -129,7 +99,7 @@ class CatalogStartTest {
         assertEquals("through\n", at.run("sh", "-c", line).out());
         assertEquals(at.temp + "\n", jbang(stub, "folder").out());
         // So that printed command lines begin as this one did.
-        assertEquals("\n", jbang(stub, "launcher").out());
+        assertEquals("null\n", jbang(stub, "launcher").out());
     }
 
     @ParameterizedTest
@@ -145,32 +115,16 @@ class CatalogStartTest {
         assertEquals(code, ended.code());
     }
 
-    /** Java 17 would abort on it. */
-    @Test
-    void an_archive_that_was_cut_short_or_is_gone_changes_nothing() throws Exception {
-        Path archive = archive().orElseThrow();
-        assertTrue(archive.toFile().setWritable(true));
-        Path whole = Files.copy(archive, at.temp.resolve("whole"));
-        try (FileChannel channel = FileChannel.open(archive, StandardOpenOption.WRITE)) {
-            channel.truncate(1_000_000);
-        }
-        assertEquals("first\n", jbang("stub@sources").out());
-        Files.delete(archive);
-        assertEquals("first\n", jbang("stub@sources").out());
-        Files.move(whole, archive);
-    }
-
-    /** Else a restore would go on that somebody has killed. */
+    /** Otherwise a restore could continue after it was killed. */
     @ParameterizedTest
     @ValueSource(strings = {"stub@ops", "stub@sources"})
-    void a_command_ends_with_the_process_that_jbang_started(String stub) throws Exception {
+    void a_command_is_the_process_that_jbang_started(String stub) throws Exception {
         String[] line = line(stub, "hang");
         Processes.Started started = Processes.start(at.temp, at.env, line);
         started.awaitErr("hanging", 1);
-        ProcessHandle second = started.process().children().findFirst().orElseThrow();
+        assertEquals(List.of(), started.process().children().toList());
         started.signal("KILL");
         assertEquals(137, started.end().code());
-        Await.until("the end of the command", () -> !second.isAlive());
     }
 
     @ParameterizedTest

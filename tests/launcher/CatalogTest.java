@@ -30,7 +30,7 @@ import support.Checkout;
 import support.Processes;
 
 /** A user without a clone adds the catalog once and runs `jbang verify-quorum-volumes@ops` from any folder. */
-@Tag("slow")
+@Tag("ci")
 class CatalogTest {
     private static final Path ROOT = Checkout.root();
     private static final String OURS = ROOT.resolve("jbang").toString();
@@ -61,7 +61,9 @@ class CatalogTest {
         Processes.Ended ended = Processes.run(folder, java, "-jar", "one.jar", "--help");
         assertEquals(0, ended.code(), ended.err());
         assertTrue(ended.out().startsWith("Usage: verify-quorum-volumes "), ended.out());
-        assertEquals(2, Processes.run(folder, java, "-jar", "one.jar", "--no-such").code());
+        Processes.Ended wrong = Processes.run(folder, java, "-jar", "one.jar", "--no-such");
+        assertEquals(2, wrong.code());
+        assertTrue(wrong.err().contains("Try: java -jar one.jar --help"), wrong.err());
     }
 
     @Test
@@ -81,6 +83,31 @@ class CatalogTest {
         assertEquals(0, Processes.run(folder, OURS, "package", "site/").code());
         runsFrom(folder.resolve("site/jbang-catalog.json").toString());
         assertTrue(Files.exists(folder.resolve("site/runbooks/commands.sh")));
+        Processes.Ended byHand = Processes.run(folder, "java", "-jar", "site/etcd-ops.jar", "restore-volume", "--help");
+        assertTrue(byHand.out().startsWith("Usage: restore-volume "), byHand.out() + byHand.err());
+        Processes.Ended zipped = Processes.run(folder, "java", "-jar", "site/etcd-ops.jar", "scheduled", "--zip", "code.zip");
+        assertEquals(0, zipped.code(), zipped.err());
+        assertTrue(Files.size(folder.resolve("code.zip")) < 50_000_000, "Lambda accepts no larger zip");
+    }
+
+    @Test
+    void a_packed_archive_runs_a_command() throws Exception {
+        assertEquals(0, Processes.run(folder, OURS, "package", "ops.tar.gz").code());
+        assertEquals(0, Processes.run(folder, "tar", "xzf", "ops.tar.gz").code());
+        try (Cloud cloud = Cloud.start(Worlds.named("three-masters"))) {
+            Map<String, String> env = Map.of("AWS_ENDPOINT_URL", cloud.endpoint().toString(),
+                    "XDG_CACHE_HOME", "/proc", "TMPDIR", "/proc"); // No cache: nothing may outlive the test.
+            Processes.Ended ended = Processes.run(folder, env, "etcd-ops/verify-quorum-volumes", "-o", "line");
+            assertTrue(ended.out().startsWith("HEALTHY "), ended.out() + ended.err());
+        }
+    }
+
+    /** This script includes other scripts, so JBang has several main classes to choose from. */
+    @Test
+    void a_script_runs_by_its_path() throws Exception {
+        Map<String, String> env = Map.of("JBANG_DIR", folder.resolve("jbang dir").toString());
+        Processes.Ended ended = Processes.run(folder, env, jbang(), ROOT + "/scripts/Scheduled.java", "--help");
+        assertTrue(ended.out().startsWith("Usage: scheduled "), ended.out() + ended.err());
     }
 
     /** A JBang that was installed, and not by us. */
@@ -101,8 +128,7 @@ class CatalogTest {
     private void runsFrom(String catalog) throws Exception {
         try (Cloud cloud = Cloud.start(Worlds.named("two-volumes-gone"))) {
             Map<String, String> env = Map.of("JBANG_DIR", folder.resolve("jbang dir").toString(),
-                    "AWS_ENDPOINT_URL", cloud.endpoint().toString(),
-                    "ETCD_OPS_LAUNCHER", ""); // which ./jbang sets where it runs these tests
+                    "AWS_ENDPOINT_URL", cloud.endpoint().toString());
             Processes.Ended added = Processes.run(folder, env, jbang(), "catalog", "add", "--name", "ops", catalog);
             assertEquals(0, added.code(), added.err());
             Processes.Ended ended = Processes.run(folder, env, jbang(), "verify-quorum-volumes@ops", "--etcd", "main");
@@ -111,9 +137,6 @@ class CatalogTest {
             assertEquals("lost", report.get("outcome").asText());
             assertTrue(report.at("/next/0").asText().startsWith("jbang snapshot-all@ops "), ended.out());
             assertTrue(pages(ended.out()).contains("quorum-lost"), ended.out());
-            Processes.Ended second = Processes.run(folder, env, jbang(), "restore-volume@ops", "--help");
-            assertTrue(second.out().startsWith("Usage: restore-volume "), second.out() + second.err());
-            assertEquals("", second.err(), "the second command needs no build");
         }
     }
 

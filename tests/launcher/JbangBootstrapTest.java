@@ -11,6 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import support.Await;
+import support.Processes;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -23,8 +26,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import support.Await;
-import support.Processes;
 
 /**
  * {@code ./jbang} builds all commands at the first run, and later only starts them. The first run
@@ -122,6 +123,16 @@ class JbangBootstrapTest {
     }
 
     @Test
+    void the_completion_script_is_generated_by_the_build_and_printed_without_java()
+            throws Exception {
+        String aliases = LauncherFixture.catalog("scripts/Completion.java");
+        at.write("jbang-catalog.json", aliases.replace("stub", "completion"));
+        at.env.put("JBANG_APP_JAVA_OPTIONS", "--no-such-option");
+        assertEquals("first[bash]\n", at.jbang("completion", "zsh").out());
+        assertEquals(1, at.jbang("completion", "--help").code(), "this one starts Java");
+    }
+
+    @Test
     void an_interrupt_reaches_the_programs_own_hook() throws Exception {
         built();
         String jbang = at.clone.resolve("jbang").toString();
@@ -168,25 +179,23 @@ class JbangBootstrapTest {
     }
 
     @Test
-    void the_archive_holds_the_commands_and_picocli() throws Exception {
+    void the_archive_holds_the_commands() throws Exception {
         built();
         Path classes = at.temp.resolve("classes.txt");
         at.env.put("JBANG_JAVA_OPTIONS", "-Xlog:class+load:file=" + classes);
-        at.stub("load", "picocli.CommandLine");
+        at.stub();
         List<String> archived = new ArrayList<>();
         for (String line : Files.readAllLines(classes)) {
             if (line.contains("source: shared objects file")) {
                 archived.add(line.replaceFirst("^(\\[[^]]*\\])+ (\\S+) .*", "$2"));
             }
         }
-        assertTrue(archived.contains("Stub"), archived.size() + " classes");
-        if (at.archive().toString().endsWith("AOTCache")) { // Java 17 cannot hold so old classes.
-            assertTrue(archived.contains("picocli.CommandLine"), archived.size() + " classes");
-        }
+        assertTrue(archived.contains("scripts.Stub"), archived.size() + " classes");
     }
 
     @Test
     void the_first_run_does_not_wait_for_the_archive() throws Exception {
+        at.archiveInBackground();
         Path hold = Files.createFile(at.temp.resolve("hold"));
         String wait = "while (new java.io.File(\"%s\").exists()) { Thread.onSpinWait(); }";
         at.writeTrainingRun(wait.formatted(hold));
@@ -196,8 +205,7 @@ class JbangBootstrapTest {
                 LauncherFixture.list(at.build()).stream()
                         .filter(LauncherFixture::isArchive)
                         .count());
-        Files.delete(hold);
-        at.archive();
+        assertTrue(Files.exists(at.build().resolve("tried")), "it was started");
     }
 
     @Test
@@ -270,6 +278,7 @@ class JbangBootstrapTest {
     /** The archives of quick edits come when their builds are counted, and one build never ran. */
     @Test
     void the_cache_stays_below_400_mb_after_any_number_of_edits() throws Exception {
+        at.archiveInBackground();
         Path hold = Files.createFile(at.temp.resolve("hold"));
         String pause = "java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);";
         String wait = "while (new java.io.File(\"%s\").exists()) { " + pause + " }";

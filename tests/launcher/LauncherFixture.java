@@ -1,5 +1,8 @@
 package launcher;
 
+import support.Checkout;
+import support.Processes;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -12,9 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import support.Await;
-import support.Checkout;
-import support.Processes;
 
 /**
  * A collection of one small script with the launcher of this checkout, and with caches and a PATH
@@ -31,21 +31,13 @@ public final class LauncherFixture {
     /** All that the launcher may need besides JBang, Maven and Java. */
     private static final String TOOLS =
             """
-            bash cat chmod cksum cp date du find grep gzip head id ln ls mkdir mv readlink rm rmdir sed
+            bash cat chmod cksum cp date du find grep gzip head id ln ls mkdir mv nice readlink rm rmdir sed
             sh sha256sum sleep sort tar touch tr true wc xargs\
             """;
 
     /** Those that are not among the tools that every system has. */
     private static final List<String> BEYOND_COREUTILS =
             List.of("bash", "find", "grep", "gzip", "sed", "tar", "xargs");
-
-    /** What begins a command that JBang has built, and a command that was packed. */
-    private static final List<String> STARTERS =
-            List.of(
-                    "lib/report/ClassArchive.java",
-                    "lib/report/OwnCache.java",
-                    "lib/report/Relay.java",
-                    "lib/report/Start.java");
 
     final Path temp;
     final Path clone;
@@ -66,23 +58,20 @@ public final class LauncherFixture {
         Files.createDirectories(otherCache.getParent());
         Files.copy(Checkout.root().resolve("jbang"), clone.resolve("jbang"));
         copy(Checkout.root().resolve("lib/launcher"), clone.resolve("lib/launcher"));
-        for (String file : STARTERS) {
-            write(file, Files.readString(Checkout.root().resolve(file)));
-        }
         write("jbang-catalog.json", catalog("scripts/Stub.java"));
         write("README.md", "");
         write("REPORTS.md", "");
         write("runbooks/page.md", "");
         write("tests/rehearsal/disk/Disk.java", "package disk;\nclass Disk { }\n");
-        write("lib/cli/package-info.java", "//DEPS info.picocli:picocli:4.7.7\npackage cli;\n");
+        write("lib/word/package-info.java", "//DEPS info.picocli:picocli:4.7.7\npackage word;\n");
         writeTrainingRun("");
         writeWord("first");
         write("scripts/Stub.java", STUB);
+        write("scripts/Completion.java", STUB.replace("Stub", "Completion"));
         for (String tool : TOOLS.split("\\s+")) {
             link(tool);
         }
         link("java");
-        writeNice();
         env = new HashMap<>();
         env.put("PATH", bin.toString());
         env.put("HOME", temp.resolve("home").toString());
@@ -91,15 +80,8 @@ public final class LauncherFixture {
         env.put("JBANG_DIR", temp.resolve("jbang dir").toString());
         env.put("JBANG_REPO", REPOSITORY.toString());
         env.put("JAVA_HOME", "");
+        env.put("ETCD_OPS_ARCHIVE", "wait");
         env.put("ETCD_OPS_MAVEN_REPO", "");
-    }
-
-    /**
-     * The launcher makes an archive at the lowest priority, and gives up after a minute. Beside the
-     * other tests that would often be too early, so here it gets the priority of any program.
-     */
-    private void writeNice() throws IOException {
-        writeProgram("nice", "#!/bin/sh\nshift 2\nexec %s -n -10 \"$@\"\n".formatted(find("nice")));
     }
 
     static boolean hasJbang() {
@@ -157,11 +139,13 @@ public final class LauncherFixture {
         return builds.get(0);
     }
 
-    /** Waits until the archive is there, which is made beside the run and after it. */
-    Path archive() throws Exception {
-        Path build = build();
-        Await.until("the archive", () -> list(build).stream().anyMatch(LauncherFixture::isArchive));
-        return list(build).stream().filter(LauncherFixture::isArchive).findFirst().orElseThrow();
+    Path archive() throws IOException {
+        return list(build()).stream().filter(LauncherFixture::isArchive).findFirst().orElseThrow();
+    }
+
+    /** As for users. Do not wait for such an archive: a busy machine gives up on it. */
+    void archiveInBackground() {
+        env.put("ETCD_OPS_ARCHIVE", "");
     }
 
     static boolean isArchive(Path file) {
@@ -213,10 +197,10 @@ public final class LauncherFixture {
      */
     void writeTrainingRun(String first) throws IOException {
         String method = "public static void main(String[] args) throws Exception { " + first;
-        String load = " Class.forName(\"Stub\"); Class.forName(\"picocli.CommandLine\"); }";
+        String load = " Class.forName(\"scripts.Stub\"); Class.forName(\"picocli.CommandLine\"); }";
         write(
                 "lib/launcher/TrainingRun.java",
-                "package cli;\nclass TrainingRun { " + method + load + " }\n");
+                "package launcher;\nclass TrainingRun { " + method + load + " }\n");
     }
 
     void write(String file, String text) throws IOException {
@@ -323,6 +307,7 @@ public final class LauncherFixture {
             //JAVA 17+
             //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xlog:disable
             //SOURCES ../lib/word/Word.java
+            package scripts;
             public class Stub {
                 public static void main(String[] args) throws Exception {
                     String first = args.length == 0 ? "" : args[0];

@@ -15,15 +15,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import practice.PracticeFixture;
+
+import support.Checkout;
+import support.Processes;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
-import practice.PracticeFixture;
-import support.Checkout;
-import support.Processes;
 
 /**
  * What {@code ./jbang} says without building anything: help, mistakes in a command, and a damaged

@@ -9,11 +9,19 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import docs.RepositoryTest;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import practice.PracticeFixture;
+
+import support.Checkout;
+import support.Moto;
+import support.Processes;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,11 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import docs.RepositoryTest;
-import practice.PracticeFixture;
-import support.Checkout;
-import support.Moto;
-import support.Processes;
 
 /** One file that runs every command, on a machine that has Java and reaches no registry. */
 @Tag("slow")
@@ -80,7 +83,6 @@ class PackageTest {
         LauncherFixture.delete(at.cache);
         at.hideJbang();
         at.install("0.132.1");
-        at.env.put("ETCD_OPS_LAUNCHER", "");
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         HttpServer server = HttpServer.create(free, 0);
         server.createContext("/", this::serve);

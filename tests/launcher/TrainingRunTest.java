@@ -6,8 +6,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Path;
 import support.Processes;
+
+import java.nio.file.Path;
 
 /**
  * Where the training run fails there is no class-data archive, and every command starts two to

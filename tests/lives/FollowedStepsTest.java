@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import docs.RepositoryTest;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +16,11 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
+import support.Checkout;
+import support.Harness;
+import support.RestoreFixture;
+import support.TruthTable;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,11 +29,6 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import docs.RepositoryTest;
-import support.Checkout;
-import support.Harness;
-import support.RestoreFixture;
-import support.TruthTable;
 
 /**
  * Somebody who understands nothing pastes the first line of {@code next}, again and again. Nodes do

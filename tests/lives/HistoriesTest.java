@@ -28,6 +28,7 @@ import cluster.Restores;
 import restore.TagFixes;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +48,7 @@ import support.RestoreFixture;
  * Whole lives of a cluster: writes, snapshots, losses, restores and rollbacks in any order. The members are what raft makes of
  * the logs on their volumes. Whoever does what the commands say keeps every acknowledged write that is left.
  */
+@Tag("ci")
 class HistoriesTest {
     private static final String C = Worlds.CLUSTER;
     private static final String MAIN = "k8s.io/etcd/main";

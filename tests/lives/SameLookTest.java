@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -12,13 +13,14 @@ import practice.PracticeClock;
 import practice.Settings;
 import practice.Worlds;
 
+import support.Harness;
+import support.RestoreFixture;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import support.Harness;
-import support.RestoreFixture;
 
 /**
  * Random lives ask the classes of the commands in memory. That proves something only if the
@@ -26,6 +28,7 @@ import support.RestoreFixture;
  * give the same verdicts over HTTP, and print the same line first, which is not refused. LOOKS=1000
  * compares more lives.
  */
+@Tag("ci")
 class SameLookTest {
     static LongStream seeds() {
         long lives = Long.parseLong(System.getenv().getOrDefault("LOOKS", "10"));

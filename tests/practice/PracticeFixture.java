@@ -32,6 +32,7 @@ import software.amazon.awssdk.core.traits.ListTrait;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
+import support.Hermetic;
 
 /** What the tests of the practice cloud share: clouds and clients that are closed after the test, and raw requests. */
 public abstract class PracticeFixture {
@@ -182,10 +183,10 @@ public abstract class PracticeFixture {
     /** Runs a client such as the AWS CLI, which sees this cloud and none of the AWS settings of the user. */
     static Ran foreign(Cloud cloud, Path folder, List<String> command) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+        Hermetic.isolate(builder.environment());
         builder.environment().putAll(Map.of("AWS_ENDPOINT_URL", cloud.endpoint().toString(), "AWS_ACCESS_KEY_ID", "x",
                 "AWS_SECRET_ACCESS_KEY", "x", "AWS_DEFAULT_REGION", "eu-central-1", "AWS_PAGER", "",
-                "AWS_CONFIG_FILE", "/nonexistent", "NO_PROXY", "127.0.0.1"));
+                "NO_PROXY", "127.0.0.1"));
         Process process = builder.start();
         CompletableFuture.delayedExecutor(15, TimeUnit.MINUTES).execute(process::destroyForcibly); // a hang is red
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -2,6 +2,7 @@ package released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Ledger;
 import cluster.QuorumJudgement;
@@ -13,15 +14,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import practice.World;
 import practice.Worlds;
 
+import support.RestoreChecks;
+import support.RestoreFixture;
+
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import cluster.DecisionsTest;
-import support.RestoreChecks;
-import support.RestoreFixture;
 
 /** What released versions left behind is read and rolled back by the commands of today. */
 class ReleasedAccountsTest {

@@ -2,6 +2,7 @@ package released;
 
 import cluster.Problem;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * What people type next in an account that a released version left behind, and above all where it
  * was stopped half way.
  */
+@Tag("ci")
 class ReleasedCommandsTest {
     private static final Pattern ROLLBACK = Pattern.compile("--rollback ([\\w.-]+\\.\\d+)");
 

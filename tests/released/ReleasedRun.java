@@ -1,5 +1,6 @@
 package released;
 
+import cluster.DecisionsTest;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
@@ -10,8 +11,11 @@ import practice.World;
 import practice.Worlds;
 
 import restore.Restore.NewVolume;
+import restore.RestoreDecisionsTest;
 import restore.Rollback;
 import restore.TagFixes;
+
+import support.RestoreChecks;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -21,9 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import cluster.DecisionsTest;
-import restore.RestoreDecisionsTest;
-import support.RestoreChecks;
 
 /**
  * What a command line does to an account, without a call. Like the command, it plans again before

@@ -16,6 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import practice.Cloud;
 import practice.Worlds;
 
+import support.Harness;
+import support.Processes;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import support.Harness;
-import support.Processes;
 
 /**
  * People paste what they see: one line, several, or the whole screen. A shell then runs the

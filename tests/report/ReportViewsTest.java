@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import command.ReportingCommand;
+
 import org.junit.jupiter.api.Test;
 
 import picocli.CommandLine.Command;
 
 import report.Report.WayStep;
-import command.ReportingCommand;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

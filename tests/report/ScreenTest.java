@@ -12,11 +12,12 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import support.Harness;
 
 /** Whoever looks at a cluster or plans a restore reads the answer without scrolling. */
 class ScreenTest {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.QuorumJudgement;
@@ -16,15 +17,16 @@ import practice.Worlds;
 
 import restore.RestoreRequest.Stage;
 
+import scripts.RestoreGuardsTest;
+
 import sets.SnapshotSets;
+
+import support.TruthTable;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import cluster.DecisionsTest;
-import scripts.RestoreGuardsTest;
-import support.TruthTable;
 
 /** What commands would do, tried one after the other on facts alone. */
 class ProposalsTest {

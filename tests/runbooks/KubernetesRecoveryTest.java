@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import etcd.EtcdManagers;
 import etcd.EtcdProgram;
 
 import node.PracticeCluster;
@@ -14,9 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import practice.CommandRunner;
+import practice.PracticeFixture;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
+
+import support.Checkout;
+import support.Processes;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,10 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import etcd.EtcdManagers;
-import practice.PracticeFixture;
-import support.Checkout;
-import support.Processes;
 
 /**
  * The main job on real programs: three kubelets run etcd-manager, etcd and kube-apiserver as static

@@ -4,14 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import node.RealServices;
 
+import support.Checkout;
+import support.Processes;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import support.Checkout;
-import support.Processes;
 
 /**
  * What a real node could leave behind on this machine: processes, mounts, cgroups and changed

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import docs.RepositoryTest;
+
 import node.Programs;
 
 import org.junit.jupiter.api.AfterEach;
@@ -14,6 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import support.Checkout;
+import support.Processes;
 
 import java.io.File;
 import java.io.IOException;
@@ -27,9 +32,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import docs.RepositoryTest;
-import support.Checkout;
-import support.Processes;
 
 /**
  * The blocks of {@code runbooks/node-access.md} with the real ssh and sshd. The sshd on loopback is

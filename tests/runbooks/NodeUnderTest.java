@@ -15,6 +15,11 @@ import practice.CommandRunner;
 import practice.World;
 import practice.Worlds;
 
+import support.Await;
+import support.Checkout;
+import support.Processes;
+import support.RestoreFixture;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,10 +27,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
-import support.Await;
-import support.Checkout;
-import support.Processes;
-import support.RestoreFixture;
 
 /** One control-plane node with real etcd for main and events. It does not need etcd-manager. */
 final class NodeUnderTest implements AutoCloseable {

@@ -1,5 +1,9 @@
 package runbooks;
 
+import docs.RepositoryTest;
+
+import support.Checkout;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,8 +13,6 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import docs.RepositoryTest;
-import support.Checkout;
 
 /**
  * A page whose blocks marked {@code sh} are run. Such a block holds commands only, so that it can

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import docs.RepositoryTest;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,8 +17,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
 import practice.CommandRunner;
+import practice.PracticeFixture;
 import practice.World;
 import practice.Worlds;
+
+import support.Checkout;
+import support.Processes;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,10 +31,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import docs.RepositoryTest;
-import practice.PracticeFixture;
-import support.Checkout;
-import support.Processes;
 
 /**
  * The order of the checks in {@code runbooks/commands.sh}, and their races. Stubs answer for a

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import support.Checkout;
+import support.Hermetic;
 
 /** One shell runs a whole part of a page, as if somebody pasted the part. */
 public final class RunbookShell {
@@ -59,11 +60,12 @@ public final class RunbookShell {
                 .directory(Checkout.root().toFile()).redirectErrorStream(true)
                 .redirectInput(isPasted ? file.toFile() : new File("/dev/null")).redirectOutput(shown.toFile());
         Map<String, String> env = builder.environment();
-        env.keySet().removeIf(name -> name.startsWith("AWS_") || name.equalsIgnoreCase("http_proxy"));
+        Hermetic.isolate(env);
+        env.keySet().removeIf(name -> name.equalsIgnoreCase("http_proxy"));
         env.putAll(environment);
         env.putAll(Map.of("PATH", Checkout.root().resolve("tests/rehearsal/stand-ins") + File.pathSeparator + env.get("PATH"),
                 "STAND_IN_LOG", log.toString(), "INCIDENTS", folder.toString(), "AWS_PAGER", "",
-                "AWS_CONFIG_FILE", "/nonexistent", "NO_PROXY", "127.0.0.1", "NO_COLOR", "1"));
+                "NO_PROXY", "127.0.0.1", "NO_COLOR", "1"));
         Process process = builder.start();
         boolean ended = process.waitFor(PATIENCE_S, TimeUnit.SECONDS);
         if (!ended) {

@@ -48,6 +48,7 @@ import support.Processes;
 @Tag("slow")
 class RunbookTest {
     private static final boolean BLESS = "1".equals(System.getenv("BLESS"));
+    private static final String QUORUM_LOST = "runbooks/quorum-lost.md";
     private static final Path INDEX = Checkout.root().resolve("runbooks/README.md");
     private static final Map<String, String> TOOLS = Map.of("etcd", "apt-get install etcd-server",
             "etcdctl", "apt-get install etcd-client", "aws", "pip install awscli", "jq", "apt-get install jq",
@@ -71,8 +72,16 @@ class RunbookTest {
     }
 
     /** All parts, or those whose page has the word {@code PAGE} of the environment in its name. */
-    static Stream<RunbookPage.Part> wantedParts() {
+    private static Stream<RunbookPage.Part> wantedParts() {
         return parts().filter(part -> part.page().contains(System.getenv().getOrDefault("PAGE", "")));
+    }
+
+    static Stream<RunbookPage.Part> quorumLost() {
+        return wantedParts().filter(part -> part.page().equals(QUORUM_LOST));
+    }
+
+    static Stream<RunbookPage.Part> otherPages() {
+        return wantedParts().filter(part -> !part.page().equals(QUORUM_LOST));
     }
 
     /** JBang prints on stderr while a build runs; these lines must not stand in the output of a page. */
@@ -82,8 +91,15 @@ class RunbookTest {
         assertEquals(0, ended.code(), ended.err());
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("wantedParts")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("quorumLost")
+    @Tag("ci")
+    void quorum_lost_shows_what_it_says(RunbookPage.Part part) throws Exception {
+        a_page_shows_what_it_says(part);
+    }
+
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("otherPages")
     void a_page_shows_what_it_says(RunbookPage.Part part) throws Exception {
         assertFalse(part.commands().isEmpty(), part + " names a world and has no block");
         mustHaveTools(part);

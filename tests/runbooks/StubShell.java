@@ -1,5 +1,8 @@
 package runbooks;
 
+import support.Checkout;
+import support.Processes;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,8 +11,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import support.Checkout;
-import support.Processes;
 
 /**
  * A shell that has loaded {@code runbooks/commands.sh}, with stubs from this folder first on its

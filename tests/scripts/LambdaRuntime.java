@@ -20,16 +20,17 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import support.Hermetic;
 
 /**
  * Stands for AWS Lambda: serves its Runtime API on loopback (Lambda Developer Guide, "Using the Lambda runtime API") and starts
  * AWS's own runtime interface client for Java with the unpacked zip, as the managed runtime does.
  */
-final class LambdaRuntime implements AutoCloseable {
+public final class LambdaRuntime implements AutoCloseable {
     private static final String API = "/2018-06-01/runtime";
 
     /** @param isError whether Lambda would count an error */
-    record Answer(boolean isError, JsonNode body) {
+    public record Answer(boolean isError, JsonNode body) {
     }
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -45,7 +46,7 @@ final class LambdaRuntime implements AutoCloseable {
      * @param code   the folder with the unpacked zip
      * @param within a program that starts what follows it, such as one that bounds its CPU; or nothing
      */
-    LambdaRuntime(String client, Path code, Map<String, String> env, String... within) throws IOException {
+    public LambdaRuntime(String client, Path code, Map<String, String> env, String... within) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "lambda");
@@ -61,7 +62,7 @@ final class LambdaRuntime implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp", client + ":" + code + ":" + code + "/lib/*",
                 "com.amazonaws.services.lambda.runtime.api.client.AWSLambda", "Scheduled::handle"));
         ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+        Hermetic.isolate(builder.environment());
         builder.environment().putAll(env);
         builder.environment().put("AWS_LAMBDA_RUNTIME_API", "127.0.0.1:" + server.getAddress().getPort());
         builder.directory(code.toFile());
@@ -69,7 +70,7 @@ final class LambdaRuntime implements AutoCloseable {
         function.onExit().thenRun(() -> answers.add(new Answer(true, JSON.missingNode())));
     }
 
-    Answer invoke(String event) throws Exception {
+    public Answer invoke(String event) throws Exception {
         events.add(event);
         Answer answer = answers.poll(5, TimeUnit.MINUTES);
         if (answer == null || answer.body().isMissingNode()) {

@@ -15,6 +15,9 @@ import practice.Worlds;
 
 import report.Console;
 
+import support.Harness;
+import support.RestoreFixture;
+
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -25,8 +28,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import support.Harness;
-import support.RestoreFixture;
 
 /**
  * How many calls prune-snapshots makes. They grow with what is deleted, and not with what else the

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import cluster.QuorumJudgement;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import practice.Cloud;
 import practice.World;
@@ -36,6 +37,7 @@ import support.RestoreProxy;
  *
  * <p>Each kind of change is tried at every seventh call. ETCD_OPS_ADVERSARY=all tries all calls.
  */
+@Tag("ci")
 class RestoreAdversaryTest {
     private static final String C = RestoreFixture.C;
     private static final int STEP = "all".equals(System.getenv("ETCD_OPS_ADVERSARY")) ? 1 : 7;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ import aws.RepliesTest;
 import support.Harness;
 
 /** What restore-volume does about a KMS key that EC2 cannot use. */
+@Tag("ci")
 class RestoreKeysTest {
     private static final String[] RESTORE = {"--cluster", Worlds.CLUSTER, "--set", "night-1", "--yes"};
     private static final String KEY = Worlds.kmsKey(Worlds.REGION);

@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import practice.World;
 import practice.Worlds;
@@ -26,6 +27,7 @@ import support.TruthTable;
  * The command is killed after every change that a restore or a rollback makes, before its first read and before its last. The
  * same command again must end as if nothing had happened.
  */
+@Tag("ci")
 public class RestoreKillMatrixTest {
     private static final String C = RestoreFixture.C;
     private static final int CLOUDS = 8;

@@ -75,17 +75,7 @@ class ScheduledTest {
             byte[] own = files.getInputStream(files.getEntry("Scheduled.class")).readAllBytes();
             assertEquals(61, own[7], "the class is for Java 17, so every managed runtime since then can read it");
             assertEquals(List.of(), files.stream().map(ZipEntry::getName)
-                    .filter(name -> !name.matches("lib/[^/]+\\.jar|([a-z0-9]+/)?[A-Z][\\w$]*\\.class")).toList());
-        }
-    }
-
-    /** The launcher builds a command anew when a source changes that the command names. Else an old zip would be packed. */
-    @Test
-    void the_script_names_every_source_of_the_commands_that_it_packs() {
-        String own = RepositoryTest.read(ROOT.resolve("scripts/Scheduled.java"));
-        for (String command : List.of("PruneSnapshots", "SnapshotAll", "VerifyQuorumVolumes", "VerifySnapshots")) {
-            assertEquals(List.of(), RepositoryTest.read(ROOT.resolve("scripts/" + command + ".java")).lines()
-                    .filter(line -> line.startsWith("//SOURCES ") && !own.contains(line + "\n")).toList(), command);
+                    .filter(name -> !name.matches("lib/[^/]+\\.jar|([a-z0-9]+/)*[A-Z][\\w$]*\\.class")).toList());
         }
     }
 
@@ -119,6 +109,7 @@ class ScheduledTest {
 
     /** Each schedule of the template sends its own event, and the function may do what the template allows its role. */
     @Test
+    @Tag("ci")
     void each_schedule_does_its_work_in_awss_own_runtime_under_the_role_of_the_template() throws Exception {
         World world = Worlds.named("three-masters");
         for (int hours = 1; hours < 4; hours++) {

@@ -15,12 +15,14 @@ import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
+import referee.RefereeEndpoint;
+
+import support.Harness;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
-import referee.RefereeEndpoint;
-import support.Harness;
 
 /** Rules of a bucket that delete control/ make etcd-manager throw a living cluster away. */
 class LifecycleTest {

@@ -9,8 +9,7 @@ public final class Checkout {
     }
 
     public static Path root() {
-        String launcher = System.getenv().getOrDefault("JBANG_LAUNCH_CMD", "");
-        Path from = launcher.isEmpty() ? Path.of("").toAbsolutePath() : Path.of(launcher).toAbsolutePath().getParent();
+        Path from = Path.of("").toAbsolutePath();
         for (Path folder = from; folder != null; folder = folder.getParent()) {
             if (Files.exists(folder.resolve("jbang-catalog.json")) && Files.exists(folder.resolve("lib/cluster"))) {
                 return folder;

@@ -1,5 +1,7 @@
 package support;
 
+import scripts.VerifyQuorumVolumes;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.VerifyQuorumVolumes;
 
 /**
  * The classes of our dependencies as Java has them in memory, in a file that Java maps. A command
