@@ -212,6 +212,11 @@ class InspectImagesTest {
             images.write("a", 250);
             images.image("a", "early");
             images.write("a", 500);
+            // bbolt's two meta pages describe its last two commits. etcd can start from either page only if both commits
+            // include the newest Raft snapshot, and no later commit has begun to reuse pages.
+            images.client("a").commit();
+            images.write("a", 1);
+            images.client("a").commit();
             images.image("a", "late");
             images.killAll();
             String data = "data/token-1/member/";
@@ -223,7 +228,8 @@ class InspectImagesTest {
             Map<String, EtcdImages.Edit> starts = new TreeMap<>();
             starts.put("ok: nothing", v -> { });
             starts.put("ok: all but the newest snap is gone", v -> Files.delete(only(v.resolve(data + "snap"), ".snap")));
-            starts.put("warn: a beginning of the database", v -> write(v.resolve(data + "snap/db"), 4096, new byte[100]));
+            starts.put("warn: the first meta page", v -> write(v.resolve(data + "snap/db"), 0, new byte[100]));
+            starts.put("warn: the second meta page", v -> write(v.resolve(data + "snap/db"), 4096, new byte[100]));
             starts.put("ok: the log is some writes behind the database", v -> {
                 Path log = only(v.resolve(data + "wal"), ".wal");
                 cut(log, end(log) - 20_000);

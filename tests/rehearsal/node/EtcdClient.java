@@ -86,6 +86,11 @@ public final class EtcdClient {
         return hash.getValue();
     }
 
+    /** Makes etcd commit its database now instead of within 100 ms. It does so before it streams a snapshot. */
+    public void commit() throws IOException {
+        ask("/v3/maintenance/snapshot", JSON.createObjectNode());
+    }
+
     public List<Member> members() throws IOException {
         List<Member> members = new ArrayList<>();
         ask("/v3/cluster/member/list", JSON.createObjectNode()).path("members").forEach(m -> members.add(new Member(
