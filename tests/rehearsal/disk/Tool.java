@@ -88,6 +88,9 @@ public enum Tool {
         Process process = builder.start();
         try {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (Thread.interrupted()) { // waitFor ignores an interrupt if the program has already exited
+                throw new InterruptedException();
+            }
             return new Ran(process.waitFor(), output);
         } catch (InterruptedException stopped) {
             process.destroy();
