@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +27,7 @@ import disk.Disks;
 import disk.Tier;
 import node.EtcdClient;
 import node.EtcdState;
+import node.Ports;
 import node.Programs;
 import node.Writer;
 import practice.Worlds;
@@ -60,7 +59,7 @@ public final class EtcdImages implements AutoCloseable {
         this.etcd = etcd;
         disks = DiskTest.open(Tier.BLOCK, folder.resolve("disks"));
         for (String member : members) {
-            ports.put(member, freePort());
+            ports.put(member, Ports.reserve());
         }
         keys = PrivateFolder.in(folder);
         certificate = RunCertificate.make(keys.path(), ports.keySet().stream().map(EtcdImages::host).toList());
@@ -82,13 +81,6 @@ public final class EtcdImages implements AutoCloseable {
 
     private static String host(String member) {
         return "etcd-" + member + ".internal." + Worlds.CLUSTER;
-    }
-
-    /** The kernel may hand out a port twice. One member would not start then, and another one would answer for it. */
-    private int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return ports.containsValue(socket.getLocalPort()) ? freePort() : socket.getLocalPort();
-        }
     }
 
     /** Starts a member on a volume that is mounted, and returns its log. */

@@ -22,6 +22,7 @@
 //SOURCES NodeScripts.java
 //SOURCES NodeServices.java
 //SOURCES Nodes.java
+//SOURCES Ports.java
 //SOURCES PracticeCluster.java
 //SOURCES Programs.java
 //SOURCES Protokube.java
