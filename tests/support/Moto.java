@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import practice.World;
@@ -30,6 +33,8 @@ import software.amazon.awssdk.services.ec2.model.TagSpecification;
 
 /** moto's server as a process of its own: an EC2 that this project did not write. A world is put into it through the EC2 API. */
 public final class Moto implements AutoCloseable {
+    private static final Pattern LISTENING = Pattern.compile("Running on (http://127\\.0\\.0\\.1:\\d+)\\D");
+
     private final Process server;
     private final URI endpoint;
 
@@ -43,23 +48,25 @@ public final class Moto implements AutoCloseable {
         boolean installed = Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(folder -> new File(folder, "moto_server").canExecute());
         assumeTrue(installed, "moto_server is not installed: pip install 'moto[ec2,s3,server]'");
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
-        ProcessBuilder builder = new ProcessBuilder("moto_server", "-H", "127.0.0.1", "-p", Integer.toString(port))
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        builder.environment().put("MOTO_EC2_LOAD_DEFAULT_AMIS", "false");
-        Process server = builder.start();
-        for (int attempt = 0; attempt < 300 && server.isAlive(); attempt++) {
-            try (Socket open = new Socket("127.0.0.1", port)) {
-                return new Moto(server, URI.create("http://127.0.0.1:" + port));
-            } catch (IOException notYet) {
+        // With port 0, moto binds a free port itself and logs it, so no other process can take the port first.
+        Path log = Files.createTempFile("moto", ".log");
+        try {
+            ProcessBuilder builder = new ProcessBuilder("moto_server", "-H", "127.0.0.1", "-p", "0")
+                    .redirectErrorStream(true).redirectOutput(log.toFile());
+            builder.environment().put("MOTO_EC2_LOAD_DEFAULT_AMIS", "false");
+            Process server = builder.start();
+            for (int attempt = 0; attempt < 300 && server.isAlive(); attempt++) {
+                Matcher listening = LISTENING.matcher(Files.readString(log, StandardCharsets.ISO_8859_1));
+                if (listening.find()) {
+                    return new Moto(server, URI.create(listening.group(1)));
+                }
                 server.waitFor(100, TimeUnit.MILLISECONDS);
             }
+            server.destroyForcibly();
+            throw new IOException("moto_server did not report a port:\n" + Files.readString(log, StandardCharsets.ISO_8859_1));
+        } finally {
+            Files.delete(log); // moto keeps writing to its open descriptor
         }
-        server.destroyForcibly();
-        throw new IOException("moto_server did not open port " + port);
     }
 
     public URI endpoint() {
