@@ -16,12 +16,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import javax.net.ssl.HttpsURLConnection;
+import process.Clock;
 import process.Daemon;
 import process.Stop;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
@@ -257,7 +257,7 @@ public final class Connection {
 
     /** @param doing what is being done and on which resource, such as "reading s3://kops-state" */
     public <T> T ask(String doing, Supplier<T> call) {
-        return calls.make(doing, call);
+        return calls.make(doing, call, stop.clock());
     }
 
     /** The same for a read that the SDK does not repeat by itself: it is made again while it fails in passing. */
@@ -302,7 +302,7 @@ public final class Connection {
      * interceptor it learns when a request was sent. What is thrown after that is about the reply. Before that it is about a setting.
      */
     private static final class AwsCalls implements ExecutionInterceptor {
-        private static final int SILENCE_S = 5;
+        private static final Duration SILENCE = Duration.ofSeconds(5);
 
         /** One thread for every client of the process. A client of the SDK would make five of its own, and keep them. */
         static final ScheduledExecutorService TIMER = timer();
@@ -323,8 +323,8 @@ public final class Connection {
         }
 
         /** @param doing what is being done and on which resource, such as "describing volumes of eu-central-1" */
-        <T> T make(String doing, Supplier<T> call) {
-            Future<?> notice = TIMER.schedule(() -> onSilence.accept("Still waiting for AWS: " + doing), SILENCE_S, TimeUnit.SECONDS);
+        <T> T make(String doing, Supplier<T> call, Clock clock) {
+            Future<?> notice = clock.schedule(TIMER, () -> onSilence.accept("Still waiting for AWS: " + doing), SILENCE);
             isSent.set(false);
             try {
                 return call.get();

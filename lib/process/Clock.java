@@ -3,6 +3,9 @@ package process;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The time that a command goes by. A test has its own, which each wait turns forward, so that no
@@ -40,4 +43,9 @@ public interface Clock extends InstantSource {
 
     /** Waits so long, or until the monitor is notified. The caller holds the monitor. */
     void await(Object monitor, Duration longest) throws InterruptedException;
+
+    /** Runs the task on the timer after the delay, unless it is cancelled first. */
+    default Future<?> schedule(ScheduledExecutorService timer, Runnable task, Duration delay) {
+        return timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
 }

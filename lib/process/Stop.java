@@ -12,6 +12,10 @@ public final class Stop {
         clock = other;
     }
 
+    public synchronized Clock clock() {
+        return clock;
+    }
+
     public synchronized void ask() {
         asked = true;
         notifyAll();

@@ -261,15 +261,19 @@ public class RepliesTest {
 
     @Test
     void after_five_seconds_of_silence_stderr_says_what_is_waited_for() throws Exception {
+        String notice = "Still waiting for AWS: describing instances of eu-central-1";
         AtomicReference<Harness> harness = new AtomicReference<>();
         try (Cloud cloud = Cloud.start(Worlds.named("three-masters"));
              Between endpoint = new Between(cloud, "DescribeInstances", (x, form) -> {
-                 Await.until("a word on the silence", () -> harness.get().heard().contains("\n"));
+                 Await.until("a word on the silence", () -> harness.get().heard().contains(notice + "\n"));
                  send(x, 400, "<Response><Errors><Error><Code>UnauthorizedOperation</Code></Error></Errors></Response>");
              })) {
-            harness.set(endpoint.harness());
+            harness.set(new Harness(endpoint.endpoint())); // the real clock
             Harness.Ran ran = harness.get().verify();
-            assertEquals("Still waiting for AWS: describing instances of eu-central-1", ran.errLines().get(0), ran.err());
+            String heard = harness.get().heard();
+            // On a busy machine, notices for other calls can come first.
+            assertTrue(heard.lines().takeWhile(line -> line.startsWith("Still waiting for AWS: ")).anyMatch(notice::equals), heard);
+            assertTrue(ran.err().startsWith("Error: "), ran.err());
             assertEquals(22, ran.code());
         }
     }

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import support.Checkout;
 import support.Hermetic;
+import support.SlowCallNotice;
 
 /** One shell runs a whole part of a page, as if somebody pasted the part. */
 public final class RunbookShell {
@@ -72,7 +73,8 @@ public final class RunbookShell {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().waitFor();
         }
-        List<List<String>> answers = answers(Files.readString(shown, StandardCharsets.UTF_8), commands.size());
+        List<List<String>> answers = answers(SlowCallNotice.removedFrom(Files.readString(shown, StandardCharsets.UTF_8)),
+                commands.size());
         if (!ended) {
             answers.get(answers.size() - 1).add("still running after " + PATIENCE_S + " s");
         }

@@ -6,6 +6,9 @@ import process.Clock;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * The clock of a practice cloud, for a command that runs against it. Whoever waits turns it
@@ -35,5 +38,11 @@ record CloudClock(PracticeClock cloud) implements Clock {
                 cloud.now()
                         .plus(longest)
                         .plusNanos(999_999)); // the cloud's time is in whole milliseconds
+    }
+
+    /** Never runs the task: a timer counts wall time, which depends on the load of the machine. */
+    @Override
+    public Future<?> schedule(ScheduledExecutorService timer, Runnable task, Duration delay) {
+        return new CompletableFuture<Void>();
     }
 }

@@ -197,7 +197,7 @@ public final class Harness {
         return Processes.start(Path.of("/"), Map.of(), words.toArray(String[]::new));
     }
 
-    /** What the command that runs now has said on stderr. */
+    /** What the command that runs now has said on stderr. Unlike {@link Ran#err}, it includes any {@link SlowCallNotice}. */
     public String heard() {
         return heard.toString(StandardCharsets.UTF_8);
     }
@@ -218,6 +218,6 @@ public final class Harness {
         Console console = new Console(new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8), terminal, terminal, env, clock);
         int code = entry.run(all.toArray(String[]::new), console);
-        return new Ran(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return new Ran(code, out.toString(StandardCharsets.UTF_8), SlowCallNotice.removedFrom(err.toString(StandardCharsets.UTF_8)));
     }
 }

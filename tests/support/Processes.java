@@ -53,7 +53,7 @@ public final class Processes {
                 throw new IOException("still running after fifteen minutes:\n" + Files.readString(out) + Files.readString(err));
             }
             Ended ended = new Ended(process.exitValue(), Files.readString(out, StandardCharsets.UTF_8),
-                    Files.readString(err, StandardCharsets.UTF_8));
+                    SlowCallNotice.removedFrom(Files.readString(err, StandardCharsets.UTF_8)));
             Files.delete(out);
             Files.delete(err);
             return ended;
