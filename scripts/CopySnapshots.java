@@ -100,7 +100,7 @@ public final class CopySnapshots extends PlannedCommand {
         if (key != null && key.matches("arn:[^:]+:kms:.*") && !key.split(":")[3].equals(to)) {
             throw wrongUsage("--kms-key is a key of " + key.split(":")[3] + ", and EC2 takes one of " + to);
         }
-        if (!etcds().isEmpty()) {
+        if (!scope().etcds().isEmpty()) {
             throw wrongUsage("--etcd: a set is copied as a whole, with the snapshots of all its etcd clusters");
         }
         if (noWait && lockDays != null) {
@@ -110,13 +110,13 @@ public final class CopySnapshots extends PlannedCommand {
 
     @Override
     protected Outcome work() {
-        Connection here = connection();
-        Connection there = connect(to, Optional.ofNullable(profile));
+        Connection here = session().connection();
+        Connection there = session().connect(to, Optional.ofNullable(profile));
         Ec2Queries queriesThere = new Ec2Queries(there);
-        Facts facts = queries().facts();
-        String cluster = clusters(facts).get(0);
-        List<Snapshot> snapshots = queries().snapshotsOfCluster(cluster);
-        mustHaveTrace(facts.withSnapshots(snapshots), cluster);
+        Facts facts = session().queries().facts();
+        String cluster = names().clusters(facts).get(0);
+        List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
+        names().mustHaveTrace(facts.withSnapshots(snapshots), cluster);
         List<SnapshotSet> sets = toCopy(snapshots, cluster, here.region());
         String source = sets.get(0).set();
         report().sets(sets);
@@ -136,7 +136,7 @@ public final class CopySnapshots extends PlannedCommand {
             return new Proposal(now, cluster, without(copier.copied(), then.plan()), then.refusals());
         };
         Proposal proposal = new Proposal(facts, cluster, first.plan(), first.refusals());
-        return carryOut(proposal, again, new Lookout(queries(), facts, Set.of()), copier, ended -> next(ended, cluster, source));
+        return carryOut(proposal, again, new Lookout(session().queries(), facts, Set.of()), copier, ended -> next(ended, cluster, source));
     }
 
     @Override
@@ -146,20 +146,20 @@ public final class CopySnapshots extends PlannedCommand {
 
     /** The set that is named, else the newest that can be restored as a whole; with a part for each etcd cluster. */
     private List<SnapshotSet> toCopy(List<Snapshot> ofCluster, String cluster, String region) {
-        set = meantSet(set, cluster, ofCluster);
+        set = names().set(set, cluster, ofCluster);
         List<SnapshotSet> all = SnapshotSets.of(cluster, ofCluster);
         Optional<String> source = set == null ? newest(all) : Optional.of(set);
         if (source.isEmpty()) {
             String why = "no set of " + cluster + " in " + region + " can be restored as a whole";
             throw refuse(List.of(Problem.error(ProblemCode.NO_SET, cluster, why)),
-                    commandLine("snapshot-all", "--cluster", cluster));
+                    commands().of("snapshot-all", "--cluster", cluster));
         }
         String name = source.get();
         List<SnapshotSet> sets = all.stream().filter(s -> s.set().equals(name)).toList();
         if (sets.isEmpty()) {
             String why = region + " has no set " + name + " of " + cluster;
             throw refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, name, why)),
-                    commandLine("verify-snapshots", "--cluster", cluster));
+                    commands().of("verify-snapshots", "--cluster", cluster));
         }
         return sets;
     }
@@ -173,8 +173,8 @@ public final class CopySnapshots extends PlannedCommand {
     private void next(Ended ended, String cluster, String source) {
         if (ended.outcome() == Outcome.DONE || ended.outcome() == Outcome.UNCHANGED) {
             Optional<String> as = Optional.ofNullable(profile);
-            report().next(commandLineIn(to, as, "verify-snapshots", "--cluster", cluster));
-            report().next(commandLineIn(to, as, "restore-volume", "--cluster", cluster, "--set", source));
+            report().next(commands().inRegion(to, as, "verify-snapshots", "--cluster", cluster));
+            report().next(commands().inRegion(to, as, "restore-volume", "--cluster", cluster, "--set", source));
         }
     }
 
@@ -195,13 +195,13 @@ public final class CopySnapshots extends PlannedCommand {
     /** EC2 calls a snapshot that is not shared "not found", and only when it is to be copied. */
     private void refuseUnshared(List<String> snapshots, String source, String from) {
         Optional<String> as = Optional.of(profile);
-        Set<String> shared = snapshots.isEmpty() ? Set.of() : new Ec2Queries(connect(from, as)).mayCopy(snapshots);
+        Set<String> shared = snapshots.isEmpty() ? Set.of() : new Ec2Queries(session().connect(from, as)).mayCopy(snapshots);
         List<String> unshared = snapshots.stream().filter(id -> !shared.contains(id)).toList();
         if (!unshared.isEmpty()) {
-            String share = "account=$(aws sts get-caller-identity --query Account --output text" + whereAgain(from, as)
+            String share = "account=$(aws sts get-caller-identity --query Account --output text" + commands().awsOptions(from, as)
                     + ") && for snapshot in " + String.join(" ", unshared) + "; do aws ec2 modify-snapshot-attribute"
                     + " --snapshot-id $snapshot --attribute createVolumePermission --operation-type add --user-ids $account"
-                    + whereAgain(from, Optional.empty()) + "; done";
+                    + commands().awsOptions(from, Optional.empty()) + "; done";
             throw refuse(List.of(Problem.error(ProblemCode.NOT_SHARED, source, "the account of " + profile + " may not copy "
                     + String.join(", ", unshared), ProblemCode.NOT_SHARED.remedy())), share);
         }

@@ -90,7 +90,7 @@ public final class FixTags extends PlannedCommand {
         if (retire) {
             return;
         }
-        if ((volume == null) != (member == null) || volume != null && etcds().size() != 1) {
+        if ((volume == null) != (member == null) || volume != null && scope().etcds().size() != 1) {
             throw wrongUsage("a volume is named by hand with --volume, --member and one --etcd together");
         }
     }
@@ -102,15 +102,15 @@ public final class FixTags extends PlannedCommand {
 
     @Override
     protected Outcome work() {
-        Facts seen = queries().facts(volume == null ? Set.of() : Set.of(volume));
-        String cluster = clusters(seen).get(0);
+        Facts seen = session().queries().facts(volume == null ? Set.of() : Set.of(volume));
+        String cluster = names().clusters(seen).get(0);
         if (!QuorumJudgement.clusters(seen).contains(cluster)) {
-            throw refuseForWantOfVolumes();
+            throw names().refuseForWantOfVolumes();
         }
-        inspection.begin(connection(), console(), report(), true);
-        Facts facts = inspection.withContents(queries().withAllOf(List.of(cluster), seen), List.of(cluster), etcds(),
-                queries());
-        member = meantMember(member, facts, cluster);
+        inspection.begin(session().connection(), console(), report(), true);
+        Facts facts = inspection.withContents(session().queries().withAllOf(List.of(cluster), seen), List.of(cluster), scope().etcds(),
+                session().queries());
+        member = names().member(member, facts, cluster);
         if (volume != null && facts.volume(volume).isEmpty()) {
             throw refuseUnseen(facts, cluster);
         }
@@ -120,20 +120,20 @@ public final class FixTags extends PlannedCommand {
 
         TagFixes fixes = fixes(facts, cluster);
         count(facts, fixes);
-        Lookout lookout = new Lookout(queries(), facts, volume == null ? Set.of() : Set.of(volume));
-        TagChanger tags = new TagChanger(lookout, new Ec2Writer(connection()));
+        Lookout lookout = new Lookout(session().queries(), facts, volume == null ? Set.of() : Set.of(volume));
+        TagChanger tags = new TagChanger(lookout, new Ec2Writer(session().connection()));
         Function<Facts, Proposal> again = now -> Proposals.ofTags(fixes(now, cluster));
         return carryOut(Proposals.ofTags(fixes), again, lookout, tags, ended -> tell(cluster, facts, fixes, ended));
     }
 
     private Outcome retire(Facts facts, String cluster) {
         Function<Facts, Proposal> planner = now -> new Proposals(now, cluster, List.of()).ofSpare(volume);
-        Lookout lookout = new Lookout(queries(), facts, Set.of(volume));
-        TagChanger tags = new TagChanger(lookout, new Ec2Writer(connection()));
+        Lookout lookout = new Lookout(session().queries(), facts, Set.of(volume));
+        TagChanger tags = new TagChanger(lookout, new Ec2Writer(session().connection()));
         return carryOut(planner.apply(facts), planner, lookout, tags, ended -> {
             if (!ended.done().isEmpty()) {
                 String name = ended.done().get(0).after().get(OwnTags.RETIRED_BY);
-                report().next(commandLine("restore-volume", "--cluster", cluster, "--rollback", name));
+                report().next(commands().of("restore-volume", "--cluster", cluster, "--rollback", name));
             }
         });
     }
@@ -142,7 +142,7 @@ public final class FixTags extends PlannedCommand {
         Names volumes = new Names(new Clusters(facts).volumes(cluster).stream().map(Volume::id).toList());
         return refuse(List.of(Problem.error(ProblemCode.VOLUME_UNSEEN, volume, "the region shows no such volume",
                 "the etcd volumes of " + cluster + ": " + volumes.nearestInWords(volume))),
-                commandLine("verify-quorum-volumes", "--cluster", cluster));
+                commands().of("verify-quorum-volumes", "--cluster", cluster));
     }
 
     /** What proves the fixes, and what remains to be done. */
@@ -152,18 +152,18 @@ public final class FixTags extends PlannedCommand {
         }
         evidence(fixes, facts);
         if (!ended.done().isEmpty()) {
-            report().next(commandLine("verify-quorum-volumes", "--cluster", cluster));
+            report().next(commands().of("verify-quorum-volumes", "--cluster", cluster));
         }
         rollBackLines(ended.done());
     }
 
     private TagFixes fixes(Facts facts, String cluster) {
-        return TagFixes.of(facts, cluster, generation(), etcds(), byHand());
+        return TagFixes.of(facts, cluster, scope().generation(), scope().etcds(), byHand());
     }
 
     private Optional<TagFixes.ByHand> byHand() {
         return volume == null ? Optional.empty()
-                : Optional.of(new TagFixes.ByHand(volume, etcds().iterator().next(), member));
+                : Optional.of(new TagFixes.ByHand(volume, scope().etcds().iterator().next(), member));
     }
 
     private void evidence(TagFixes fixes, Facts facts) {
@@ -193,7 +193,7 @@ public final class FixTags extends PlannedCommand {
             ArrayNode list = JsonNodeFactory.instance.arrayNode();
             new TreeMap<>(tags).forEach((key, value) -> list.addObject().put("Key", key).put("Value", value));
             report().next("aws ec2 " + call + " --resources " + CommandWords.quoted(resource) + " --tags "
-                    + CommandWords.quoted(list.toString()) + whereAgain());
+                    + CommandWords.quoted(list.toString()) + commands().awsOptions());
         }
     }
 

@@ -160,13 +160,13 @@ public final class InspectSnapshot extends ExportingCommand {
             throw wrongUsage("--not-in compares snapshots, and --file reads images");
         }
         checkExport(hasNames || notIn != null || start.isAsked());
-        if ((isExporting() || start.isAsked()) && given().containsKey("--budget")) {
+        if ((isExporting() || start.isAsked()) && invocation().given().containsKey("--budget")) {
             throw wrongUsage("--budget bounds a look, and --export and --start read whole files");
         }
         if (isExporting() && start.isAsked()) {
             throw wrongUsage("--start proves a set, and --export writes a backup: one after the other");
         }
-        if (!files.isEmpty() && !etcds().isEmpty()) {
+        if (!files.isEmpty() && !scope().etcds().isEmpty()) {
             throw wrongUsage("--etcd chooses among the snapshots of a set; --file reads every image that is named");
         }
         files.stream().filter(file -> !Files.isReadable(file) || Files.isDirectory(file)).findFirst().ifPresent(file -> {
@@ -208,7 +208,7 @@ public final class InspectSnapshot extends ExportingCommand {
             return Optional.empty();
         }
         String of = report().cluster();
-        List<SnapshotSet> sets = SnapshotSets.of(of, queries().snapshotsOfCluster(of)).stream()
+        List<SnapshotSet> sets = SnapshotSets.of(of, session().queries().snapshotsOfCluster(of)).stream()
                 .filter(s -> s.etcd().equals(etcd.etcd()) && s.newestStartAt().isPresent())
                 .sorted(Comparator.comparing(s -> s.newestStartAt().orElseThrow())).toList();
         SnapshotSet before = null;
@@ -219,13 +219,14 @@ public final class InspectSnapshot extends ExportingCommand {
             before = each;
         }
         return Optional.ofNullable(before).map(s -> new StartOptions.Asked(of, s.set(), Judged.of(s.etcd(), SnapshotReader.read(
-                connection(), s.parts().stream().map(SnapshotSet.Part::snapshot).toList(), false, Integer.MAX_VALUE, console()))));
+                session().connection(), s.parts().stream().map(SnapshotSet.Part::snapshot).toList(), false, Integer.MAX_VALUE,
+                console()))));
     }
 
     private void compare() {
         List<Snapshot> others = ofSet(notIn);
         Unserved found = new Unserved(nameOf(others));
-        List<Inspected> read = SnapshotReader.read(connection(), others, deep, budget, console());
+        List<Inspected> read = SnapshotReader.read(session().connection(), others, deep, budget, console());
         onThisMachine(() -> found.compare(ranking, read, copier()));
         unserved = Optional.of(found);
     }
@@ -247,7 +248,7 @@ public final class InspectSnapshot extends ExportingCommand {
     @Override
     public void open(Inspected of, Consumer<Image> reading) {
         if (files.isEmpty()) {
-            SnapshotReader.open(connection(), of.resource(), console(), reading);
+            SnapshotReader.open(session().connection(), of.resource(), console(), reading);
         } else {
             open(Path.of(of.resource()), reading);
         }
@@ -313,23 +314,23 @@ public final class InspectSnapshot extends ExportingCommand {
     }
 
     private List<Inspected> ofAws() {
-        List<Snapshot> found = set == null ? asked(queries().snapshots(snapshots)) : ofSet(set);
+        List<Snapshot> found = set == null ? asked(session().queries().snapshots(snapshots)) : ofSet(set);
         Set<String> ids = found.stream().map(Snapshot::id).collect(Collectors.toSet());
         snapshots.stream().filter(id -> !ids.contains(id)).findFirst().ifPresent(this::missing);
         if (set != null) {
             set = nameOf(found);
         }
-        say("Account " + found.get(0).account() + ", region " + connection().region() + ", " + found.size() + " snapshots");
-        report().where(found.get(0).account(), connection().region(), report().cluster());
+        say("Account " + found.get(0).account() + ", region " + session().connection().region() + ", " + found.size() + " snapshots");
+        report().where(found.get(0).account(), session().connection().region(), report().cluster());
         taggedCluster = SnapshotRecord.of(found.get(0)).cluster().filter(TextForm.ClusterName::isPossible).orElse(taggedCluster);
-        return SnapshotReader.read(connection(), found, deep, budget, console());
+        return SnapshotReader.read(session().connection(), found, deep, budget, console());
     }
 
     private List<Snapshot> ofSet(String named) {
         String of = namedCluster();
-        List<Snapshot> found = queries().snapshotsOfSet(named, of);
+        List<Snapshot> found = session().queries().snapshotsOfSet(named, of);
         if (found.isEmpty()) {
-            found = queries().snapshotsOfSet(meantSet(named, of, queries().snapshotsOfCluster(of)), of);
+            found = session().queries().snapshotsOfSet(names().set(named, of, session().queries().snapshotsOfCluster(of)), of);
         }
         List<Snapshot> asked = asked(found);
         if (asked.isEmpty()) {
@@ -345,14 +346,15 @@ public final class InspectSnapshot extends ExportingCommand {
 
     /** Those of the etcd clusters that are meant. */
     private List<Snapshot> asked(List<Snapshot> found) {
-        return found.stream().filter(s -> etcds().isEmpty() || SnapshotRecord.of(s).etcd().filter(etcds()::contains).isPresent())
+        return found.stream()
+                .filter(s -> scope().etcds().isEmpty() || SnapshotRecord.of(s).etcd().filter(scope().etcds()::contains).isPresent())
                 .sorted(Comparator.comparing((Snapshot s) -> SnapshotRecord.of(s).member().orElse(""))
                         .thenComparing(Snapshot::id)).toList();
     }
 
     private void missing(String what) {
         throw refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, what, "the region shows no such snapshot or set")),
-                "aws ec2 describe-snapshots --owner-ids self" + whereAgain());
+                "aws ec2 describe-snapshots --owner-ids self" + commands().awsOptions());
     }
 
     /** One snapshot alone is asked about itself; of several it is asked whether they make a quorum. */

@@ -122,7 +122,7 @@ public final class PruneSnapshots extends PlannedCommand {
     @Override
     protected void checkUsage() {
         namedCluster();
-        if (!etcds().isEmpty()) {
+        if (!scope().etcds().isEmpty()) {
             throw wrongUsage("--etcd: a set is deleted as a whole, with the snapshots of all its etcd clusters");
         }
         if (policy().isEmpty() && !isDeletedCluster) {
@@ -136,48 +136,48 @@ public final class PruneSnapshots extends PlannedCommand {
 
     @Override
     protected Outcome work() {
-        Facts seen = queries().facts();
-        List<String> clusters = clusters(seen);
+        Facts seen = session().queries().facts();
+        List<String> clusters = names().clusters(seen);
         String cluster = clusters.get(0);
         if (isDeletedCluster) {
             return ofDeletedCluster(seen, cluster);
         }
         if (!QuorumJudgement.clusters(seen).contains(cluster)) {
-            throw refuseForWantOfVolumes(queries().snapshotsOfCluster(cluster), cluster);
+            throw refuseForWantOfVolumes(session().queries().snapshotsOfCluster(cluster), cluster);
         }
-        Facts told = stores.told(withRecords(seen, clusters), connection(), console().env(), cluster, report()::add);
-        Facts facts = withTroubles(told, clusters, queries()::impaired);
-        List<Snapshot> snapshots = queries().snapshotsOfCluster(cluster);
-        named = named.stream().map(set -> meantSet(set, cluster, snapshots)).collect(Collectors.toCollection(TreeSet::new));
+        Facts told = stores.told(survey().withRecords(seen, clusters), session().connection(), console().env(), cluster, report()::add);
+        Facts facts = survey().withTroubles(told, clusters, session().queries()::impaired);
+        List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
+        named = named.stream().map(set -> names().set(set, cluster, snapshots)).collect(Collectors.toCollection(TreeSet::new));
         Instant now = console().time().instant();
-        checkClock(snapshots, now);
-        Set<String> unusable = unusable(snapshots.stream().map(Snapshot::kmsKey).toList(), facts, cluster).keySet();
+        survey().checkClock(snapshots, now);
+        Set<String> unusable = survey().unusableKeys(snapshots.stream().map(Snapshot::kmsKey).toList(), facts, cluster).keySet();
         return prune(cluster, facts, look -> {
-            List<EtcdCluster> judged = QuorumJudgement.judge(look, cluster, generation(), Set.of());
+            List<EtcdCluster> judged = QuorumJudgement.judge(look, cluster, scope().generation(), Set.of());
             Retention.Seen all = seen(look, judged, cluster, unusable);
             return Retention.of(policy(), cluster, all, maxAge, now).atMost(most);
         });
     }
 
     private Retention.Seen seen(Facts look, List<EtcdCluster> judged, String cluster, Set<String> unusable) {
-        List<Snapshot> snapshots = queries().snapshotsOfCluster(cluster);
+        List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
         Map<String, String> held = new HashMap<>();
         try {
-            queries().imagesOf(snapshots.stream().map(Snapshot::id).toList())
+            session().queries().imagesOf(snapshots.stream().map(Snapshot::id).toList())
                     .forEach((snapshot, image) -> held.put(snapshot, "is used by " + image));
         } catch (AwsFailure failure) {
-            untold("", failure.getMessage()); // EC2 itself refuses to delete what an image uses
+            survey().untold("", failure.getMessage()); // EC2 itself refuses to delete what an image uses
         }
-        queries().lockedSnapshots().forEach(snapshot -> held.put(snapshot, "is locked"));
+        session().queries().lockedSnapshots().forEach(snapshot -> held.put(snapshot, "is locked"));
         return new Retention.Seen(look, judged, snapshots, held, unusable);
     }
 
     /** What is left may be the only copy of a cluster that was deleted by mistake. So there is one way, and it is a long one. */
     private Foreseen refuseForWantOfVolumes(List<Snapshot> snapshots, String cluster) {
         if (snapshots.isEmpty()) {
-            return refuseForWantOfVolumes();
+            return names().refuseForWantOfVolumes();
         }
-        String all = commandLine("prune-snapshots", "--cluster", cluster, "--deleted-cluster");
+        String all = commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster");
         report().next(all);
         return refuse(List.of(Problem.error(ProblemCode.CLUSTER_GONE, cluster, "sets are left of " + cluster
                 + ", and no volume is. They may be all that is left of its data", "if it was deleted on purpose: " + all)), all);
@@ -185,14 +185,14 @@ public final class PruneSnapshots extends PlannedCommand {
 
     /** Every instance that holds a volume is looked at, since the cluster lives on while any node of it does. */
     private Outcome ofDeletedCluster(Facts seen, String cluster) {
-        List<Snapshot> snapshots = queries().snapshotsOfCluster(cluster);
+        List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
         if (snapshots.isEmpty()) {
-            throw refuseForWantOfVolumes();
+            throw names().refuseForWantOfVolumes();
         }
-        named = named.stream().map(set -> meantSet(set, cluster, snapshots)).collect(Collectors.toCollection(TreeSet::new));
+        named = named.stream().map(set -> names().set(set, cluster, snapshots)).collect(Collectors.toCollection(TreeSet::new));
         Set<String> attached = seen.volumes().stream().filter(v -> v.attachedTo().isPresent()).map(Volume::id)
                 .collect(Collectors.toSet());
-        return prune(cluster, queries().facts(attached), look -> {
+        return prune(cluster, session().queries().facts(attached), look -> {
             Retention.Seen all = seen(look, List.of(), cluster, Set.of());
             return Retention.ofDeletedCluster(policy(), all, againstDeletion(look, cluster)).atMost(most);
         });
@@ -213,8 +213,8 @@ public final class PruneSnapshots extends PlannedCommand {
     private Outcome prune(String cluster, Facts facts, Function<Facts, Retention> decision) {
         Retention first = decision.apply(facts);
         Plan plan = new Plan(first.changes());
-        Lookout lookout = new Lookout(queries(), facts, Set.of());
-        SnapshotPruner pruner = new SnapshotPruner(plan.changes(), lookout, new Ec2Writer(connection()));
+        Lookout lookout = new Lookout(session().queries(), facts, Set.of());
+        SnapshotPruner pruner = new SnapshotPruner(plan.changes(), lookout, new Ec2Writer(session().connection()));
         report().count("sets_kept", first.kept().size());
         report().count("sets_to_delete", first.deleted().size());
         report().count("snapshots_to_delete", first.deleted().values().stream().mapToInt(List::size).sum());
@@ -230,7 +230,7 @@ public final class PruneSnapshots extends PlannedCommand {
      * that would not be deleted in time.
      */
     private final class SetBySet implements Guard {
-        private final SnapshotPruner.PruneWatch watch = new SnapshotPruner.PruneWatch(queries());
+        private final SnapshotPruner.PruneWatch watch = new SnapshotPruner.PruneWatch(session().queries());
         private final Supplier<Map.Entry<Facts, Retention>> anew;
         private final Map<String, String> setOf = new HashMap<>();
         private Retention decided;
@@ -247,7 +247,7 @@ public final class PruneSnapshots extends PlannedCommand {
         private void rely(Retention decision, Facts facts) {
             decided = decision;
             List<Volume> used = new ArrayList<>();
-            for (EtcdCluster etcd : QuorumJudgement.judge(facts, namedCluster(), generation(), Set.of())) {
+            for (EtcdCluster etcd : QuorumJudgement.judge(facts, namedCluster(), scope().generation(), Set.of())) {
                 etcd.members().forEach(member -> member.claims().forEach(claim -> used.add(claim.volume())));
             }
             watch.rely(facts, used);

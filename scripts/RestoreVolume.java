@@ -155,7 +155,7 @@ public final class RestoreVolume extends PlannedCommand {
         if (Stream.of(set != null, snapshot != null, empty, rollback != null).filter(given -> given).count() > 1) {
             throw wrongUsage("--set, --snapshot, --empty and --rollback exclude one another");
         }
-        if (isOfOneMember() != (member != null) || snapshot != null && etcds().size() != 1) {
+        if (isOfOneMember() != (member != null) || snapshot != null && scope().etcds().size() != 1) {
             throw wrongUsage("one member is named with --member, together with --empty, or with --snapshot and one --etcd");
         }
         if (wish().zone().isPresent() && member == null) {
@@ -175,7 +175,7 @@ public final class RestoreVolume extends PlannedCommand {
 
     /** The guards that are off. */
     private Set<GuardOverride> overrides() {
-        return Stream.of(GuardOverride.values()).filter(o -> given().containsKey(o.option()))
+        return Stream.of(GuardOverride.values()).filter(o -> invocation().given().containsKey(o.option()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -190,24 +190,24 @@ public final class RestoreVolume extends PlannedCommand {
 
     @Override
     protected Outcome work() {
-        Facts seen = queries().facts();
-        inspection.begin(connection(), console(), report(), true);
-        List<String> clusters = clusters(seen);
-        Facts all = queries().withAllOf(clusters, seen);
+        Facts seen = session().queries().facts();
+        inspection.begin(session().connection(), console(), report(), true);
+        List<String> clusters = names().clusters(seen);
+        Facts all = session().queries().withAllOf(clusters, seen);
         if (snapshot == null) { // A snapshot without tags may be all that is left of a cluster.
-            mustHaveTrace(all, cluster);
+            names().mustHaveTrace(all, cluster);
         }
-        Facts facts = inspection.withContents(withTroubles(all, clusters, queries()::impaired), clusters, etcds(),
-                queries());
-        deleted(facts, cluster);
+        Facts facts = inspection.withContents(survey().withTroubles(all, clusters, session().queries()::impaired), clusters,
+                scope().etcds(), session().queries());
+        survey().checkRecycleBin(facts, cluster);
         return rollback == null ? restore(facts) : rollBack(facts);
     }
 
     /** Looks at the snapshots, chooses what is restored from what, and shows the plan or carries it out. */
     private Outcome restore(Facts facts) {
         List<SnapshotSet> sets = SnapshotSets.withOtherTools(cluster, facts, Optional.ofNullable(set));
-        set = meantSet(set, cluster, sets.stream().map(SnapshotSet::set));
-        member = meantMember(member, facts, cluster);
+        set = names().set(set, cluster, sets.stream().map(SnapshotSet::set));
+        member = names().member(member, facts, cluster);
         Optional<Snapshot> one = snapshot == null ? Optional.empty() : Optional.of(namedSnapshot());
 
         Proposal first = proposed(facts, sets, one);
@@ -215,15 +215,15 @@ public final class RestoreVolume extends PlannedCommand {
         String source = Restores.source(restore.id());
         report().sets(sets.stream().filter(s -> s.set().equals(source)).toList());
         checkVolumes(restore, source);
-        stores.refuse(connection(), console().env(), cluster, restore.versions(), report()::add, this::refuse);
+        stores.refuse(session().connection(), console().env(), cluster, restore.versions(), report()::add, this::refuse);
         report().restore(restore.id());
         report().count("initialization_at_most_s", restore.loadSeconds(rate));
         warn(restore);
         proposals(facts, sets).givenUp(source).forEach(report()::add);
-        Facts known = facts.withTroubles(unusable(restore.keys(), facts, cluster));
+        Facts known = facts.withTroubles(survey().unusableKeys(restore.keys(), facts, cluster));
 
-        Lookout lookout = new Lookout(queries(), known, Set.of());
-        VolumeMaker maker = new VolumeMaker(lookout, new Ec2Writer(connection()), restore, rate, timeout);
+        Lookout lookout = new Lookout(session().queries(), known, Set.of());
+        VolumeMaker maker = new VolumeMaker(lookout, new Ec2Writer(session().connection()), restore, rate, timeout);
         Proposal proposal = shownOrMade(proposed(known, sets, one));
         if (set != null && !proposal.refusals().isEmpty()) {
             inspection.refused();
@@ -237,19 +237,19 @@ public final class RestoreVolume extends PlannedCommand {
     }
 
     private Proposals proposals(Facts facts, List<SnapshotSet> sets) {
-        return new Proposals(facts, cluster, sets, new Proposals.Options(generation(), wish(), overrides(),
+        return new Proposals(facts, cluster, sets, new Proposals.Options(scope().generation(), wish(), overrides(),
                 inspection::proof));
     }
 
     private Proposal proposed(Facts facts, List<SnapshotSet> sets, Optional<Snapshot> one) {
         Proposals proposals = proposals(facts, sets);
         if (empty) {
-            return proposals.ofNothing(etcds(), member);
+            return proposals.ofNothing(scope().etcds(), member);
         }
         if (one.isPresent()) {
-            return proposals.ofSnapshot(one.get(), etcds().iterator().next(), member);
+            return proposals.ofSnapshot(one.get(), scope().etcds().iterator().next(), member);
         }
-        return set == null ? proposals.ofNewest(etcds(), stage) : proposals.ofSet(set, etcds(), stage);
+        return set == null ? proposals.ofNewest(scope().etcds(), stage) : proposals.ofSet(set, scope().etcds(), stage);
     }
 
     /** What EC2 would refuse is refused before anything is done. */
@@ -295,12 +295,12 @@ public final class RestoreVolume extends PlannedCommand {
     }
 
     private Snapshot namedSnapshot() {
-        return queries().snapshots(List.of(snapshot)).stream().findFirst().orElseThrow(() -> refused(Problem.error(
+        return session().queries().snapshots(List.of(snapshot)).stream().findFirst().orElseThrow(() -> refused(Problem.error(
                 ProblemCode.NO_SNAPSHOT, snapshot, "the region shows no such snapshot", "check the account and the region")));
     }
 
     private RuntimeException refused(Problem problem) {
-        return refuse(List.of(problem), commandLine("verify-quorum-volumes", "--cluster", cluster));
+        return refuse(List.of(problem), commands().of("verify-quorum-volumes", "--cluster", cluster));
     }
 
     /** A proposal that may be shown, and not be carried out as it is. */
@@ -316,17 +316,17 @@ public final class RestoreVolume extends PlannedCommand {
         if (first.plan().isEmpty() && !first.refusals().isEmpty()) {
             throw refused(first.refusals().get(0));
         }
-        Lookout lookout = new Lookout(queries(), facts, Set.of());
+        Lookout lookout = new Lookout(session().queries(), facts, Set.of());
         return carryOut(shownOrMade(first), now -> shownOrMade(rolledBack(now)), lookout,
-                new TagChanger(lookout, new Ec2Writer(connection())), ended -> {
+                new TagChanger(lookout, new Ec2Writer(session().connection())), ended -> {
                     if (!ended.done().isEmpty()) {
-                        report().next(commandLine("verify-quorum-volumes", "--cluster", cluster));
+                        report().next(commands().of("verify-quorum-volumes", "--cluster", cluster));
                     }
                 });
     }
 
     private Proposal rolledBack(Facts facts) {
-        return proposals(facts, List.of()).ofRollback(rollback, etcds());
+        return proposals(facts, List.of()).ofRollback(rollback, scope().etcds());
     }
 
     /** What is not the job of this command. Nothing in EC2 shows whether somebody did it, so it is said each time. */
@@ -336,8 +336,8 @@ public final class RestoreVolume extends PlannedCommand {
     }
 
     private void next(Restore restore) {
-        report().next(commandLine("verify-quorum-volumes", "--cluster", cluster));
-        report().next(commandLine("restore-volume", "--cluster", cluster, "--rollback", restore.id()));
+        report().next(commands().of("verify-quorum-volumes", "--cluster", cluster));
+        report().next(commands().of("restore-volume", "--cluster", cluster, "--rollback", restore.id()));
     }
 
     /** Which zones there are is left to EC2. */

@@ -115,18 +115,18 @@ public final class SnapshotAll extends OpsCommand {
     @Override
     protected Outcome work() {
         setId = set == null ? report().runId() : set;
-        Ec2Writer writer = new Ec2Writer(connection());
+        Ec2Writer writer = new Ec2Writer(session().connection());
         BooleanSupplier isLate = () -> !console().time().instant().isBefore(report().startedAt().plus(timeout));
-        Admission admission = new Admission(queries(), isLate, this::say);
-        Facts seen = queries().facts();
-        List<String> clusters = clusters(seen);
-        Clusters index = new Clusters(withRecords(seen, clusters));
-        clusters.forEach(c -> mustHaveTrace(index.facts(), c));
+        Admission admission = new Admission(session().queries(), isLate, this::say);
+        Facts seen = session().queries().facts();
+        List<String> clusters = names().clusters(seen);
+        Clusters index = new Clusters(survey().withRecords(seen, clusters));
+        clusters.forEach(c -> names().mustHaveTrace(index.facts(), c));
         List<OfCluster> all = new ArrayList<>();
         try {
             for (String cluster : clusters) {
-                SnapshotTaker taker = new SnapshotTaker(queries(), writer, isLate, setId, cluster, this::reported);
-                all.add(take(index, judge(told(index, cluster), cluster), taker, admission));
+                SnapshotTaker taker = new SnapshotTaker(session().queries(), writer, isLate, setId, cluster, this::reported);
+                all.add(take(index, survey().judge(told(index, cluster), cluster), taker, admission));
             }
             for (OfCluster of : all) {
                 if (!dryRun && !of.plan.calls().isEmpty()) {
@@ -138,10 +138,10 @@ public final class SnapshotAll extends OpsCommand {
             report(all);
         }
         if (!anyDone && firstFailure != null) {
-            throw foreseen(firstFailure);
+            throw awsErrors().explain(firstFailure);
         }
         if (all.stream().allMatch(c -> c.snapshots.isEmpty() && c.plan.calls().isEmpty())) {
-            throw refuseForWantOfVolumes();
+            throw names().refuseForWantOfVolumes();
         }
         next(clusters, sets(all));
         return outcome(all);
@@ -149,9 +149,9 @@ public final class SnapshotAll extends OpsCommand {
 
     /** The state store is asked before the snapshots only where it may know that volumes are not empty. */
     private Clusters told(Clusters index, String cluster) {
-        for (EtcdCluster etcd : QuorumJudgement.judge(index, cluster, generation(), etcds())) {
+        for (EtcdCluster etcd : QuorumJudgement.judge(index, cluster, scope().generation(), scope().etcds())) {
             if (etcd.anew() == EtcdCluster.Anew.UNTOLD) {
-                return new Clusters(stores.told(index.facts(), connection(), console().env(), cluster, report()::add));
+                return new Clusters(stores.told(index.facts(), session().connection(), console().env(), cluster, report()::add));
             }
         }
         return index;
@@ -161,7 +161,7 @@ public final class SnapshotAll extends OpsCommand {
     private OfCluster take(Clusters index, List<EtcdCluster> judged, SnapshotTaker taker, Admission admission) {
         String cluster = judged.get(0).cluster();
         Supplier<SnapshotPlan> planner = () -> SnapshotPlan.of(index, judged,
-                set == null ? List.of() : queries().snapshotsOfSet(set, cluster));
+                set == null ? List.of() : session().queries().snapshotsOfSet(set, cluster));
         SnapshotPlan plan;
         try {
             plan = dryRun ? planner.get() : admission.await(cluster, planner);
@@ -183,7 +183,7 @@ public final class SnapshotAll extends OpsCommand {
 
     /** Comes after all snapshots, since a store may be slow. What the set had before may be older than the version of today. */
     private void recordVersions(OfCluster of) {
-        BackupStores.Versions versions = stores.versions(connection(), console().env(), of.judged.get(0).cluster(),
+        BackupStores.Versions versions = stores.versions(session().connection(), console().env(), of.judged.get(0).cluster(),
                 of.judged.stream().map(EtcdCluster::etcd).toList(), report()::add);
         of.taker.add(source -> SnapshotTags.versions(versions.etcd().getOrDefault(source.etcd(), ""), versions.kops()));
     }
@@ -199,7 +199,7 @@ public final class SnapshotAll extends OpsCommand {
 
     private void await(List<OfCluster> all) {
         if (!noWait && !dryRun) {
-            SnapshotTaker.SnapshotWatch watch = new SnapshotTaker.SnapshotWatch(queries());
+            SnapshotTaker.SnapshotWatch watch = new SnapshotTaker.SnapshotWatch(session().queries());
             new ProgressBar(console(), "Completing").await(stop(), report().startedAt(), timeout,
                     () -> watch.renewed(all.stream().map(OfCluster::snapshots).toList()));
         }
@@ -225,9 +225,9 @@ public final class SnapshotAll extends OpsCommand {
 
     private void next(List<String> clusters, List<SnapshotSet> sets) {
         List<String> of = clusters.size() == 1 ? List.of("--cluster", clusters.get(0)) : List.of();
-        report().next(commandLine(List.of(dryRun ? "snapshot-all" : "verify-quorum-volumes"), of));
+        report().next(commands().of(List.of(dryRun ? "snapshot-all" : "verify-quorum-volumes"), of));
         if (sets.stream().anyMatch(s -> s.verdict() != SnapshotSet.Verdict.RESTORABLE)) {
-            report().next(commandLine(List.of("snapshot-all"), of, List.of("--set", setId), stores.again()));
+            report().next(commands().of(List.of("snapshot-all"), of, List.of("--set", setId), stores.again()));
         }
     }
 

@@ -48,6 +48,7 @@ import cluster.ProblemCode;
 import report.Foreseen;
 import report.Outcome;
 import command.ReportingCommand.PageOptions;
+import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import store.BackupStores;
@@ -96,34 +97,34 @@ public final class VerifyQuorumVolumes extends OpsCommand {
 
     @Override
     protected Outcome work() {
-        Supplier<List<String>> impaired = Connection.beside(queries()::impaired);
+        Supplier<List<String>> impaired = Connection.beside(session().queries()::impaired);
         awaitHealth();
-        Facts seen = queries().facts();
-        List<String> clusters = clusters(seen);
+        Facts seen = session().queries().facts();
+        List<String> clusters = names().clusters(seen);
         if (clusters.isEmpty()) {
             throw refuseForOtherRegions();
         }
-        Facts recorded = withRecords(seen, clusters);
-        clusters.forEach(c -> mustHaveTrace(recorded, c));
-        inspection.begin(connection(), console(), report(), true);
-        Facts facts = inspection.withContents(withTroubles(recorded, clusters, impaired), clusters, etcds(),
-                queries());
+        Facts recorded = survey().withRecords(seen, clusters);
+        clusters.forEach(c -> names().mustHaveTrace(recorded, c));
+        inspection.begin(session().connection(), console(), report(), true);
+        Facts facts = inspection.withContents(survey().withTroubles(recorded, clusters, impaired), clusters, scope().etcds(),
+                session().queries());
         Clusters ofAll = new Clusters(facts);
         List<EtcdCluster> all = new ArrayList<>();
         for (String cluster : clusters) {
-            Collection<String> etcds = etcds().isEmpty() ? QuorumJudgement.etcds(facts, cluster) : etcds();
-            List<BackupStore> backups = stores.look(connection(), console().env(), cluster, etcds, report()::add);
+            Collection<String> etcds = scope().etcds().isEmpty() ? QuorumJudgement.etcds(facts, cluster) : scope().etcds();
+            List<BackupStore> backups = stores.look(session().connection(), console().env(), cluster, etcds, report()::add);
             Facts told = facts.withServed(BackupStore.served(backups)).withSpecified(stores.members());
-            List<EtcdCluster> judged = judge(backups.isEmpty() ? ofAll : new Clusters(told), cluster);
+            List<EtcdCluster> judged = survey().judge(backups.isEmpty() ? ofAll : new Clusters(told), cluster);
             all.addAll(judged);
             backups(backups, cluster, judged);
-            Lifecycles.dangers(connection(), backups, console().time().instant()).forEach(report()::add);
+            Lifecycles.dangers(session().connection(), backups, console().time().instant()).forEach(report()::add);
             judged.forEach(this::loaded);
             if (judged.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY)) {
-                deleted(judged, cluster);
+                survey().checkRecycleBin(judged, cluster);
             }
             if (judged.stream().anyMatch(e -> !e.isAtHome(told))) {
-                wayHome(told, cluster, stores.again(), List.of());
+                recoverySteps().add(told, cluster, stores.again(), List.of(), set -> SetProof.UNREAD);
             }
         }
         count(facts, clusters, all);
@@ -132,8 +133,8 @@ public final class VerifyQuorumVolumes extends OpsCommand {
 
     /** Where no cluster is, nothing is known of any etcd. The line looks into every region. */
     private Foreseen refuseForOtherRegions() {
-        String there = commandLineIn("REGION", Optional.empty(), name(), "-o", "line").replace("REGION", "\"$region\"");
-        String line = "for region in $(aws ec2 describe-regions --output text --query 'Regions[].[RegionName]'" + whereAgain()
+        String there = commands().inRegion("REGION", Optional.empty(), name(), "-o", "line").replace("REGION", "\"$region\"");
+        String line = "for region in $(aws ec2 describe-regions --output text --query 'Regions[].[RegionName]'" + commands().awsOptions()
                 + "); do " + there + "; done";
         report().next(line);
         return refuse(report().problems(), line);
@@ -149,12 +150,12 @@ public final class VerifyQuorumVolumes extends OpsCommand {
     }
 
     private boolean isHealthy() {
-        Facts seen = queries().facts();
-        List<String> clusters = meantClusters(seen);
-        Facts facts = withRecords(seen, clusters);
+        Facts seen = session().queries().facts();
+        List<String> clusters = scope().clusters(seen);
+        Facts facts = survey().withRecords(seen, clusters);
         for (String each : clusters) {
-            Facts told = stores.told(facts, connection(), console().env(), each, unread -> { });
-            List<EtcdCluster> judged = QuorumJudgement.judge(told, each, generation(), etcds());
+            Facts told = stores.told(facts, session().connection(), console().env(), each, unread -> { });
+            List<EtcdCluster> judged = QuorumJudgement.judge(told, each, scope().generation(), scope().etcds());
             if (judged.isEmpty() || judged.stream().anyMatch(etcd -> etcd.verdict() != Verdict.HEALTHY)) {
                 return false;
             }
@@ -171,7 +172,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             report().add(BackupFindings.backups(store, console().time().instant()));
             EtcdCluster etcd = byName.get(store.etcd());
             if (etcd.lacksData() || etcd.anew() == EtcdCluster.Anew.UNTOLD) {
-                sets = sets == null ? SnapshotSets.of(cluster, queries().snapshotsOfCluster(cluster)) : sets;
+                sets = sets == null ? SnapshotSets.of(cluster, session().queries().snapshotsOfCluster(cluster)) : sets;
                 Optional<SnapshotSet> set = sets.stream().filter(s -> s.etcd().equals(store.etcd())
                         && s.verdict() == SnapshotSet.Verdict.RESTORABLE).findFirst();
                 Optional<String> survivor = etcd.members().stream().filter(Member::counted).map(Member::name).findFirst();
@@ -189,7 +190,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
         for (Member member : etcd.members()) {
             member.volume().filter(v -> isRestored(v, recent)).ifPresent(v -> restored.add(v.id()));
         }
-        queries().loaded(restored).stream().min(Comparator.naturalOrder()).ifPresent(percent -> report().add(new Problem(
+        session().queries().loaded(restored).stream().min(Comparator.naturalOrder()).ifPresent(percent -> report().add(new Problem(
                 ProblemCode.LAZY_LOAD.word(), Problem.Severity.NOTE, etcd.etcd(), etcd.etcd() + " of " + etcd.cluster()
                 + (percent < 100 ? ": restored volumes are slow until EC2 has loaded their data. " + percent + " % are loaded"
                 : ": all data of the restored volumes is loaded"), "")));

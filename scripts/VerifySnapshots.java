@@ -135,19 +135,19 @@ public final class VerifySnapshots extends OpsCommand {
 
     @Override
     protected Outcome work() {
-        inspection.begin(connection(), console(), report(), false);
+        inspection.begin(session().connection(), console(), report(), false);
         boolean isNamed = !report().cluster().isEmpty();
-        Facts seen = queries().volumesAndNodes();
-        List<String> clusters = clusters(seen);
-        List<Snapshot> snapshots = queries().snapshotsOfSets(isNamed ? Optional.of(clusters.get(0)) : Optional.empty());
+        Facts seen = session().queries().volumesAndNodes();
+        List<String> clusters = names().clusters(seen);
+        List<Snapshot> snapshots = session().queries().snapshotsOfSets(isNamed ? Optional.of(clusters.get(0)) : Optional.empty());
         List<Snapshot> ofNamed = isNamed ? snapshots : List.of();
-        clusters.forEach(c -> mustHaveTrace(seen.withSnapshots(ofNamed), c));
+        clusters.forEach(c -> names().mustHaveTrace(seen.withSnapshots(ofNamed), c));
         Clusters index = new Clusters(seen.withSnapshots(snapshots));
         Instant now = console().time().instant();
-        checkClock(snapshots, now);
+        survey().checkClock(snapshots, now);
         Map<String, List<SnapshotSet>> sets = SnapshotSets.byCluster(snapshots);
         // A key that KMS does not tell of is taken for usable: nobody needs kms:DescribeKey to look at sets.
-        Set<String> unusable = new KeyStates(connection()).unusable(snapshots.stream().map(Snapshot::kmsKey).toList()).keySet();
+        Set<String> unusable = new KeyStates(session().connection()).unusable(snapshots.stream().map(Snapshot::kmsKey).toList()).keySet();
         for (String name : new TreeSet<>(Stream.concat(clusters.stream(), sets.keySet().stream()).toList())) {
             judge(told(index, name), name, isNamed, sets.getOrDefault(name, List.of()), unusable, now);
         }
@@ -155,21 +155,21 @@ public final class VerifySnapshots extends OpsCommand {
             judged.forEach(of -> of.counts().ifPresent(this::prove));
         }
         Outcome outcome = report(clusters.size());
-        write(SetMetrics.of(connection().region(), judged, now));
+        write(SetMetrics.of(session().connection().region(), judged, now));
         return outcome;
     }
 
     private Clusters told(Clusters index, String cluster) {
-        Facts told = stores.told(index.facts(), connection(), console().env(), cluster, report()::add);
+        Facts told = stores.told(index.facts(), session().connection(), console().env(), cluster, report()::add);
         return told == index.facts() ? index : new Clusters(told);
     }
 
     /** Starts real etcds from the set that counts. */
     private void prove(SnapshotSet set) {
         List<Snapshot> snapshots = set.parts().stream().map(SnapshotSet.Part::snapshot).toList();
-        Judged data = Judged.ofSet(set.etcd(), SnapshotReader.read(connection(), snapshots, false, Integer.MAX_VALUE, console()));
+        Judged data = Judged.ofSet(set.etcd(), SnapshotReader.read(session().connection(), snapshots, false, Integer.MAX_VALUE, console()));
         start.prove(new StartOptions.Asked(set.cluster(), set.set(), data),
-                new Workplace((of, reading) -> SnapshotReader.open(connection(), of.resource(), console(), reading),
+                new Workplace((of, reading) -> SnapshotReader.open(session().connection(), of.resource(), console(), reading),
                         etcds.programs(console().env()), PrivateFolder.parent(console().env()), stop()::isAsked, this::say),
                 report());
     }
@@ -177,15 +177,15 @@ public final class VerifySnapshots extends OpsCommand {
     /** Sets are judged by today's members. Where no volume shows these, the sets are judged only if the cluster was named. */
     private void judge(Clusters index, String name, boolean isNamed, List<SnapshotSet> sets, Set<String> unusable, Instant now) {
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
-        List<EtcdCluster> volumes = new ArrayList<>(QuorumJudgement.judge(index, name, generation(), etcds()));
+        List<EtcdCluster> volumes = new ArrayList<>(QuorumJudgement.judge(index, name, scope().generation(), scope().etcds()));
         // One that has no volume left may have been given up on purpose.
         volumes.removeIf(etcd -> etcd.claims().isEmpty() && !etcd.etcd().equals("main"));
         volumes.forEach(e -> members.put(e.etcd(), e.membersExpected()));
         if (volumes.stream().anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY)) {
-            report().next(commandLine("verify-quorum-volumes", "--cluster", name)); // comes before any further set
+            report().next(commands().of("verify-quorum-volumes", "--cluster", name)); // comes before any further set
         }
         for (SnapshotSet set : sets) {
-            if (etcds().isEmpty() || etcds().contains(set.etcd())) {
+            if (scope().etcds().isEmpty() || scope().etcds().contains(set.etcd())) {
                 members.putIfAbsent(set.etcd(), List.of());
             }
         }
@@ -212,8 +212,8 @@ public final class VerifySnapshots extends OpsCommand {
     /** An etcd cluster or a whole cluster may be gone on purpose. Its sets get older for ever, and no new one can be taken. */
     private void sayHowToEnd(String cluster, List<String> left) {
         List<String> others = left.stream().flatMap(etcd -> Stream.of("--etcd", etcd)).toList();
-        String line = left.isEmpty() ? commandLine("prune-snapshots", "--cluster", cluster, "--deleted-cluster")
-                : commandLine(List.of("verify-snapshots", "--cluster", cluster), others);
+        String line = left.isEmpty() ? commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster")
+                : commands().of(List.of("verify-snapshots", "--cluster", cluster), others);
         String what = left.isEmpty() ? "the cluster" : String.join(", ", withoutVolumes.stream().map(Freshness::etcd).toList());
         report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.WARNING, cluster, "sets of " + cluster
                 + " are left, and no volume of " + what + " is", "if " + what + " was given up on purpose: " + line));
@@ -229,7 +229,7 @@ public final class VerifySnapshots extends OpsCommand {
         String who = String.join(" and ", missing);
         String hint = etcd.running(facts).size() < etcd.quorum()
                 ? "bring the quorum back first, and run no kops update before: "
-                        + commandLine("verify-quorum-volumes", "--cluster", etcd.cluster())
+                        + commands().of("verify-quorum-volumes", "--cluster", etcd.cluster())
                 : "if " + who + " was removed on purpose, take it out of the spec: kops update cluster then writes the list without it";
         report().add(new Problem(Reason.Code.NO_VOLUME.word(), Severity.WARNING, etcd.etcd(), etcd.etcd() + " of "
                 + etcd.cluster() + ": no new set is whole, since no volume is left of " + who, hint));
@@ -271,7 +271,7 @@ public final class VerifySnapshots extends OpsCommand {
         }
         if (!toTake.isEmpty()) {
             List<String> named = toTake.size() == 1 ? List.of("--cluster", toTake.iterator().next()) : List.of();
-            report().next(commandLine(List.of("snapshot-all"), named));
+            report().next(commands().of(List.of("snapshot-all"), named));
         }
     }
 

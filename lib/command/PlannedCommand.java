@@ -22,6 +22,9 @@ import report.Outcome;
 import restore.Proposal;
 import restore.Restore;
 
+import sets.SetProof;
+import sets.SnapshotSet;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,6 +64,11 @@ public abstract class PlannedCommand extends OpsCommand {
     /** Words that the command line which carries the plan out needs beside the given ones. */
     protected List<String> wordsToName(Proposal proposal) {
         return proposal.restore().map(Restore::wordsToName).orElse(List.of());
+    }
+
+    /** What this run has found out about the data in a snapshot set. */
+    protected SetProof known(SnapshotSet set) {
+        return SetProof.UNREAD;
     }
 
     protected final boolean isYes() {
@@ -113,9 +121,9 @@ public abstract class PlannedCommand extends OpsCommand {
 
     /** The refusal to throw, after the report has all that is known. */
     private Foreseen refused(Proposal proposal, Lookout lookout, Consumer<Ended> afterwards) {
-        String look = commandLine("verify-quorum-volumes", "--cluster", proposal.cluster());
+        String look = commands().of("verify-quorum-volumes", "--cluster", proposal.cluster());
         Foreseen refusal = refuse(proposal.refusals(), look);
-        List<EtcdCluster> judged = judge(proposal.facts(), proposal.cluster());
+        List<EtcdCluster> judged = survey().judge(proposal.facts(), proposal.cluster());
         guide(proposal.cluster(), proposal.facts(), List.of());
         afterwards.accept(new Ended(Outcome.REFUSED, judged, List.of()));
         return refusal;
@@ -124,12 +132,12 @@ public abstract class PlannedCommand extends OpsCommand {
     /** Changes nothing, and says which command line carries the plan out. */
     private Outcome shown(
             Proposal proposal, boolean nothing, Lookout lookout, Consumer<Ended> afterwards) {
-        List<EtcdCluster> judged = judge(proposal.facts(), proposal.cluster());
-        options.check(proposal.plan(), sameCommand(List.of()));
+        List<EtcdCluster> judged = survey().judge(proposal.facts(), proposal.cluster());
+        options.check(proposal.plan(), commands().same(List.of()));
         if (!nothing) {
             List<String> words = new ArrayList<>(wordsToName(proposal));
             words.addAll(PlanOptions.agreeingTo(proposal.plan()));
-            report().next(sameCommand(words));
+            report().next(commands().same(words));
         } else {
             guide(proposal.cluster(), proposal.facts(), List.of());
         }
@@ -147,9 +155,10 @@ public abstract class PlannedCommand extends OpsCommand {
         }
         try {
             // Nodes may have come or gone while the changes were made.
-            wayHome(done.isEmpty() ? facts : queries().withNodes(facts), cluster, List.of(), done);
+            Facts now = done.isEmpty() ? facts : session().queries().withNodes(facts);
+            recoverySteps().add(now, cluster, List.of(), done, this::known);
         } catch (AwsFailure unseen) {
-            report().next(commandLine("verify-quorum-volumes", "--cluster", cluster));
+            report().next(commands().of("verify-quorum-volumes", "--cluster", cluster));
         }
     }
 
@@ -161,7 +170,7 @@ public abstract class PlannedCommand extends OpsCommand {
             Lookout lookout,
             Consumer<Ended> afterwards) {
         Facts now = now(lookout, proposal.facts(), execution.done());
-        List<EtcdCluster> judged = judge(now, proposal.cluster());
+        List<EtcdCluster> judged = survey().judge(now, proposal.cluster());
         Outcome outcome = made;
         if (made == Outcome.DONE && !isRight(judged, proposal)) {
             outcome = Outcome.PARTIAL;
@@ -171,7 +180,7 @@ public abstract class PlannedCommand extends OpsCommand {
         if (isWhole) {
             guide(proposal.cluster(), now, execution.done());
         } else if (outcome != Outcome.UNCHANGED) {
-            report().next(sameCommand(List.of()));
+            report().next(commands().same(List.of()));
         }
         afterwards.accept(new Ended(outcome, judged, execution.done()));
         Optional<AwsFailure> failure = execution.failure();
@@ -179,9 +188,9 @@ public abstract class PlannedCommand extends OpsCommand {
             return outcome;
         }
         if (outcome == Outcome.REFUSED) {
-            throw foreseen(failure.get(), outcome, sameCommand(List.of()));
+            throw awsErrors().explain(failure.get(), outcome, commands().same(List.of()));
         }
-        throw foreseen(failure.get());
+        throw awsErrors().explain(failure.get());
     }
 
     /**
@@ -192,7 +201,7 @@ public abstract class PlannedCommand extends OpsCommand {
         Map<String, Verdict> expected = new HashMap<>();
         Facts end = proposal.after(console().time().instant());
         for (EtcdCluster etcd :
-                QuorumJudgement.judge(end, proposal.cluster(), generation(), Set.of())) {
+                QuorumJudgement.judge(end, proposal.cluster(), scope().generation(), Set.of())) {
             expected.put(etcd.etcd(), etcd.verdict());
         }
         boolean isRight = true;

@@ -5,17 +5,13 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
@@ -87,7 +83,7 @@ public abstract class ReportingCommand {
     private Report report;
     /** Whether the two lines of a failure stand on the same terminal, and the table would say nothing else. */
     private boolean isSaid;
-    private String[] arguments = {};
+    private Invocation invocation;
 
     /** Finds, decides, fills the report; returns how the command ended. Throws {@link Foreseen} when it cannot go on. */
     protected abstract Outcome work();
@@ -158,30 +154,8 @@ public abstract class ReportingCommand {
         return spec.name();
     }
 
-    /** The options that this command line gives, with their values. Its parameters stand under an empty name. */
-    protected final Map<String, List<String>> given() {
-        CommandLine.ParseResult parsed = spec.commandLine().getParseResult();
-        Map<String, List<String>> given = new TreeMap<>();
-        parsed.matchedOptions().forEach(option -> given.put(option.longestName(), texts(option.getValue())));
-        parsed.matchedPositionals().forEach(parameter -> given.put("", texts(parameter.getValue())));
-        given.values().removeIf(List.of("false")::equals);
-        return given;
-    }
-
-    private static List<String> texts(Object value) {
-        return (value instanceof Collection<?> all ? all.stream() : Stream.of(value)).map(String::valueOf).toList();
-    }
-
-    /** From here on, also in the command lines that are printed, this name stands where another word was typed. */
-    protected final void replaceTyped(String typed, String name) {
-        for (int n = 0; n < arguments.length; n++) {
-            String option = arguments[n].replaceFirst("(?s)^(--[a-z-]+=).*", "$1");
-            arguments[n] = arguments[n].equals(typed) ? name : arguments[n].equals(option + typed) ? option + name : arguments[n];
-        }
-    }
-
-    protected final String[] arguments() {
-        return arguments.clone();
+    protected final Invocation invocation() {
+        return invocation;
     }
 
     /** How the user started this command. */
@@ -255,7 +229,7 @@ public abstract class ReportingCommand {
         CommandLine line = new CommandLine(this).setExpandAtFiles(false);
         String[] args = Typed.Words.meant(line.getCommandSpec(), typed);
         stop.goBy(Clock.of(console.time()));
-        arguments = args.clone();
+        invocation = new Invocation(spec, args, console.env());
         try {
             line.parseArgs(args);
             boolean answered = true;
@@ -267,7 +241,7 @@ public abstract class ReportingCommand {
                 answered = answers(console.out());
             }
             if (answered) {
-                return console.ended(0, again(List.of(args)));
+                return console.ended(0, invocation.again(List.of(args)));
             }
             checkFiles();
             checkUsage();
@@ -280,7 +254,7 @@ public abstract class ReportingCommand {
             }
             Optional<List<String>> meant = Typed.Words.respelt(e, List.of(args));
             console.error(message.lines().findFirst().orElse("wrong usage") + (meant.isPresent() ? ". Did you mean this?" : ""),
-                    again(meant.orElse(List.of("--help"))));
+                    invocation.again(meant.orElse(List.of("--help"))));
             return Outcome.USAGE;
         } finally {
             ended.countDown();
@@ -356,29 +330,10 @@ public abstract class ReportingCommand {
 
     /** This command line with its report in a file, and without what would change anything. */
     private String lookAgain() {
-        List<String> words = typedWithout(List.of("--yes", "--plan", "--dry-run", "--report"));
+        List<String> words = invocation.without(List.of("--yes", "--plan", "--dry-run", "--report"));
         words.addAll(spec.findOption("--dry-run") == null ? List.of() : List.of("--dry-run"));
         words.addAll(List.of("--report", "report.json"));
-        return again(words);
-    }
-
-    /** The words of this command line without these options and their values. */
-    protected final List<String> typedWithout(List<String> options) {
-        List<String> words = new ArrayList<>();
-        for (int n = 0; n < arguments.length; n++) {
-            String name = arguments[n].replaceFirst("(?s)=.*", "");
-            if (!options.contains(name)) {
-                words.add(arguments[n]);
-            } else if (name.equals(arguments[n]) && spec.findOption(name).arity().max() > 0) {
-                n++;
-            }
-        }
-        return words;
-    }
-
-    /** A command line of this command. */
-    protected final String again(List<String> words) {
-        return (launcher().command(name()) + " " + CommandWords.quoted(words)).strip();
+        return invocation.again(words);
     }
 
     /** @param tree of maps, lists and plain values */

@@ -145,7 +145,8 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
 
     /** Brings the data of a copy onto this machine. */
     protected final Copier copier() {
-        return new Copier(here(), (url, to) -> BackupStores.download(connection(), url, to));
+        return new Copier(
+                here(), (url, to) -> BackupStores.download(session().connection(), url, to));
     }
 
     /**
@@ -160,7 +161,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
             env.putIfAbsent("KOPS_STATE_STORE", where.replaceFirst("^(s3://[^/]+).*", "$1"));
         }
         List<BackupStore> all =
-                stores.look(connection(), env, exportedCluster(), etcds, report()::add);
+                stores.look(session().connection(), env, exportedCluster(), etcds, report()::add);
         if (stores.members().isEmpty()) { // no spec was there
             return List.of();
         }
@@ -180,10 +181,10 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
         if (!refusals.isEmpty()) {
             List<String> lines = new ArrayList<>();
             for (FoundCopy copy : choice.unclear()) {
-                lines.add(sameCommand(List.of("--token", copy.copy().token())));
+                lines.add(commands().same(List.of("--token", copy.copy().token())));
             }
             lines.forEach(report()::next);
-            throw refuse(refusals, lines.isEmpty() ? sameCommand(List.of()) : lines.get(0));
+            throw refuse(refusals, lines.isEmpty() ? commands().same(List.of()) : lines.get(0));
         }
         choice.newerBackups().forEach((etcd, backup) -> report().add(newer(backup, choice)));
         try {
@@ -197,7 +198,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                                     ProblemCode.MEMBER_DAMAGED,
                                     read.stream().distinct().collect(Collectors.joining(" ")),
                                     damaged.getMessage())),
-                    sameCommand(List.of("--deep")));
+                    commands().same(List.of("--deep")));
         } catch (IOException cannot) {
             throw cannotWrite(cannot);
         } catch (UncheckedIOException cannot) {
@@ -300,10 +301,10 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
         }
         Plan now = new Plan(changes);
         PlanExecution execution = new PlanExecution(report(), now, changes, this::say);
-        plan.check(now, sameCommand(List.of()));
+        plan.check(now, commands().same(List.of()));
         if (!plan.isYes()) {
             choice.newerBackups().values().forEach(b -> report().next(restore(b)));
-            report().next(sameCommand(PlanOptions.agreeingTo(now)));
+            report().next(commands().same(PlanOptions.agreeingTo(now)));
             return Outcome.PLANNED;
         }
         try (PrivateFolder folder = PrivateFolder.in(temporary())) {
@@ -344,7 +345,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
         String url = change.resource();
         try {
             StoreWriter.add(
-                    connection(),
+                    session().connection(),
                     url,
                     ready.files().resolve(url.substring(url.lastIndexOf('/') + 1)));
             return new ChangeResult(url, false);
@@ -378,13 +379,13 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
             String why = "no spec of the cluster was found that names its backup store";
             throw refuse(
                     List.of(Problem.error(ProblemCode.FOREIGN_STORE, named, why)),
-                    sameCommand(List.of("--state-store", "s3://BUCKET")));
+                    commands().same(List.of("--state-store", "s3://BUCKET")));
         }
         String why = "the backup store of the cluster is " + own.url();
-        replaceTyped(where, own.url());
+        invocation().replace(where, own.url());
         throw refuse(
                 List.of(Problem.error(ProblemCode.FOREIGN_STORE, named, why)),
-                sameCommand(List.of()));
+                commands().same(List.of()));
     }
 
     /**
@@ -395,8 +396,8 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     private String restore(String etcd, String url) {
         int name = url.lastIndexOf('/') + 1;
         String store = url.substring(0, name - 1);
-        return nodeCommandLine(
-                exportedCluster(), etcd, "restore_backup", url.substring(name), store);
+        return commands()
+                .onNodes(exportedCluster(), etcd, "restore_backup", url.substring(name), store);
     }
 
     private String restore(FoundCopy backup) {

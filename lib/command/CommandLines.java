@@ -1,0 +1,70 @@
+package command;
+
+import report.CommandWords;
+import report.Launcher;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Builds commands for the operator to paste. They target the same AWS account as this run. */
+public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation invocation) {
+    /** A command of etcd-ops. The first word is its name. */
+    public String of(String... words) {
+        return of(List.of(words));
+    }
+
+    @SafeVarargs
+    public final String of(List<String>... words) {
+        List<String> all = new ArrayList<>();
+        for (List<String> part : words) {
+            all.addAll(part);
+        }
+        return command(all) + aws.whereAgain();
+    }
+
+    /** A command for another region, optionally with another profile. */
+    public String inRegion(String region, Optional<String> profile, String... words) {
+        return command(List.of(words)) + aws.whereAgain(region, profile);
+    }
+
+    private String command(List<String> all) {
+        String program = Launcher.of(invocation.env()).command(all.get(0));
+        String arguments = CommandWords.quoted(all.subList(1, all.size()));
+        return (program + " " + arguments).strip() + aws.versionAgain();
+    }
+
+    /** A command that runs a function of {@code runbooks/commands.sh} for one etcd cluster. */
+    public String onNodes(String cluster, String etcd, String... function) {
+        return new StepLines(aws, invocation.env(), cluster)
+                .onNodes(List.of(function), List.of(etcd));
+    }
+
+    /** The typed command with its cluster named, and these words instead of --yes and --plan. */
+    public String same(List<String> instead) {
+        return same(options.clusterAgain(invocation.env()), instead);
+    }
+
+    private String same(String cluster, List<String> instead) {
+        List<String> words = invocation.without(List.of("--yes", "--plan"));
+        words.addAll(instead);
+        String arguments = words.isEmpty() ? "" : " " + CommandWords.quoted(words);
+        return invocation.command() + cluster + arguments;
+    }
+
+    /** The typed command for another cluster. It omits --yes, so it shows its plan first. */
+    String sameFor(String typed, String cluster) {
+        invocation.replace(typed, cluster);
+        String option = " --cluster " + CommandWords.quoted(cluster);
+        return same(options.option().isPresent() ? "" : option, List.of());
+    }
+
+    /** The region, profile and endpoint options. The AWS CLI accepts the same spelling. */
+    public String awsOptions() {
+        return aws.whereAgain();
+    }
+
+    public String awsOptions(String region, Optional<String> profile) {
+        return aws.whereAgain(region, profile);
+    }
+}

@@ -1,0 +1,88 @@
+package command;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+import report.CommandWords;
+import report.Launcher;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The command line as the user typed it, with corrections to mistyped names. */
+public final class Invocation {
+    private final CommandSpec spec;
+    private final String[] arguments;
+    private final Map<String, String> env;
+
+    Invocation(CommandSpec spec, String[] arguments, Map<String, String> env) {
+        this.spec = spec;
+        this.arguments = arguments.clone();
+        this.env = env;
+    }
+
+    Map<String, String> env() {
+        return env;
+    }
+
+    List<String> arguments() {
+        return List.of(arguments);
+    }
+
+    /** This command, started the way the user started it. */
+    String command() {
+        return Launcher.of(env).command(spec.name());
+    }
+
+    /** The given options and their values. Positional parameters have the empty name. */
+    public Map<String, List<String>> given() {
+        CommandLine.ParseResult parsed = spec.commandLine().getParseResult();
+        Map<String, List<String>> given = new TreeMap<>();
+        parsed.matchedOptions()
+                .forEach(option -> given.put(option.longestName(), texts(option.getValue())));
+        parsed.matchedPositionals()
+                .forEach(parameter -> given.put("", texts(parameter.getValue())));
+        given.values().removeIf(List.of("false")::equals);
+        return given;
+    }
+
+    private static List<String> texts(Object value) {
+        return (value instanceof Collection<?> all ? all.stream() : Stream.of(value))
+                .map(String::valueOf)
+                .toList();
+    }
+
+    /** Corrects a typed name, so that commands printed from now on use the right one. */
+    public void replace(String typed, String name) {
+        for (int n = 0; n < arguments.length; n++) {
+            String option = arguments[n].replaceFirst("(?s)^(--[a-z-]+=).*", "$1");
+            arguments[n] =
+                    arguments[n].equals(typed)
+                            ? name
+                            : arguments[n].equals(option + typed) ? option + name : arguments[n];
+        }
+    }
+
+    /** The arguments without these options and their values. */
+    List<String> without(List<String> options) {
+        List<String> words = new ArrayList<>();
+        for (int n = 0; n < arguments.length; n++) {
+            String name = arguments[n].replaceFirst("(?s)=.*", "");
+            if (!options.contains(name)) {
+                words.add(arguments[n]);
+            } else if (name.equals(arguments[n]) && spec.findOption(name).arity().max() > 0) {
+                n++;
+            }
+        }
+        return words;
+    }
+
+    /** This command with other arguments. */
+    String again(List<String> words) {
+        return (command() + " " + CommandWords.quoted(words)).strip();
+    }
+}

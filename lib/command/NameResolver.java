@@ -1,0 +1,213 @@
+package command;
+
+import aws.AwsSettings;
+
+import cluster.Characters;
+import cluster.Clusters;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Instance;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.QuorumJudgement;
+import cluster.Reason;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+
+import report.Foreseen;
+import report.Outcome;
+import report.Report;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Matches typed names of clusters, etcd clusters, members and sets against what AWS has. */
+public final class NameResolver {
+    static final Names REGIONS = new Names(AwsSettings.knownRegions());
+
+    private final Scope scope;
+    private final AwsSession session;
+    private final CommandLines commands;
+    private final Report report;
+    private final Consumer<String> say;
+    private final BiFunction<List<Problem>, String, Foreseen> refuse;
+    private Names seenClusters = new Names(List.of());
+
+    NameResolver(
+            Scope scope,
+            AwsSession session,
+            CommandLines commands,
+            Report report,
+            Consumer<String> say,
+            BiFunction<List<Problem>, String, Foreseen> refuse) {
+        this.scope = scope;
+        this.session = session;
+        this.commands = commands;
+        this.report = report;
+        this.say = say;
+        this.refuse = refuse;
+    }
+
+    /** Returns the selected clusters, and names them on stderr and in the report. */
+    public List<String> clusters(Facts facts) {
+        String region = session.connection().region();
+        List<String> seen = List.copyOf(QuorumJudgement.clusters(facts));
+        List<String> clusters = scope.clusters(facts);
+        // Without any instance, finding the account ID takes another API call.
+        String account =
+                facts.instances().values().stream()
+                        .map(Instance::account)
+                        .findFirst()
+                        .orElseGet(session.connection()::account);
+        report.where(account, region, String.join(",", clusters));
+        String shown = account.isEmpty() ? "unknown" : account;
+        say.accept("Account " + shown + ", region " + region + ", " + inWords(clusters));
+        String remedy = ProblemCode.CLUSTER_UNSEEN.remedy();
+        if (seen.isEmpty() && !REGIONS.contain(region)) {
+            String what =
+                    "nothing is there, and no region is known as %s; there are %s"
+                            .formatted(Characters.shown(region), REGIONS.nearestInWords(region));
+            Problem problem = Problem.error(ProblemCode.CLUSTER_UNSEEN, region, what, remedy);
+            throw refuse.apply(List.of(problem), inNearestRegion(commands, region));
+        }
+        seenClusters = new Names(seen);
+        if (clusters.isEmpty() || !seen.containsAll(clusters)) {
+            if (!seen.isEmpty()) {
+                remedy = "the region shows " + seenClusters.nearestInWords(report.cluster());
+            }
+            report.add(Problem.error(ProblemCode.CLUSTER_UNSEEN, "", noVolume(), remedy));
+        }
+        mustBeKnown(scope.etcds(), facts, clusters);
+        return clusters;
+    }
+
+    private String inWords(List<String> clusters) {
+        if (clusters.isEmpty()) {
+            return "no cluster found";
+        }
+        String words = report.clustersInWords();
+        return words.endsWith(" clusters") ? words : "cluster " + words;
+    }
+
+    /** Only a suggestion: the typed region is tried first, because it may be a new one. */
+    static String inNearestRegion(CommandLines commands, String region) {
+        return commands.inRegion(
+                REGIONS.nearest(region).get(0), Optional.empty(), "verify-quorum-volumes");
+    }
+
+    /** The etcd clusters that kops defines are exempt, because they may have lost every volume. */
+    private void mustBeKnown(Set<String> typed, Facts facts, List<String> clusters) {
+        Set<String> strange = new TreeSet<>(typed);
+        strange.removeAll(QuorumJudgement.KNOWN_ETCDS);
+        if (strange.isEmpty()) {
+            return;
+        }
+        Clusters index = new Clusters(facts);
+        List<EtcdCluster> judged = new ArrayList<>();
+        for (String cluster : clusters) {
+            judged.addAll(QuorumJudgement.judge(index, cluster, scope.generation(), Set.of()));
+        }
+        Names etcds = new Names(judged.stream().map(EtcdCluster::etcd).toList());
+        for (String name : strange) {
+            if (!etcds.contain(name)) {
+                List<String> of =
+                        clusters.size() == 1 ? List.of("--cluster", clusters.get(0)) : List.of();
+                String what = "no etcd cluster of " + report.clustersInWords() + " is named ";
+                what += Characters.shown(name) + beside(etcds, name);
+                String remedy = ProblemCode.UNKNOWN_ETCD.remedy();
+                Problem problem = Problem.error(ProblemCode.UNKNOWN_ETCD, name, what, remedy);
+                String verify = commands.of(List.of("verify-quorum-volumes"), of);
+                throw refuse.apply(List.of(problem), meantInstead(etcds, name).orElse(verify));
+            }
+        }
+    }
+
+    /** Refuses if no volume, node or snapshot names the cluster: the name or region is wrong. */
+    public void mustHaveTrace(Facts facts, String cluster) {
+        boolean isSeen =
+                seenClusters.contain(cluster)
+                        || facts.instances().values().stream()
+                                .anyMatch(node -> Clusters.isNodeOf(cluster, node));
+        if (!isSeen && new Clusters(facts).records(cluster).isEmpty()) {
+            throw refuseForWantOfVolumes();
+        }
+    }
+
+    /** Resolves a member of the selected etcd cluster. Returns null if none was typed. */
+    public String member(String typed, Facts facts, String cluster) {
+        if (typed == null) {
+            return null;
+        }
+        List<EtcdCluster> judged =
+                QuorumJudgement.judge(facts, cluster, scope.generation(), scope.etcds());
+        return meant(typed, judged.stream().flatMap(e -> e.membersExpected().stream()).toList());
+    }
+
+    /** Resolves a snapshot set, and refuses an unknown one. Returns null if none was typed. */
+    public String set(String typed, String cluster, List<Snapshot> snapshots) {
+        Stream<String> names = snapshots.stream().flatMap(s -> SnapshotRecord.of(s).set().stream());
+        return set(typed, cluster, names);
+    }
+
+    public String set(String typed, String cluster, Stream<String> names) {
+        Names sets = new Names(names.distinct().toList());
+        String name = meant(typed, sets.all());
+        if (name != null && !sets.contain(name)) {
+            String what = cluster + " has no set " + name + beside(sets, name);
+            String otherTool = "restore-volume --snapshot takes a snapshot that another tool took";
+            String remedy = sets.all().isEmpty() ? otherTool : ProblemCode.NO_SNAPSHOT.remedy();
+            Problem problem = Problem.error(ProblemCode.NO_SNAPSHOT, name, what, remedy);
+            String verify = commands.of("verify-snapshots", "--cluster", cluster);
+            throw refuse.apply(List.of(problem), meantInstead(sets, name).orElse(verify));
+        }
+        return name;
+    }
+
+    /** The refusal for commands that need at least one volume. */
+    public Foreseen refuseForWantOfVolumes() {
+        String typed = report.cluster();
+        String look = seenClusters.nearest(typed).stream().findFirst().orElse(typed);
+        List<String> words = look.isEmpty() ? List.of() : List.of("--cluster", look);
+        String others = seenClusters.all().isEmpty() ? "" : beside(seenClusters, typed);
+        String what = "looking for what to do: " + noVolume() + others;
+        String verify = commands.of(List.of("verify-quorum-volumes"), words);
+        Optional<String> same = seenClusters.nearly(typed).map(c -> commands.sameFor(typed, c));
+        return new Foreseen(Outcome.REFUSED, Reason.Code.NO_VOLUME, what, same.orElse(verify));
+    }
+
+    private String noVolume() {
+        String cluster = report.cluster();
+        String shown = cluster.isEmpty() ? "any kops cluster" : Characters.beside(cluster);
+        return "no etcd volume of " + shown + " in " + report.region();
+    }
+
+    /** Ends a message about an unknown name with the likely alternatives. */
+    private static String beside(Names known, String typed) {
+        return known.nearly(typed)
+                .map(name -> ". Did you mean " + name + "?")
+                .orElse("; the region shows " + known.nearestInWords(typed));
+    }
+
+    /** The typed command with the likely name. It omits --yes, so it shows its plan first. */
+    private Optional<String> meantInstead(Names known, String typed) {
+        Optional<String> likely = known.nearly(typed);
+        likely.ifPresent(name -> commands.invocation().replace(typed, name));
+        return likely.map(name -> commands.same(List.of()));
+    }
+
+    /** Corrects a name that differs only in case, also in the commands that are printed later. */
+    private String meant(String typed, Collection<String> known) {
+        String name = typed == null ? null : new Names(known).meant(typed);
+        if (name != null && !name.equals(typed)) {
+            commands.invocation().replace(typed, name);
+        }
+        return name;
+    }
+}

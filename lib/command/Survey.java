@@ -1,0 +1,170 @@
+package command;
+
+import aws.AwsFailure;
+import aws.Connection;
+import aws.KeyStates;
+
+import cluster.Clusters;
+import cluster.Deleted;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Findings;
+import cluster.Problem;
+import cluster.Problem.Severity;
+import cluster.ProblemCode;
+import cluster.QuorumJudgement;
+import cluster.Snapshot;
+
+import report.CommandWords;
+import report.Foreseen;
+import report.Outcome;
+import report.Report;
+
+import sets.DeletedData;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** Gathers the facts that need extra API calls, checks clusters, and reports the findings. */
+public record Survey(Scope scope, AwsSession session, CommandLines commands, Report report) {
+    /** EC2 rejects requests with more skew, so a later snapshot means the local clock is wrong. */
+    private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(5);
+
+    /**
+     * Adds impaired volumes and unusable KMS keys. A failed call only adds a note to the report.
+     * {@code impaired} is a supplier so that the caller can start that call early.
+     */
+    public Facts withTroubles(Facts facts, List<String> clusters, Supplier<List<String>> impaired) {
+        Clusters index = new Clusters(facts);
+        KeyStates keys = new KeyStates(session.connection());
+        Set<String> used = new TreeSet<>();
+        for (String cluster : clusters) {
+            index.volumes(cluster).forEach(volume -> used.add(volume.kmsKey()));
+        }
+        Supplier<Map<String, String>> unusable = Connection.beside(() -> keys.unusable(used));
+        Map<String, String> troubles = new HashMap<>();
+        try {
+            impaired.get().forEach(volume -> troubles.put(volume, "impaired"));
+        } catch (AwsFailure failure) {
+            untold("", failure.getMessage());
+        }
+        troubles.putAll(unusable.get());
+        keys.untold().forEach((key, code) -> untold(key, "asking KMS for " + key + ": " + code));
+        return facts.withTroubles(troubles);
+    }
+
+    /**
+     * Adds all nodes and snapshots of unhealthy clusters. Every command must see the same facts, or
+     * it could refuse a command that another one suggested. A cluster with only one etcd cluster is
+     * included, because only snapshots may be left of events.
+     */
+    public Facts withRecords(Facts facts, List<String> clusters) {
+        Clusters index = new Clusters(facts);
+        List<String> amiss = new ArrayList<>();
+        for (String cluster : clusters) {
+            List<EtcdCluster> judged =
+                    QuorumJudgement.judge(index, cluster, scope.generation(), Set.of());
+            if (judged.size() < 2 || !judged.stream().allMatch(etcd -> etcd.isAtHome(facts))) {
+                amiss.add(cluster);
+            }
+        }
+        return amiss.isEmpty() ? facts : session.queries().withAllOf(amiss, facts);
+    }
+
+    /** Fails if the local clock is behind, because the age of a snapshot set depends on it. */
+    public void checkClock(List<Snapshot> snapshots, Instant now) {
+        for (Snapshot snapshot : snapshots) {
+            if (snapshot.startAt().isAfter(now.plus(CLOCKS_DIFFER))) {
+                String what = "judging the age of " + snapshot.id() + ": it was begun at ";
+                what += snapshot.startAt() + ", and this machine says that it is " + now;
+                throw new Foreseen(Outcome.UNKNOWN, ProblemCode.CLOCK_BEHIND, what, "date --utc");
+            }
+        }
+    }
+
+    /** The keys that EC2 cannot use. Those of the cluster's volumes are already in the facts. */
+    public Map<String, String> unusableKeys(Collection<String> keys, Facts facts, String cluster) {
+        Set<String> unasked = new TreeSet<>(keys);
+        new Clusters(facts).volumes(cluster).forEach(v -> unasked.remove(v.kmsKey()));
+        Map<String, String> unusable = new KeyStates(session.connection()).unusable(unasked);
+        unusable.putAll(facts.troubles());
+        return unusable;
+    }
+
+    /** If a member has no volume, reports what the Recycle Bin can still recover. */
+    public void checkRecycleBin(Facts facts, String cluster) {
+        checkRecycleBin(
+                QuorumJudgement.judge(facts, cluster, scope.generation(), scope.etcds()), cluster);
+    }
+
+    public void checkRecycleBin(List<EtcdCluster> judged, String cluster) {
+        if (judged.stream()
+                .flatMap(e -> e.members().stream())
+                .noneMatch(m -> m.claims().isEmpty())) {
+            return;
+        }
+        try {
+            List<Deleted> bin = session.queries().recycled();
+            if (!bin.isEmpty()) {
+                DeletedData.of(cluster, judged, session.queries().snapshotsOfCluster(cluster), bin)
+                        .forEach(this::reportDeleted);
+            }
+        } catch (AwsFailure failure) {
+            note(ProblemCode.BIN_UNREAD, "", failure.getMessage());
+        }
+    }
+
+    private void reportDeleted(DeletedData data) {
+        String kind = data.isVolume() ? "volume" : "snapshot";
+        String restore = "aws ec2 restore-" + kind + "-from-recycle-bin --" + kind + "-id ";
+        String command = restore + CommandWords.quoted(data.id()) + commands.awsOptions();
+        String what = describe(data) + ". The Recycle Bin keeps it until " + data.until();
+        Severity severity = data.isRecorded() ? Severity.WARNING : Severity.NOTE;
+        String code = ProblemCode.IN_RECYCLE_BIN.word();
+        report.add(new Problem(code, severity, data.id(), what, command));
+        if (data.isVolume() && data.isRecorded()) {
+            report.next(command);
+        }
+    }
+
+    private static String describe(DeletedData data) {
+        if (!data.isVolume()) {
+            return "a snapshot of the cluster was deleted";
+        }
+        String of = data.etcd() + " " + data.member();
+        return data.isRecorded()
+                ? "the volume of " + of + " was deleted. It holds every write that this member had"
+                : "a volume of the zone of " + of + " was deleted. It may be this member's";
+    }
+
+    /** Notes that AWS did not return an optional detail. */
+    public void untold(String resource, String why) {
+        note(ProblemCode.UNTOLD, resource, why);
+    }
+
+    private void note(ProblemCode code, String resource, String summary) {
+        report.add(new Problem(code.word(), Severity.NOTE, resource, summary, code.remedy()));
+    }
+
+    /** Checks one cluster and reports the problems with its volumes. */
+    public List<EtcdCluster> judge(Facts facts, String cluster) {
+        return judge(new Clusters(facts), cluster);
+    }
+
+    /** Takes an index, so that a run over many clusters builds it only once. */
+    public List<EtcdCluster> judge(Clusters index, String cluster) {
+        List<EtcdCluster> judged =
+                QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
+        Findings.of(judged, scope.etcds(), index.facts()).forEach(report::add);
+        report.judged(judged);
+        return judged;
+    }
+}
