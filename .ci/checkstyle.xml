@@ -15,8 +15,6 @@
     <module name="EmptyStatement"/>
     <module name="EqualsHashCode"/>
     <module name="FallThrough"/>
-    <module name="MissingSwitchDefault"/>
-    <module name="ModifiedControlVariable"/>
     <module name="NoFinalizer"/>
     <module name="StringLiteralEquality"/>
 

@@ -155,6 +155,6 @@ class CommandLineTest {
         assertEquals("Error: describing volumes of eu-central-1: NoCredentials: no credentials anywhere the AWS SDK looks"
                 + "; to see the tool without AWS: " + CommandWords.quoted(JBANG)
                 + " game-day\nTry: aws configure sso\n",
-                ended.err().replaceAll("(?m)^(\\[jbang\\]|Still waiting for AWS).*\n", "")); // a busy machine is slow to start
+                ended.err().replaceAll("(?m)^\\[jbang\\].*\n", ""));
     }
 }

@@ -276,7 +276,7 @@ class UserErrorsTest {
         Processes.Ended ended = Processes.run(ROOT, env, words.toArray(String[]::new));
         // A busy machine may be slower than the time after which a command says what it waits for.
         return new Harness.Ran(ended.code(), ended.out(),
-                ended.err().replaceAll("(?m)^Still waiting for AWS: .*\n", ""));
+                ended.err());
     }
 
     @ParameterizedTest

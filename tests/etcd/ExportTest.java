@@ -111,7 +111,7 @@ class ExportTest {
         try (EtcdImages images = new EtcdImages(folder, etcd, "a", "b", "c")) {
             images.write("a", 230);
             Path c = images.image("c", "c");
-            Map<String, String> acked = images.writeAll("a", 100);
+            images.writeAll("a", 100);
             Path a = images.image("a", "a");
             images.image("b", "b");
             images.killAll();

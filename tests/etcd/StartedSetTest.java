@@ -141,7 +141,10 @@ class StartedSetTest {
             AtomicInteger looks = new AtomicInteger();
             Await.until(
                     "a database that knows it",
-                    () -> isNear(near[0] = images.image("a", "near-" + looks.getAndIncrement())));
+                    () -> {
+                        near[0] = images.image("a", "near-" + looks.getAndIncrement());
+                        return isNear(near[0]);
+                    });
             near[1] = images.image("b", "b-too");
             Harness.Ran refused = start(near).mustEnd("lost", 20);
             assertTrue(refused.shown().contains("could reach the cluster itself"), refused.shown());

@@ -13,7 +13,7 @@ final class PeopleDeeds {
     static String deleteTag(Life life, Random dice) {
         String key = key(dice);
         List<Volume> volumes = MachineDeeds.some(life.etcdVolumes(), dice);
-        volumes.removeIf(volume -> volume.tags.keySet().removeIf(k -> k.startsWith(key)) == false);
+        volumes.removeIf(volume -> !volume.tags.keySet().removeIf(k -> k.startsWith(key)));
         return volumes.isEmpty() ? "" : key + " is deleted from " + life.called(volumes);
     }
 

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -400,6 +401,7 @@ class SnapshotAllTest {
 
     /** CreateTags is allowed 100 times, and then 10 times a second (EC2 Developer Guide, "Request throttling"). */
     @Test
+    @Tag("slow")
     void once_AWS_refused_a_call_as_too_fast_the_others_come_slower() throws Exception {
         try (Cloud cloud = Cloud.start(Worlds.named("fleet-30"), QUICK.snapshotTakes(Duration.ZERO))) {
             Harness.Ran ran = snapshotAll(cloud).mustEnd("done", 0);

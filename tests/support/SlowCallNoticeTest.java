@@ -14,8 +14,8 @@ import java.util.Map;
 class SlowCallNoticeTest {
     private static final String COMMAND =
             "printf '%s\\n"
-                + "' first 'Still waiting for AWS: describing volumes' 'Still waiting for snap-1'"
-                + " >&2";
+                    + "' first 'Still waiting for AWS: describing volumes' 'Still waiting for snap-1'"
+                    + " >&2";
 
     @TempDir Path folder;
 
