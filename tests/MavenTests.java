@@ -129,7 +129,7 @@ public final class MavenTests {
         // Tests see the same environment here as under plain Maven or an IDE.
         builder.environment().keySet().removeAll(List.of("ETCD_OPS_LAUNCHER", "JBANG_LAUNCH_CMD"));
         // The optimizing compiler costs more than it saves in a short build.
-        builder.environment().putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
+        builder.environment().putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         Process maven = builder.redirectErrorStream(true).start();
         Runtime.getRuntime().addShutdownHook(new Thread(maven::destroy));
         int failedBefore = failed;

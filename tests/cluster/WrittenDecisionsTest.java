@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.Arguments;
 import practice.World;
@@ -55,6 +56,7 @@ class WrittenDecisionsTest {
     }
 
     @Test
+    @Tag("ci")
     void of_every_restore_that_was_interrupted() throws IOException {
         mustBeWritten("interrupted.txt", interrupted());
     }

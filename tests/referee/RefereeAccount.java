@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
-import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.profiles.ProfileFile;
 
@@ -41,7 +42,18 @@ final class RefereeAccount {
             }
         }
         return new RefereeEndpoint(service -> URI.create("https://" + service + "." + region + ".amazonaws.com"), region,
-                AwsCredentialsProviderChain.of(EnvironmentVariableCredentialsProvider.create(),
-                        ProfileCredentialsProvider.builder().profileFile(profiles.build()).build()).resolveCredentials());
+                credentials(environment, profiles.build()));
+    }
+
+    /** The SDK's own providers do not see the AWS variables in a test run: see {@code support.Hermetic}. */
+    private static AwsCredentials credentials(Map<String, String> environment, ProfileFile profiles) {
+        String key = environment.get("AWS_ACCESS_KEY_ID");
+        if (key == null) {
+            return ProfileCredentialsProvider.builder().profileFile(profiles)
+                    .profileName(environment.getOrDefault("AWS_PROFILE", "default")).build().resolveCredentials();
+        }
+        String secret = environment.get("AWS_SECRET_ACCESS_KEY");
+        String token = environment.get("AWS_SESSION_TOKEN");
+        return token == null ? AwsBasicCredentials.create(key, secret) : AwsSessionCredentials.create(key, secret, token);
     }
 }

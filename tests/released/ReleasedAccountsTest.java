@@ -7,6 +7,7 @@ import cluster.EtcdCluster;
 import cluster.Ledger;
 import cluster.QuorumJudgement;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** What released versions left behind is read and rolled back by the commands of today. */
+@Tag("ci")
 class ReleasedAccountsTest {
     private static final String C = Worlds.CLUSTER;
 

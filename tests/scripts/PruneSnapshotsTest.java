@@ -163,6 +163,7 @@ class PruneSnapshotsTest {
 
     @ParameterizedTest
     @MethodSource("rows")
+    @Tag("ci")
     void a_row(Row row) {
         try (Cloud cloud = Cloud.start(row.world, RestoreFixture.quick())) {
             Set<String> before = left(cloud);
@@ -406,6 +407,7 @@ class PruneSnapshotsTest {
     /** A set that is begun is finished. What happens before the second one is looked at must save it. */
     @ParameterizedTest
     @EnumSource(Act.class)
+    @Tag("ci")
     void what_others_do_meanwhile_stops_the_deletion(Act act) throws Exception {
         List<Callable<String>> runs = new ArrayList<>();
         int calls = calls();

@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -27,6 +28,7 @@ import support.RestoreFixture;
 import support.TruthTable;
 
 /** A restore or rollback that would lose acknowledged writes, or a volume, is refused with 20 and changes nothing. */
+@Tag("ci")
 public class RestoreGuardsTest {
     private static final String C = RestoreFixture.C;
     public static final String CONSOLE = Worlds.id("snap", "console");

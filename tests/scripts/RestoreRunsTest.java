@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import support.RestoreFixture;
 import support.TruthTable;
 
 /** Restores that follow each other, restores of several clusters, and restores whose tags kops update cluster removed. */
+@Tag("ci")
 class RestoreRunsTest {
     private static final String C = RestoreFixture.C;
     private static final List<String> EVENTS_AND_MAIN_A = List.of("events/a", "events/b", "events/c", "main/a");

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -25,6 +26,7 @@ import support.RestoreFixture;
 import support.TruthTable;
 
 /** When quorum is lost, sound volumes that are left stay as they are, since only they can hold the newest writes. */
+@Tag("ci")
 class RestoreSurvivorsTest {
     private static final String C = RestoreFixture.C;
     private static final String MAIN_A = TruthTable.vol("main", "a");

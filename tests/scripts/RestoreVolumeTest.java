@@ -501,6 +501,7 @@ class RestoreVolumeTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("ci")
     void after_ctrl_c_the_report_is_what_was_done_and_no_old_volume_was_touched() throws Exception {
         try (RestoreFixture account = whereVolumesTakeAnHour()) {
             Harness.Ran ran = interrupted(account).mustEnd("interrupted", 130);
@@ -510,6 +511,7 @@ class RestoreVolumeTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("ci")
     void after_ctrl_c_the_same_command_finishes_with_the_volumes_that_were_made() throws Exception {
         try (RestoreFixture account = whereVolumesTakeAnHour()) {
             interrupted(account);

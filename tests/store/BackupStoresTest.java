@@ -14,6 +14,7 @@ import java.util.stream.StreamSupport;
 
 import store.BackupStore.Marker;
 import store.BackupStores.ClusterSpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -199,6 +200,7 @@ class BackupStoresTest {
     }
 
     @Test
+    @Tag("slow")
     void moto_answers_like_the_practice_cloud() throws Exception {
         try (Moto moto = Moto.start()) {
             moto.fill(THREE);

@@ -3,6 +3,8 @@ package support;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
+import software.amazon.awssdk.utils.internal.SystemSettingUtilsTestBackdoor;
+
 import java.util.Map;
 
 /**
@@ -19,8 +21,13 @@ public final class Hermetic implements LauncherSessionListener {
         isolateThisJvm();
     }
 
-    /** The SDK prefers system properties to environment variables and to profile files. */
+    /** A JVM cannot change its own environment, so the SDK's test hook hides the variables. */
     public static void isolateThisJvm() {
+        for (String name : System.getenv().keySet()) {
+            if (name.startsWith("AWS_")) {
+                SystemSettingUtilsTestBackdoor.addEnvironmentVariableOverride(name, null);
+            }
+        }
         System.setProperty("aws.accessKeyId", "test");
         System.setProperty("aws.secretAccessKey", "test");
         System.setProperty("aws.region", "eu-central-1");
