@@ -66,8 +66,10 @@ write_fat_jar() { # into $new/jar. JBang fetches one file for an alias, so this 
 
 add_alias() { # name, description. What rehearses an incident needs a clone.
     case $1 in practice-cloud | game-day | completion | test) return 0 ;; esac
+    # shellcheck disable=SC2034 # The file start reads it, and sets the options.
+    command=$1
     # shellcheck source=/dev/null
-    command=$1 && . "$build/start"
+    . "$build/start"
     # shellcheck disable=SC2086 # several words
     options=$(printf '"%s", ' $options)
     printf '%s\n    "%s": {\n      "script-ref": "etcd-ops.jar",\n      "arguments": ["%s"],\n' "$comma" "$1" "$1"

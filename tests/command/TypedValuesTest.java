@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -222,6 +223,7 @@ class TypedValuesTest {
 
     @ParameterizedTest
     @FieldSource("ROWS")
+    @Tag("ci")
     void a_value_is_what_it_means(Row row) {
         for (String option : row.options) {
             List<Object> commands = taking(option);

@@ -199,9 +199,11 @@ public class RepositoryTest {
         for (Path script : scripts()) {
             Set<Path> sources = new TreeSet<>();
             addWithSources(script, sources);
-            String imports = sources.stream().map(RepositoryTest::read).collect(Collectors.joining());
+            List<String> imports = sources.stream().flatMap(file -> read(file).lines())
+                    .filter(line -> line.startsWith("import ")).map(line -> line.replace(" static ", " ")).distinct().toList();
             for (String folder : packages()) {
-                boolean isImported = Pattern.compile("(?m)^import (static )?" + nameOf(folder) + "\\.").matcher(imports).find();
+                String prefix = "import " + nameOf(folder) + ".";
+                boolean isImported = imports.stream().anyMatch(line -> line.startsWith(prefix));
                 assertTrue(!isImported || sources.contains(ROOT.resolve(folder + "/package-info.java")), script + " must name " + folder);
             }
         }

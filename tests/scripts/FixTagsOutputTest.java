@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,6 +124,7 @@ class FixTagsOutputTest {
     }
 
     @Test
+    @Tag("ci")
     void the_printed_lines_of_the_AWS_CLI_put_every_tag_back() throws Exception {
         assumeTrue(Stream.of(System.getenv("PATH").split(File.pathSeparator)).anyMatch(f -> new File(f, "aws").canExecute()),
                 "aws is not installed: pip install awscli");
