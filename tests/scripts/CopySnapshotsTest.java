@@ -121,7 +121,7 @@ class CopySnapshotsTest {
                     "AWS_ENDPOINT_URL", cloud.endpoint().toString(), "AWS_REGION", "eu-central-1",
                     "KOPS_CLUSTER_NAME", C);
             String java = "'" + String.join("' '", SharedClasses.java()) + "' ";
-            String copy = java + "CopySnapshots --to-region " + THERE + " --to-profile backups --yes --set s1";
+            String copy = java + "scripts.CopySnapshots --to-region " + THERE + " --to-profile backups --yes --set s1";
             Processes.Ended refused = Processes.run(folder, env, "bash", "-c", copy);
             assertEquals(20, refused.code(), refused.err());
             assertTrue(refused.err().contains("NOT_SHARED"), refused.err());

@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import node.Ports;
 import practice.World;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -48,11 +49,13 @@ public final class Moto implements AutoCloseable {
         boolean installed = Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(folder -> new File(folder, "moto_server").canExecute());
         assumeTrue(installed, "moto_server is not installed: pip install 'moto[ec2,s3,server]'");
-        // With port 0, moto binds a free port itself and logs it, so no other process can take the port first.
+        // Port 0 does not work: moto's Step Functions call its Lambda at the configured port.
+        String port = Integer.toString(Ports.reserve());
         Path log = Files.createTempFile("moto", ".log");
         try {
-            ProcessBuilder builder = new ProcessBuilder("moto_server", "-H", "127.0.0.1", "-p", "0")
+            ProcessBuilder builder = new ProcessBuilder("moto_server", "-H", "127.0.0.1", "-p", port)
                     .redirectErrorStream(true).redirectOutput(log.toFile());
+            Hermetic.isolate(builder.environment());
             builder.environment().put("MOTO_EC2_LOAD_DEFAULT_AMIS", "false");
             Process server = builder.start();
             for (int attempt = 0; attempt < 300 && server.isAlive(); attempt++) {
@@ -63,7 +66,7 @@ public final class Moto implements AutoCloseable {
                 server.waitFor(100, TimeUnit.MILLISECONDS);
             }
             server.destroyForcibly();
-            throw new IOException("moto_server did not report a port:\n" + Files.readString(log, StandardCharsets.ISO_8859_1));
+            throw new IOException("moto_server did not start:\n" + Files.readString(log, StandardCharsets.ISO_8859_1));
         } finally {
             Files.delete(log); // moto keeps writing to its open descriptor
         }
