@@ -79,7 +79,7 @@ public final class LambdaRuntime implements AutoCloseable {
         return answer;
     }
 
-    String log() throws IOException {
+    public String log() throws IOException {
         return Files.readString(log);
     }
 
