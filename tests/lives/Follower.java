@@ -112,10 +112,11 @@ final class Follower {
     }
 
     /** What the snapshots of a set hold is first seen by the command that is to restore it. */
-    private static boolean isRefusedForeseeably(String line, Answer answer) {
+    private boolean isRefusedForeseeably(String line, Answer answer) {
         boolean isRefused = !answer.refusal().isEmpty() && !answer.refusal().equals("killed");
         boolean isByData = line.contains("--set") && !Collections.disjoint(answer.said(), OF_DATA);
-        return isRefused && !isByData;
+        boolean hasLostAccess = account.isReadDenied && life.reads == Reads.SOMETIMES_DENIED;
+        return isRefused && !isByData && !hasLostAccess;
     }
 
     /** A line may be needed once more where volumes have changed since. */
@@ -169,6 +170,7 @@ final class Follower {
         if (line.equals(Commands.VERIFY)) {
             life.beforeLook.accept(account);
         }
+        life.signIn();
         boolean isVerify = line.startsWith(Commands.VERIFY);
         Answer answer = Commands.run(account, line, isVerify ? Commands.ALL : changes);
         if (!isVerify) {
@@ -176,6 +178,9 @@ final class Follower {
         }
         said.addAll(answer.said());
         String told = isVerify ? answer.verdicts().toString() : answer.refusal();
+        if (account.isReadDenied && line.contains("--inspect")) {
+            told += " (reading is denied)";
+        }
         life.story.add("> " + line.replace(" --cluster " + Account.CLUSTER, "") + " " + told);
         return answer;
     }

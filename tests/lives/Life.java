@@ -26,10 +26,14 @@ final class Life {
     /** Gets the account before each look that reads no data. */
     final Consumer<Account> beforeLook;
 
+    final Reads reads;
+    private final Random denials;
     private int sets;
 
     private Life(Plot plot, Consumer<Account> beforeLook) {
         this.beforeLook = beforeLook;
+        reads = plot.reads();
+        denials = new Random(plot.events().stream().mapToLong(Event::seed).sum());
         account = new Account(plot.members());
         story.add(
                 "a cluster of " + account.members() + (plot.isTerraform() ? " of Terraform" : ""));
@@ -98,6 +102,11 @@ final class Life {
             case 2 -> Duration.ofHours(1 + dice.nextInt(48));
             default -> Duration.ofDays(3 + dice.nextInt(60));
         };
+    }
+
+    /** Decides whether the next command may read snapshots. */
+    void signIn() {
+        account.isReadDenied = reads.deniesNextCommand(denials);
     }
 
     String newSet() {

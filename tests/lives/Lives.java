@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
 /** Many lives, and how often each ended in which way. */
@@ -13,13 +14,21 @@ public final class Lives {
 
     private int warned;
 
-    private Lives() {}
+    private final LongFunction<Plot> plots;
+
+    private Lives(LongFunction<Plot> plots) {
+        this.plots = plots;
+    }
 
     /**
      * @param first the seed of the first life; the others follow it
      */
     public static Lives from(long first, int count) {
-        Lives lives = new Lives();
+        return from(first, count, Plot::of);
+    }
+
+    static Lives from(long first, int count, LongFunction<Plot> plots) {
+        Lives lives = new Lives(plots);
         LongStream.range(first, first + count).parallel().forEach(lives::live);
         return lives;
     }
@@ -27,7 +36,7 @@ public final class Lives {
     private void live(long seed) {
         Life life;
         try {
-            life = Life.of(Plot.of(seed));
+            life = Life.of(plots.apply(seed));
         } catch (RuntimeException bug) {
             throw new IllegalStateException("life " + seed, bug);
         }
@@ -45,6 +54,27 @@ public final class Lives {
         return stories;
     }
 
+    /**
+     * The faults that must never occur: two volumes for one member, a stopped quorum, and a loss
+     * without a warning that needs at most two mishaps.
+     */
+    List<String> unacceptable() {
+        List<String> stories = new ArrayList<>();
+        wrong.forEach(
+                (kind, seeds) ->
+                        seeds.stream()
+                                .filter(seed -> isUnacceptable(kind, seed))
+                                .forEach(seed -> stories.add(story(kind, List.of(seed)))));
+        return stories;
+    }
+
+    private boolean isUnacceptable(String kind, long seed) {
+        if (kind.startsWith("lost: ")) {
+            return plots.apply(seed).smallest(life -> life.isOf(kind)).mishaps() <= 2;
+        }
+        return kind.startsWith("worse: ") || kind.contains("two volumes match one member");
+    }
+
     /** The smallest story of each end. */
     public List<String> stories() {
         List<String> stories = new ArrayList<>();
@@ -57,9 +87,9 @@ public final class Lives {
         return warned;
     }
 
-    private static String story(String kind, List<Long> seeds) {
+    private String story(String kind, List<Long> seeds) {
         long seed = seeds.stream().min(Long::compare).orElseThrow();
-        Life life = Life.of(Plot.of(seed).smallest(small -> small.isOf(kind)));
+        Life life = Life.of(plots.apply(seed).smallest(small -> small.isOf(kind)));
         return kind
                 + " ("
                 + seeds.size()

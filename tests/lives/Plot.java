@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * @param size an index of {@link #SIZES}
  * @param isFollowed whether somebody pastes the next lines in the end
  */
-record Plot(int size, boolean isTerraform, List<Event> events, boolean isFollowed) {
+record Plot(int size, boolean isTerraform, List<Event> events, boolean isFollowed, Reads reads) {
     /** Each member with the letter of its zone, the smallest cluster first. */
     private static final List<String> SIZES =
             List.of(
@@ -37,11 +37,19 @@ record Plot(int size, boolean isTerraform, List<Event> events, boolean isFollowe
         for (int n = 1 + dice.nextInt(MOST_EVENTS); n > 0; n--) {
             events.add(Vocabulary.draw(dice));
         }
-        return new Plot(size, isTerraform, List.copyOf(events), true);
+        return new Plot(size, isTerraform, List.copyOf(events), true, Reads.ALLOWED);
     }
 
     Plot unfollowed() {
-        return new Plot(size, isTerraform, events, false);
+        return new Plot(size, isTerraform, events, false, reads);
+    }
+
+    Plot with(Reads other) {
+        return new Plot(size, isTerraform, events, isFollowed, other);
+    }
+
+    long mishaps() {
+        return events.stream().filter(Vocabulary::isMishap).count();
     }
 
     Map<String, String> members() {
@@ -58,13 +66,13 @@ record Plot(int size, boolean isTerraform, List<Event> events, boolean isFollowe
         for (int n = 0; n < events.size(); n++) {
             List<Event> fewer = new ArrayList<>(events);
             fewer.remove(n);
-            smaller.add(new Plot(size, isTerraform, fewer, isFollowed));
+            smaller.add(new Plot(size, isTerraform, fewer, isFollowed, reads));
         }
         if (isTerraform) {
-            smaller.add(new Plot(size, false, events, isFollowed));
+            smaller.add(new Plot(size, false, events, isFollowed, reads));
         }
         for (int less = 0; less < size; less++) {
-            smaller.add(new Plot(less, isTerraform, events, isFollowed));
+            smaller.add(new Plot(less, isTerraform, events, isFollowed, reads));
         }
         return smaller;
     }

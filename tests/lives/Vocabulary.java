@@ -5,11 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
 /** All that may happen to a cluster, and how often. */
 final class Vocabulary {
     private static final Map<String, Deed> DEEDS = new LinkedHashMap<>();
     private static final List<String> DRAWN = new ArrayList<>();
+
+    private static final Set<String> ROUTINE =
+            Set.of("snapshot-all", "follow", "snapshots of another tool", "all runs again");
 
     static {
         add(5, "snapshot-all", OurDeeds::snapshotAll);
@@ -65,6 +69,10 @@ final class Vocabulary {
 
     static Event draw(Random dice) {
         return new Event(DRAWN.get(dice.nextInt(DRAWN.size())), dice.nextLong());
+    }
+
+    static boolean isMishap(Event event) {
+        return !ROUTINE.contains(event.word());
     }
 
     static Deed deed(Event event) {
