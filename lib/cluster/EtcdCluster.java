@@ -217,23 +217,21 @@ public record EtcdCluster(
     }
 
     /**
-     * Whether a running node holds the volume beside a quorum of other members. That quorum fills
-     * it, if it is blank or has only missed some writes.
+     * Whether a running node holds a volume of the member alongside a quorum of the others. That
+     * quorum fills the volume, if it is blank or has only missed some writes.
      */
-    public boolean isFilled(Claim claim, Facts facts) {
-        boolean isHeld = facts.runningHolderOf(claim.volume()).isPresent();
-        return isHeld && isBesideQuorum(claim, facts) && !cannotJoin(claim, facts);
-    }
-
-    /** Whether the volume has data of its member that the others have left behind for good. */
-    public boolean cannotJoin(Claim claim, Facts facts) {
-        Volume volume = claim.volume();
-        Optional<String> member = facts.memberByData(volume).map(Membership::member);
-        boolean isItsOwn = member.isPresent() && member.equals(Membership.claimed(volume, etcd));
-        if (isItsOwn && claim.has(Reason.Code.DATA_UNFIT)) {
-            return facts.contents().get(volume.id()).isCurrent();
+    public boolean isFilled(String member, Facts facts) {
+        for (Claim claim : claimsNotRetired()) {
+            boolean isHeld = facts.runningHolderOf(claim.volume()).isPresent();
+            boolean canJoin =
+                    !claim.has(Reason.Code.DATA_UNFIT)
+                            && !claim.has(Reason.Code.BEHIND_QUORUM)
+                            && !claim.has(Reason.Code.FOREIGN_ATTACHMENT);
+            if (claim.member().equals(member) && isHeld && canJoin && !claim.isUntold()) {
+                return isBesideQuorum(claim, facts);
+            }
         }
-        return claim.has(Reason.Code.BEHIND_QUORUM);
+        return false;
     }
 
     /** Whether the other members run, and are a quorum. */

@@ -42,6 +42,7 @@ public final class Ledger {
     private final Map<String, Members> members = new HashMap<>();
     private final Map<String, List<Volume>> tagged = new HashMap<>();
     private Optional<Restores> restores = Optional.empty();
+    private Optional<Holdings> holdings = Optional.empty();
 
     /**
      * @param asked the generation whose readers must be satisfied; empty: the newest that shows
@@ -96,6 +97,14 @@ public final class Ledger {
     /** The etcd volumes that name the cluster or are at home there, in the order of their ids. */
     List<Volume> volumes() {
         return volumes;
+    }
+
+    /** How the data on the volumes compares. */
+    public Holdings holdings() {
+        if (holdings.isEmpty()) {
+            holdings = Optional.of(new Holdings(this));
+        }
+        return holdings.get();
     }
 
     /** What restores did to the volumes. */
@@ -169,7 +178,7 @@ public final class Ledger {
             boolean isCopy =
                     source != null
                             && !isHeldByNode(volume)
-                            && (isHeldByNode(source) || facts.isOlderCopy(volume, source));
+                            && (isHeldByNode(source) || holdings().isOlderCopy(volume, source));
             if (source != null && !isCopy && !mayBeBlank(volume, source)) {
                 unclaimed.remove(member.get());
             }
@@ -189,7 +198,7 @@ public final class Ledger {
             if (OwnTags.isMadeEmpty(volume) && other.attachedTo().isEmpty()) {
                 continue; // it was made since that one cannot join any more
             }
-            if (!mayHaveData(volume) || isOfRemoved(volume) || facts.isOlderCopy(volume, other)) {
+            if (!mayHaveData(volume) || holdings().isOlderCopy(volume, other)) {
                 return true;
             }
         }
@@ -197,36 +206,19 @@ public final class Ledger {
     }
 
     /**
-     * Whether a machine that is no node holds a blank volume, that of a removed member, or a copy
-     * or a former volume of what a node runs. It needs no tags there.
+     * Whether a machine that is no node holds a blank or spare volume, or a copy of one that a node
+     * runs. It needs no tags there.
      */
     public boolean isOnlyLookedInto(Volume volume) {
         if (facts.holderOf(volume).isEmpty() || nodes.holds(volume)) {
             return false;
         }
-        if (facts.isKnown(volume, Content.Kind.BLANK) || facts.isRemoved(volume)) {
+        if (facts.isKnown(volume, Content.Kind.BLANK) || holdings().isSpare(volume)) {
             return true;
         }
-        for (Volume other : volumes) {
-            boolean isOlder =
-                    facts.copiedAt(volume, other).isPresent()
-                            || facts.isSuperseded(volume, other)
-                            || facts.isBehind(volume, other);
-            if (isOlder && isHeldByNode(other)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether its data is of a member that the etcd cluster no longer has, whatever tags say. */
-    private boolean isOfRemoved(Volume volume) {
-        Optional<Membership> read = facts.memberByData(volume);
-        if (read.isEmpty()) {
-            return false;
-        }
-        Members now = members(read.get().etcd());
-        return now.areProven() && !now.names().contains(read.get().member());
+        return volumes.stream()
+                .anyMatch(
+                        other -> isHeldByNode(other) && facts.copiedAt(volume, other).isPresent());
     }
 
     /**
@@ -348,20 +340,9 @@ public final class Ledger {
 
     /** Whether a member may need what it holds. EC2 cannot bring a volume in error back. */
     private boolean mayHaveData(Volume volume) {
-        for (Volume other : volumes) {
-            if (facts.isSuperseded(volume, other)
-                    && (isHeldByNode(other) || !isHeldByNode(volume))) {
-                return false;
-            }
-            boolean isTakenSince =
-                    isHeldByNode(other)
-                            && other.attachedTo().equals(volume.attachedTo())
-                            && other.isAttachedAfter(volume);
-            if (isTakenSince && facts.hasNewerLog(other, volume)) {
-                return false;
-            }
-        }
-        return !volume.isInError() && !facts.isKnown(volume, Content.Kind.BLANK);
+        return !volume.isInError()
+                && !facts.isKnown(volume, Content.Kind.BLANK)
+                && holdings().of(volume) != Holdings.Standing.OUTDATED;
     }
 
     /** Whether a member has no volume, or one that kops may have made in the place of this one. */
@@ -397,7 +378,7 @@ public final class Ledger {
             boolean isOlder =
                     !volume.createdAt().isAfter(untagged.createdAt())
                             && !volume.isAttachedAfter(untagged);
-            if (isOnSameNode && isOlder && !facts.isOlderCopy(volume, untagged)) {
+            if (isOnSameNode && isOlder && !holdings().isOlderCopy(volume, untagged)) {
                 return true;
             }
         }

@@ -149,7 +149,9 @@ final class MemberProof {
         Set<List<String>> all = new HashSet<>();
         for (Volume volume : ledger.volumes()) {
             Content read = facts.contents().get(volume.id());
-            if (isOfEtcd(volume) && !read.members().isEmpty() && !facts.isRemoved(volume)) {
+            if (isOfEtcd(volume)
+                    && !read.members().isEmpty()
+                    && !ledger.holdings().isRemoved(volume)) {
                 all.add(read.members());
                 if (ledger.isHeldByNode(volume)) {
                     held.add(read.members());

@@ -34,8 +34,10 @@ final class NewerData {
             etcd.claimsNotRetired().forEach(found::onOtherMembers);
             found.onVolumesOfNodes(judged);
         }
-        etcd.claimsNotRetired().forEach(found::inOtherCluster);
         if (!etcd.isAtHome(facts)) {
+            if (!facts.contents().isEmpty()) {
+                found.onRivals();
+            }
             found.onBothSidesOfRestore();
         }
         return found.warnings;
@@ -148,26 +150,17 @@ final class NewerData {
         return isNear && copiedAt.orElse(ofMember.createdAt()).isBefore(other.createdAt());
     }
 
-    /**
-     * More volumes may be left from before a restore from S3 than of the cluster since. And nodes
-     * may have gone back to the former cluster.
-     */
-    private void inOtherCluster(Claim unfit) {
-        Volume volume = unfit.volume();
-        if (!unfit.has(Reason.Code.DATA_UNFIT) || !volume.snapshot().isEmpty()) {
-            return;
-        }
-        for (Claim claim : etcd.claimsNotRetired()) {
-            Volume other = claim.volume();
-            boolean mayBeNewer =
-                    other.createdAt().isBefore(volume.createdAt())
-                            || volume.attachedTo().isPresent();
-            if (facts.isKnown(other, Content.Kind.SOUND)
-                    && mayBeNewer
-                    && !facts.areOfOneCluster(volume, other)) {
-                warn(volume.id(), "the volume has data of another etcd cluster", claim);
-                return;
-            }
+    /** A quorum that forms on one side of a conflict loses the writes of the other side. */
+    private void onRivals() {
+        Holdings holdings = Ledger.of(facts, etcd.cluster()).holdings();
+        List<Claim> rivals = new ArrayList<>(etcd.claimsNotRetired());
+        rivals.removeIf(claim -> holdings.of(claim.volume()) != Holdings.Standing.RIVAL);
+        for (Claim rival : rivals) {
+            String because = "the volume's data cannot be compared";
+            rivals.stream()
+                    .filter(other -> other != rival)
+                    .findFirst()
+                    .ifPresent(other -> warn(rival.volume().id(), because, other));
         }
     }
 

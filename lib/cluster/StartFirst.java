@@ -56,29 +56,11 @@ final class StartFirst {
         return starts.subList(0, etcd.quorum()).stream().map(Start::member).sorted().toList();
     }
 
-    /** Whether the logs were just read, and too few of them are behind to elect a leader. */
     private boolean doesEveryQuorumHaveAll() {
-        List<Content> logs = new ArrayList<>();
-        for (Member member : etcd.members()) {
-            for (EtcdCluster.Claim claim : member.claims()) {
-                if (!claim.volume().isInError()) {
-                    logs.add(facts.contents().get(claim.volume().id()));
-                }
-            }
-        }
-        int behind = 0;
-        for (Content log : logs) {
-            if (log == null
-                    || log.kind() != Content.Kind.SOUND
-                    || log.index() == 0
-                    || !log.isCurrent()) {
-                return false;
-            }
-            if (logs.stream().anyMatch(other -> other != null && other.isNewerThan(log))) {
-                behind++;
-            }
-        }
-        return behind < etcd.quorum();
+        List<Volume> voters = new ArrayList<>();
+        etcd.members().forEach(m -> m.claims().forEach(claim -> voters.add(claim.volume())));
+        voters.removeIf(Volume::isInError);
+        return Holdings.doesEveryQuorumHaveAll(facts, voters, etcd.quorum());
     }
 
     private Optional<Instant> newestSnapshot() {

@@ -36,7 +36,9 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
             List<String> store,
             List<PlannedChange> done,
             Function<SnapshotSet, SetProof> known) {
-        boolean inspects = commands.invocation().given().containsKey("--inspect");
+        // A failed read resets the option.
+        boolean inspects =
+                commands.invocation().given().containsKey("--inspect") || !facts.unread().isEmpty();
         Instant now = time.instant();
         Account account =
                 new Account(

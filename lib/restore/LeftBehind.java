@@ -4,6 +4,7 @@ import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.Ledger;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Snapshot;
@@ -31,6 +32,7 @@ import java.util.TreeMap;
  */
 final class LeftBehind {
 
+    private final Ledger ledger;
     private final Facts facts;
     private final EtcdCluster etcd;
     private final SnapshotSet set;
@@ -41,8 +43,9 @@ final class LeftBehind {
     /** Up to when the set has the writes for certain. */
     private Instant until = Instant.MIN;
 
-    LeftBehind(Facts facts, EtcdCluster etcd, SnapshotSet set) {
-        this.facts = facts;
+    LeftBehind(Ledger ledger, EtcdCluster etcd, SnapshotSet set) {
+        this.ledger = ledger;
+        this.facts = ledger.facts();
         this.etcd = etcd;
         this.set = set;
         etcd.claims().forEach(claim -> family.add(claim.volume().id()));
@@ -137,7 +140,7 @@ final class LeftBehind {
                         .flatMap(member -> member.claims().stream())
                         .anyMatch(claim -> claim.volume().id().equals(volume.id()));
         return isOfEtcd
-                && (!isClaimed || facts.isRemoved(volume))
+                && (!isClaimed || ledger.holdings().isRemoved(volume))
                 && volume.isReadable()
                 && !facts.isKnown(volume, Content.Kind.BLANK);
     }

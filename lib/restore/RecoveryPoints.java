@@ -5,6 +5,7 @@ import cluster.OwnTags;
 import cluster.Restores;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Volume;
 
 import restore.RestorePlan.Old;
 import restore.RestoreRequest.GuardOverride;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Computes the recovery point and the data loss of a proposed restore. */
 public final class RecoveryPoints {
@@ -46,6 +48,26 @@ public final class RecoveryPoints {
         return proposal.restore().get().plans().stream()
                 .map(plan -> new RecoveryPoints(plan, proposal.facts()).point())
                 .toList();
+    }
+
+    /**
+     * Whether a restore that is done has set the revision back, because no volume survived.
+     *
+     * @param volumes those of the members
+     * @param isRecent whether a volume was created during this incident
+     */
+    public static boolean wentBack(List<Volume> volumes, Predicate<Volume> isRecent) {
+        Optional<Instant> begun =
+                volumes.stream()
+                        .filter(volume -> isRecent.test(volume) && !volume.snapshot().isEmpty())
+                        .map(Volume::createdAt)
+                        .min(Comparator.naturalOrder());
+        return begun.isPresent() && volumes.stream().noneMatch(v -> survived(v, begun.get()));
+    }
+
+    /** A volume that was created after the restore began got its data from the restored quorum. */
+    private static boolean survived(Volume volume, Instant begun) {
+        return volume.createdAt().isBefore(begun);
     }
 
     private RecoveryPoint point() {
@@ -92,7 +114,6 @@ public final class RecoveryPoints {
         return Optional.of(new Source(name, request.isOfSet(), elected.startAt(), mayBeOlder));
     }
 
-    /** A volume that was created after the restore began got its data from the restored quorum. */
     private List<String> survivors() {
         Instant begun = plan.begunAt().orElse(Instant.MAX);
         Set<String> members = new TreeSet<>();
@@ -100,7 +121,7 @@ public final class RecoveryPoints {
                 .kept()
                 .forEach(
                         (member, volume) -> {
-                            if (volume.createdAt().isBefore(begun)) {
+                            if (survived(volume, begun)) {
                                 members.add(member);
                             }
                         });

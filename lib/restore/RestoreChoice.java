@@ -148,7 +148,7 @@ final class RestoreChoice {
         for (SnapshotSet set : sets) {
             if (set.set().equals(name) && lost().contains(set.etcd())) {
                 givenUp.addAll(
-                        new LeftBehind(ledger.facts(), of(set.etcd()).orElseThrow(), set)
+                        new LeftBehind(ledger, of(set.etcd()).orElseThrow(), set)
                                 .warnings(twins(set)));
             }
         }

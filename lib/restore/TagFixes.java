@@ -226,9 +226,8 @@ public final class TagFixes {
             return; // it was retired, and nobody misses it
         }
         Finding finding = evidence(volume);
-        boolean isOffered =
-                byHand.isPresent()
-                        || Clusters.isUntagged(volume) && !isReplaced(finding.membership());
+        boolean isReplaced = finding.membership().filter(this::isReplaced).isPresent();
+        boolean isOffered = byHand.isPresent() || Clusters.isUntagged(volume) && !isReplaced;
         if (!isOffered && isSpare(volume, finding.membership())) {
             return;
         }
@@ -340,16 +339,9 @@ public final class TagFixes {
     }
 
     /** Whether the member runs on another volume, which a quorum fills. */
-    private boolean isReplaced(Optional<Membership> of) {
-        for (EtcdCluster etcd : before) {
-            for (Claim claim : etcd.claims()) {
-                Membership claimed = new Membership(etcd.etcd(), claim.member());
-                if (of.equals(Optional.of(claimed)) && etcd.isFilled(claim, facts)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+    private boolean isReplaced(Membership of) {
+        return before.stream()
+                .anyMatch(e -> e.etcd().equals(of.etcd()) && e.isFilled(of.member(), facts));
     }
 
     private static boolean holds(List<Claim> claims, Volume volume) {

@@ -5,15 +5,17 @@ import cluster.Facts;
 import cluster.OwnTags;
 import cluster.Volume;
 
+import restore.RecoveryPoints;
+
+import sets.RecoveryPoint;
+
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether recovery steps are part of a restore, and whether etcd's revision goes back.
+ * Decides whether recovery steps are part of a restore, and what must follow them.
  *
  * @param before the account before the steps
  * @param way the account after them
@@ -56,16 +58,14 @@ record AfterRestore(Account before, Way way) {
         return false;
     }
 
-    /** A volume that is older than the restored snapshots is a survivor, and keeps its revision. */
+    /** A restore among the steps knows the answer. For one that is done, the volumes tell. */
     private boolean revisionGoesBack(EtcdCluster etcd) {
-        List<Volume> volumes = volumes(etcd);
-        Optional<Instant> recoveryPoint =
-                volumes.stream()
-                        .filter(volume -> isRecent(volume) && !volume.snapshot().isEmpty())
-                        .map(volume -> way.facts().beganWith(volume).orElse(Instant.MIN))
-                        .max(Comparator.naturalOrder());
-        return recoveryPoint.isPresent()
-                && volumes.stream().noneMatch(v -> v.createdAt().isBefore(recoveryPoint.get()));
+        return way.steps().stream()
+                .flatMap(step -> step.recovery().stream())
+                .filter(point -> point.etcd().equals(etcd.etcd()))
+                .findFirst()
+                .map(RecoveryPoint::revisionGoesBack)
+                .orElseGet(() -> RecoveryPoints.wentBack(volumes(etcd), this::isRecent));
     }
 
     private boolean isRecent(Volume volume) {

@@ -1,5 +1,7 @@
 package steps;
 
+import cluster.VolumeSummary;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -10,9 +12,14 @@ import java.util.Optional;
  * @param aid a read-only command that helps to answer the question, if that is the only step
  * @param followUp the runbook to read once the steps of a restore are done. It is a {@link
  *     Step.Kind#QUESTION}, but nothing waits for an answer
+ * @param inQuestion the volumes concerned if the next step is a question, otherwise empty
  */
 public record Recovery(
-        List<Step> steps, Step recheck, Optional<Step> aid, Optional<Step> followUp) {
+        List<Step> steps,
+        Step recheck,
+        Optional<Step> aid,
+        Optional<Step> followUp,
+        List<VolumeSummary> inQuestion) {
     public Recovery {
         steps = List.copyOf(steps);
     }

@@ -415,14 +415,12 @@ record RestoreSteps(Way way, boolean mayStop) {
         if (mayServe(etcds)) {
             return false;
         }
-        // All nodes: one that goes on could take a volume that becomes free.
         List<String> nodes = way.nodes().running().stream().map(Instance::id).toList();
         Facts free = way.nodes().stopped(etcds, nodes);
         if (free.volumes().equals(way.facts().volumes())) {
             return false;
         }
-        String what = "stops etcd " + String.join(" and ", etcds) + ", and frees the volumes";
-        way.stop(etcds, nodes, what);
+        way.stopAll(etcds);
         return true;
     }
 

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /** Whether snapshots hold what the volumes do. */
 final class Saved {
@@ -143,28 +142,27 @@ final class Saved {
         return false;
     }
 
-    /**
-     * From when on a snapshot would tell whether the volumes are blank of which the reading told
-     * nothing, since nodes had just taken them. Empty where there is no such volume.
-     *
-     * @param isAssumed whether the way only goes on as if a volume were blank
-     */
-    Optional<Instant> tooEarlyUntil(Predicate<String> isAssumed) {
+    /** When a new snapshot of these volumes would be conclusive. */
+    Instant conclusiveAt(List<Volume> tooEarly) {
+        return tooEarly.stream()
+                .flatMap(volume -> account.facts().joiningSince(volume).stream())
+                .max(Comparator.naturalOrder())
+                .orElse(account.now())
+                .plus(Content.JOINING);
+    }
+
+    /** Whether its reading was inconclusive, because a node had only just attached it. */
+    boolean isTooEarly(Volume volume) {
         Facts facts = account.facts();
-        List<Instant> times = new ArrayList<>();
-        for (SnapshotPlan.Source source :
-                account.isRead() ? sources() : List.<SnapshotPlan.Source>of()) {
-            Volume volume = source.volume();
-            List<Snapshot> own = new ArrayList<>(account.snapshots());
-            own.removeIf(snapshot -> !snapshot.volume().equals(volume.id()));
-            boolean areTooEarly = own.stream().allMatch(s -> Content.isTooEarly(s, volume, facts));
-            boolean isTold =
-                    facts.contents().containsKey(volume.id()) && !isAssumed.test(volume.id());
-            if (!own.isEmpty() && areTooEarly && !isTold) {
-                facts.joiningSince(volume).ifPresent(at -> times.add(at.plus(Content.JOINING)));
-            }
-        }
-        return times.stream().max(Comparator.naturalOrder());
+        List<Snapshot> own = new ArrayList<>(account.snapshots());
+        own.removeIf(snapshot -> !snapshot.volume().equals(volume.id()));
+        return !facts.contents().containsKey(volume.id())
+                && !own.isEmpty()
+                && own.stream().allMatch(snapshot -> Content.isTooEarly(snapshot, volume, facts));
+    }
+
+    boolean covers(Volume volume) {
+        return sources().stream().anyMatch(source -> source.volume().id().equals(volume.id()));
     }
 
     /**

@@ -70,6 +70,10 @@ public record Step(
         return words.get(0).equals("snapshot-all");
     }
 
+    boolean isReading() {
+        return words.get(0).equals("verify-quorum-volumes") && words.contains("--inspect");
+    }
+
     public boolean isStopping() {
         return words.get(0).equals("stop_etcd");
     }

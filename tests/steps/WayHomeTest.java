@@ -12,6 +12,7 @@ import cluster.Generation;
 import cluster.Instance;
 import cluster.LiveTags;
 import cluster.Membership;
+import cluster.OwnTags;
 import cluster.Problem;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
@@ -155,8 +156,7 @@ class WayHomeTest {
         assertEquals(
                 List.of(
                         "snapshot-all --cluster " + CLUSTER,
-                        "verify-quorum-volumes --cluster " + CLUSTER + " --inspect",
-                        "runbooks/quorum-lost.md Steps which nodes of main start first"),
+                        "verify-quorum-volumes --cluster " + CLUSTER + " --inspect"),
                 way());
     }
 
@@ -291,6 +291,36 @@ class WayHomeTest {
         assertEquals("stop_etcd i-a i-b i-c", way().get(0), way()::toString);
     }
 
+    @Test
+    void a_clone_is_read_before_it_helps_to_form_a_quorum() {
+        MEMBERS.forEach(this::node);
+        add(volume("main", "a", save(volume("main", "a", "", 900), "a", "daily", 600), 500));
+        add(volume("main", "b", "", 900));
+        add(volume("main", "c", "", 900));
+        assertEquals(
+                List.of(
+                        "snapshot-all --cluster " + CLUSTER,
+                        "verify-quorum-volumes --cluster " + CLUSTER + " --inspect"),
+                way());
+    }
+
+    /** The nodes attached the volumes 40 minutes ago, and the snapshots followed a minute later. */
+    @Test
+    void etcd_without_a_quorum_is_stopped_instead_of_waiting_for_a_later_snapshot() {
+        MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
+        Volume survivor = add(held(volume("main", "a", "", 900), "a"));
+        save(survivor, "a", "early", 39);
+        contents.put(survivor.id(), log("a", 20));
+        for (String member : List.of("b", "c")) {
+            save(add(held(volume("main", member, "", 41), member)), member, "early", 39);
+        }
+        List<String> way = way();
+        assertEquals("stop_etcd i-a i-b i-c", way.get(0), way::toString);
+        assertTrue(way.get(2).startsWith("verify-quorum-volumes"), way::toString);
+        assertFalse(way.toString().contains("--wait"), way::toString);
+        assertEquals("start_all i-a i-b i-c", way.get(way.size() - 1), way::toString);
+    }
+
     private static Content log(String member, long index) {
         Optional<Membership> its = Optional.of(new Membership("main", member));
         return new Content(Content.Kind.SOUND, "1", its, MEMBERS, 2, index);
@@ -301,7 +331,9 @@ class WayHomeTest {
         int minutesAgo = 600;
         for (String member : MEMBERS) {
             String snapshot = save(volume("main", member, "", 900), member, "daily", minutesAgo--);
-            add(volume("main", member, snapshot, 10));
+            Map<String, String> tags = new HashMap<>(tags("main", member));
+            tags.putAll(Map.of(OwnTags.RESTORE, "daily.1", OwnTags.STATE, OwnTags.LIVE));
+            add(volume("main", member, snapshot, 10).withTags(tags));
         }
     }
 

@@ -1,0 +1,255 @@
+package cluster;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Compares the data on the volumes of one kops cluster. Other classes ask here instead of comparing
+ * WALs themselves.
+ */
+public final class Holdings {
+    /** How the data of a volume compares with that of all others. */
+    public enum Standing {
+        /** There is no current reading of it. */
+        UNREAD,
+        BLANK,
+        /** Its data names no member, for example because it is damaged. */
+        UNIDENTIFIED,
+        /** No other volume has newer data of its member. */
+        NEWEST,
+        /** Its member was removed or recreated, or has continued on another volume. */
+        OUTDATED,
+        /** Its data cannot be ordered against other data, so the operator must choose. */
+        RIVAL
+    }
+
+    private final Ledger ledger;
+    private final Facts facts;
+    private final Map<String, Standing> standings = new HashMap<>();
+
+    /** The readable volumes that no command has retired. */
+    private final List<Volume> volumes;
+
+    Holdings(Ledger ledger) {
+        this.ledger = ledger;
+        this.facts = ledger.facts();
+        this.volumes = new ArrayList<>(ledger.volumes());
+        volumes.removeIf(volume -> !volume.isReadable());
+        volumes.removeIf(volume -> Trace.of(volume).isParked() && !EtcdTag.isOn(volume));
+    }
+
+    public Standing of(Volume volume) {
+        return standings.computeIfAbsent(volume.id(), id -> compare(volume));
+    }
+
+    private Standing compare(Volume volume) {
+        Content own = data(volume);
+        if (own == null || !own.isCurrent()) {
+            return Standing.UNREAD;
+        }
+        if (own.member().isEmpty()) {
+            return own.kind() == Content.Kind.BLANK ? Standing.BLANK : Standing.UNIDENTIFIED;
+        }
+        Set<Standing> all = EnumSet.noneOf(Standing.class);
+        read(own.member().get().etcd()).forEach(other -> all.add(compare(volume, other)));
+        if (all.contains(Standing.RIVAL)) {
+            return Standing.RIVAL;
+        }
+        return all.contains(Standing.OUTDATED) ? Standing.OUTDATED : Standing.NEWEST;
+    }
+
+    private Standing compare(Volume volume, Volume other) {
+        Content own = data(volume);
+        Content its = data(other);
+        if (!own.isOfSameCluster(its)) {
+            // As after a restore from S3. The cluster that nodes run is the current one.
+            if (serves(own) == serves(its)) {
+                return Standing.RIVAL;
+            }
+            return serves(own) ? Standing.NEWEST : Standing.OUTDATED;
+        }
+        if (wentBackBehind(volume, other) || wentBackBehind(other, volume)) {
+            return Standing.RIVAL;
+        }
+        boolean isDropped = its.hasDropped(own) && (volume.equals(other) || its.isNewerThan(own));
+        boolean isEqual = !own.isNewerThan(its) && !its.isNewerThan(own);
+        boolean isBehind = own.isBehind(its) || isEqual && isPreferred(other, volume);
+        boolean isTwin = own.member().equals(its.member());
+        return isDropped || isTwin && isBehind ? Standing.OUTDATED : Standing.NEWEST;
+    }
+
+    /** After going back in time, etcd reuses terms and indexes. Such WALs cannot be compared. */
+    private boolean wentBackBehind(Volume copy, Volume former) {
+        if (copy.snapshot().isEmpty() || !former.createdAt().isBefore(copy.createdAt())) {
+            return false;
+        }
+        boolean isTwin = data(copy).member().equals(data(former).member());
+        boolean isShorter = data(former).isNewerThan(data(copy));
+        if (Trace.of(copy).isOfDiscard() && !setOf(copy).equals(setOf(former))) {
+            return isTwin || isShorter;
+        }
+        return isTwin && isShorter && facts.wasOnNode(copy) && !ledger.isHeldByNode(former);
+    }
+
+    private Optional<String> setOf(Volume volume) {
+        return facts.originOf(volume).map(SnapshotRecord::of).flatMap(SnapshotRecord::set);
+    }
+
+    /** The source of the clone is gone, and a later snapshot of that source was not read. */
+    private boolean isOutdoneBySnapshot(Volume clone) {
+        return facts.isStaleClone(clone) && facts.isGone(facts.sourceOf(clone).orElseThrow());
+    }
+
+    /** Of two volumes with equal data: the recreated member, else the attached, else the older. */
+    private boolean isPreferred(Volume volume, Volume other) {
+        Comparator<Volume> byAge = Comparator.comparing(Volume::createdAt);
+        Comparator<Volume> byUse = Comparator.comparing(ledger::isHeldByNode);
+        boolean isRecreated = !data(volume).id().equals(data(other).id());
+        Comparator<Volume> order = isRecreated ? byAge : byUse.thenComparing(byAge.reversed());
+        return order.compare(volume, other) > 0;
+    }
+
+    /** Whether the data shows that no member needs the volume. */
+    public boolean isSpare(Volume volume) {
+        if (of(volume) != Standing.BLANK && !volume.isInError()) {
+            return of(volume) == Standing.OUTDATED && !isStillListed(volume);
+        }
+        if (OwnTags.isMadeEmpty(volume) && !volume.isInError()) {
+            return false; // A quorum is about to fill it.
+        }
+        Membership member = Trace.of(volume).of();
+        for (Volume other : volumes) {
+            boolean hasData = facts.memberByData(other).equals(Optional.of(member));
+            boolean isTwin = EtcdTag.isOn(other) && Trace.of(other).of().equals(member);
+            boolean isAsGood =
+                    volume.isInError() || of(other) == Standing.BLANK && isPreferred(other, volume);
+            if (hasData && of(other) == Standing.NEWEST || isTwin && isAsGood) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Until the tags agree, the volume of a removed member is the evidence of its removal. */
+    private boolean isStillListed(Volume volume) {
+        Membership member = facts.memberByData(volume).orElseThrow();
+        return isRemoved(volume) && ledger.members(member.etcd()).names().contains(member.member());
+    }
+
+    /** Whether current data, its own or newer, no longer lists the volume's member. */
+    public boolean isRemoved(Volume volume) {
+        Optional<Membership> member = facts.memberByData(volume);
+        if (member.isEmpty() || !data(volume).isCurrent()) {
+            return false;
+        }
+        Content own = data(volume);
+        for (Content other : facts.contents().values()) {
+            boolean knowsBest = own.isOfSameCluster(other) && !own.isNewerThan(other);
+            List<String> listed = other.members();
+            if (knowsBest && !listed.isEmpty() && !listed.contains(member.get().member())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether the volume holds an older state of the other one. Without a reading, this is only
+     * known of an unused copy. Recovery steps do not rely on that, and read both.
+     */
+    public boolean isOlderCopy(Volume copy, Volume other) {
+        Optional<Membership> member = facts.memberByData(copy);
+        if (of(copy) != Standing.UNREAD && of(other) != Standing.UNREAD) {
+            boolean isTwin = member.isPresent() && member.equals(facts.memberByData(other));
+            return isTwin && compare(copy, other) == Standing.OUTDATED;
+        }
+        return facts.copiedAt(copy, other).isPresent() && !facts.wasOnNode(copy);
+    }
+
+    /** Whether nodes hold a quorum of tagged volumes, of which none is outdated. */
+    public boolean hasFormed(String etcd) {
+        Predicate<Volume> votes = v -> EtcdTag.isOn(v) && of(v) != Standing.OUTDATED;
+        return read(etcd).stream().anyMatch(volume -> isQuorum(data(volume), votes));
+    }
+
+    /** Whether the volumes that nodes hold could elect a leader that lacks the newest WAL. */
+    public boolean mayForget(String etcd) {
+        List<Volume> read = read(etcd);
+        for (Volume voter : read) {
+            Content own = data(voter);
+            if (isOutdoneBySnapshot(voter) && isQuorum(own, v -> v == voter && EtcdTag.isOn(v))) {
+                return true;
+            }
+            for (Volume newer : read) {
+                Predicate<Volume> isBehind =
+                        volume -> EtcdTag.isOn(volume) && data(newer).isNewerThan(data(volume));
+                boolean isComparable = own.isOfSameCluster(data(newer));
+                if (isComparable && isBehind.test(voter) && isQuorum(own, isBehind)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether all were just read, and too few of them are behind to elect a leader. */
+    static boolean doesEveryQuorumHaveAll(Facts facts, List<Volume> voters, int quorum) {
+        List<Content> logs = new ArrayList<>();
+        for (Volume voter : voters) {
+            Content log = facts.contents().get(voter.id());
+            if (!facts.isKnown(voter, Content.Kind.SOUND) || log.index() == 0 || !log.isCurrent()) {
+                return false;
+            }
+            logs.add(log);
+        }
+        Predicate<Content> isBehind = log -> logs.stream().anyMatch(its -> its.isNewerThan(log));
+        return logs.stream().filter(isBehind).count() < quorum;
+    }
+
+    /** Whether nodes hold a quorum by the data, and would not without these volumes. */
+    public boolean doesQuorumNeed(List<Volume> held) {
+        for (Volume volume : held) {
+            boolean serves = facts.memberByData(volume).isPresent() && serves(data(volume));
+            if (serves && !isQuorum(data(volume), other -> !held.contains(other))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean serves(Content content) {
+        return isQuorum(content, volume -> true);
+    }
+
+    /** Whether nodes hold such volumes for most of the members that this data lists. */
+    private boolean isQuorum(Content content, Predicate<Volume> which) {
+        Set<String> ids = new HashSet<>();
+        for (Volume volume : read(content.member().orElseThrow().etcd())) {
+            boolean isOfCluster = data(volume).isOfSameCluster(content);
+            if (isOfCluster && ledger.isHeldByNode(volume) && which.test(volume)) {
+                ids.add(data(volume).id());
+            }
+        }
+        ids.retainAll(content.ids());
+        return ids.size() > content.ids().size() / 2;
+    }
+
+    /** The volumes on which data of the etcd cluster was found. */
+    private List<Volume> read(String etcd) {
+        List<Volume> read = new ArrayList<>(volumes);
+        read.removeIf(v -> facts.memberByData(v).filter(of -> of.etcd().equals(etcd)).isEmpty());
+        return read;
+    }
+
+    private Content data(Volume volume) {
+        return facts.contents().get(volume.id());
+    }
+}
