@@ -13,6 +13,7 @@ package scripts;
 import cluster.Facts;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.VolumeSummary;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -313,7 +314,8 @@ public final class Recover extends OpsCommand {
                                 report.backups(
                                         now.cluster(), store.etcd(), incident.newestBackup(store)));
         report.recovery(incident.recoveryPoints(now));
-        report.way(recoverySteps().describe(now.steps(), now.cluster(), stores.again()));
+        List<VolumeSummary> volumes = now.recovery().inQuestion();
+        report.way(recoverySteps().describe(now.steps(), volumes, now.cluster(), stores.again()));
         report.changes(runner.changes());
         if (!incident.isFinished() && hasWork()) {
             report.planId(now.planId());

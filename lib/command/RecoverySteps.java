@@ -2,6 +2,7 @@ package command;
 
 import cluster.Facts;
 import cluster.PlannedChange;
+import cluster.VolumeSummary;
 
 import report.Report;
 import report.Report.WayStep;
@@ -49,7 +50,7 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         steps.stream().limit(shown).forEach(step -> report.next(line(step, cluster, store)));
         recovery.aid().ifPresent(step -> report.next(line(step, cluster, store)));
         recovery.followUp().ifPresent(steps::add);
-        report.way(describe(steps, cluster, store));
+        report.way(describe(steps, recovery.inQuestion(), cluster, store));
         if (!steps.isEmpty()) {
             report.recheck(
                     line(recovery.recheck(), cluster, store.isEmpty() ? typedStore() : store));
@@ -61,11 +62,14 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         return url.isEmpty() ? List.of() : List.of("--state-store", url.get(0));
     }
 
-    public List<WayStep> describe(List<Step> steps, String cluster, List<String> store) {
+    public List<WayStep> describe(
+            List<Step> steps, List<VolumeSummary> inQuestion, String cluster, List<String> store) {
         List<WayStep> way = new ArrayList<>();
         for (Step step : steps) {
             Duration takes = Duration.ofSeconds(step.seconds());
-            way.add(new WayStep(line(step, cluster, store), step.does(), takes, step.recovery()));
+            List<VolumeSummary> volumes = step.isQuestion() ? inQuestion : List.of();
+            String line = line(step, cluster, store);
+            way.add(new WayStep(line, step.does(), takes, step.recovery(), volumes));
         }
         return way;
     }

@@ -55,6 +55,7 @@ record NextRows(Report report, boolean isVerbose) {
                             : ReportView.sentence(step.does()) + takes;
             rows.add(Row.comment((n + 1) + ". " + does));
             rows.addAll(recovery(step, described));
+            rows.addAll(new VolumeTable(step.volumes(), report.startedAt()).rows());
             boolean isNow = n == 0 || report.next().contains(step.line());
             if (!isForPerson && isNow && !report.undo().contains(step.line())) {
                 rows.add(Row.command(step.line()));

@@ -32,6 +32,7 @@ import cluster.Reason;
 import cluster.Snapshot;
 import cluster.Verdict;
 import cluster.Volume;
+import cluster.VolumeSummary;
 import sets.RecoveryPoint;
 import sets.SnapshotSet;
 
@@ -220,7 +221,8 @@ public final class Report {
     /** Every step from here to healthy, the next one first; of several clusters, one after the other. */
     public synchronized void way(List<WayStep> steps) {
         for (WayStep step : steps) {
-            WayStep runnable = new WayStep(Launcher.runnable(step.line()), step.does(), step.takes(), step.recovery());
+            WayStep runnable = new WayStep(Launcher.runnable(step.line()), step.does(), step.takes(), step.recovery(),
+                    step.volumes());
             if (!way.contains(runnable)) {
                 way.add(runnable);
             }
@@ -360,8 +362,13 @@ public final class Report {
         next.forEach(json.putArray("next")::add);
         undo.forEach(json.putArray("undo")::add);
         ArrayNode steps = json.putArray("way");
-        way.forEach(step -> steps.addObject().put("line", step.line()).put("does", step.does())
-                .put("takes_s", step.takes().toSeconds()));
+        for (WayStep step : way) {
+            ObjectNode node = steps.addObject().put("line", step.line()).put("does", step.does())
+                    .put("takes_s", step.takes().toSeconds());
+            if (!step.volumes().isEmpty()) {
+                new VolumeTable(step.volumes(), startedAt()).fill(node.putArray("volumes"));
+            }
+        }
         RecoveryView.fill(json, this);
         more.forEach(fields -> fields.accept(json));
         return json;
@@ -535,10 +542,11 @@ public final class Report {
      * @param does what the line does, in a few words
      * @param takes how long it usually takes
      * @param recovery the result of the step if it restores from snapshots, otherwise empty
+     * @param volumes the volumes concerned if the step is a question that is due, otherwise empty
      */
-    public record WayStep(String line, String does, Duration takes, List<RecoveryPoint> recovery) {
+    public record WayStep(String line, String does, Duration takes, List<RecoveryPoint> recovery, List<VolumeSummary> volumes) {
         public WayStep(String line, String does, Duration takes) {
-            this(line, does, takes, List.of());
+            this(line, does, takes, List.of(), List.of());
         }
 
         String takesInWords() {

@@ -22,6 +22,7 @@
 //SOURCES Rows.java
 //SOURCES TerminalText.java
 //SOURCES Tone.java
+//SOURCES VolumeTable.java
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1

@@ -86,6 +86,22 @@ class UnreadSnapshotsTest {
     }
 
     @Test
+    void the_question_comes_with_a_table_of_the_volumes() {
+        try (Cloud cloud = Cloud.start(recreated(), RestoreFixture.quick())) {
+            Harness harness = denying(cloud, List.of(volume("b")));
+            List<String> listed =
+                    harness.verify("--inspect")
+                            .json()
+                            .at("/way/0/volumes")
+                            .findValuesAsText("volume");
+            assertEquals(List.of(volume("a"), volume("b"), volume("c")), listed.subList(0, 3));
+            String out = harness.onTerminal().verify("--inspect").out();
+            assertTrue(
+                    out.contains("# - " + volume("b") + ": main/b, eu-central-1b, created"), out);
+        }
+    }
+
+    @Test
     void a_denied_read_of_volumes_that_are_not_in_doubt_does_not_block_the_recovery() {
         try (Cloud cloud = Cloud.start(recreated(), RestoreFixture.quick())) {
             Harness.Ran ran =

@@ -331,14 +331,13 @@ class FixTagsTest {
     }
 
     @Test
-    void one_refusal_stops_every_change_and_the_command_for_each_other_volume_is_named() {
+    void one_refusal_stops_every_change_and_the_volume_in_doubt_is_read_next() {
         try (Cloud cloud = Cloud.start(oneToFixAndOneToRefuse())) {
             Harness.Ran ran = fix(cloud, "--yes").mustEnd("refused", 20);
             assertEquals(List.of("not_reached"), ran.statuses());
             assertEquals(List.of(), FixTagsFixture.writes(cloud));
             String next = ran.next().get(1);
-            assertTrue(next.startsWith("./jbang fix-tags --cluster " + C + " --volume " + MAIN_C
-                    + " --etcd main --member c --region"), next);
+            assertTrue(next.startsWith("./jbang verify-quorum-volumes --cluster " + C + " --inspect"), next);
         }
     }
 
