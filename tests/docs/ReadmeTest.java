@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,13 +21,10 @@ import support.Checkout;
 import support.Harness;
 import support.Processes;
 
-/**
- * Runs the commands of the pages for readers, and compares the output with the output on the page. `[..]` stands for part
- * of a line, `[...]` for lines.
- */
+/** Runs the {@code sh} blocks of the manual, and checks that the output below each is an excerpt of the real output. */
 @Tag("slow")
 public class ReadmeTest {
-    private static final List<String> PAGES = List.of("README.md", "scripts/README.md", "tests/rehearsal/README.md");
+    private static final List<String> PAGES = List.of("README.md", "docs/commands.md", "tests/rehearsal/README.md");
     private static final Pattern FENCE = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
     private static final Pattern OURS = Pattern.compile(
             "\\./jbang (fix-tags|restore-volume|snapshot-all|verify-quorum-volumes)([^\n|&]*)");
@@ -69,21 +67,8 @@ public class ReadmeTest {
     void a_block_shows_what_the_page_shows(Step step) throws Exception {
         assertFalse(step.shown().isEmpty(), step + " shows nothing");
         Processes.Ended ended = Processes.run(Checkout.root(), "sh", "-c", step.commands());
-        assertTrue(Pattern.matches(pattern(step.shown()), ended.out()),
-                step + " shows otherwise:\n" + ended.out() + ended.err());
-    }
-
-    public static String pattern(String shown) {
-        StringBuilder regex = new StringBuilder("(?s)");
-        for (String line : shown.split("(?<=\n)")) {
-            if (line.equals("[...]\n")) {
-                regex.append(".*?(?<=\n)");
-            } else {
-                String[] parts = line.split(Pattern.quote("[..]"), -1);
-                regex.append(String.join("[^\n]*", Stream.of(parts).map(Pattern::quote).toList()));
-            }
-        }
-        return regex.toString();
+        assertEquals(Optional.empty(), OutputExcerpt.missingLine(step.shown().lines().toList(), ended.out().lines().toList()),
+                step + " printed:\n" + ended.out() + ended.err());
     }
 
     @Test

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import report.CommandWords;
 import report.Console;
-import docs.ReadmeTest;
+import docs.OutputExcerpt;
 import scripts.GameDay;
 import support.Checkout;
 import support.Harness;
@@ -210,11 +210,11 @@ class GameDayTest {
     @Test
     void a_game_day_shows_what_its_page_shows() throws Exception {
         Held day = day("quorum-lost");
-        String readme = Files.readString(Checkout.root().resolve("scripts/README.md"));
+        String readme = Files.readString(Checkout.root().resolve("docs/commands.md"));
         int at = readme.indexOf("```text\nPROVED  quorum-lost");
-        assertTrue(at > 0, "scripts/README.md shows the end of ./jbang game-day");
+        assertTrue(at > 0, "docs/commands.md shows the end of ./jbang game-day");
         String shown = readme.substring(at + 8, readme.indexOf("```", at + 8));
-        assertTrue(Pattern.matches(ReadmeTest.pattern(shown), day.table()), day.table());
+        assertEquals("", OutputExcerpt.missingLine(shown.lines().toList(), day.table().lines().toList()).orElse(""), day.table());
         assertTrue(Files.size(Checkout.root().resolve("runbooks/game-day.png")) < 120_000);
     }
 

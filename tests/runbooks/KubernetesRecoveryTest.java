@@ -119,7 +119,7 @@ class KubernetesRecoveryTest {
             answers.subList(next, next + block.commands().size()).forEach(output::addAll);
             next += block.commands().size();
             assertEquals(
-                    failures(block.shown()),
+                    block.failures(),
                     failures(output),
                     block.text() + "\n" + String.join("\n", output));
         }

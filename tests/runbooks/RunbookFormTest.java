@@ -207,27 +207,4 @@ class RunbookFormTest {
         });
         assertEquals(List.of(), missing);
     }
-
-    /** The number that mismatch returns is the first line of the page that the output does not match. */
-    @Test
-    void an_elision_stands_for_what_it_says_and_no_more() {
-        List<String> shown = List.of("vol-[..]  ok", "[...]", "end");
-        assertEquals("OptionalInt.empty", RunbookOutput.mismatch(shown, List.of("vol-1  ok", "end")).toString());
-        assertEquals("OptionalInt.empty", RunbookOutput.mismatch(shown, List.of("vol-1  ok", "x", "y", "end")).toString());
-        assertEquals("OptionalInt[0]", RunbookOutput.mismatch(shown, List.of("vol-1  gone", "end")).toString());
-        assertEquals("OptionalInt[2]", RunbookOutput.mismatch(shown, List.of("vol-1  ok", "x")).toString());
-        assertEquals("OptionalInt[3]", RunbookOutput.mismatch(shown, List.of("vol-1  ok", "end", "x")).toString());
-        assertEquals(List.of("vol-[..]  ok", "[...]", "the end"),
-                RunbookOutput.blessed(shown, List.of("vol-1  ok", "x", "the end")));
-        assertEquals(List.of("snap-[..]", "[...]", "end"),
-                RunbookOutput.blessed(shown, List.of("snap-0123456789abcdef0", "x", "end")));
-    }
-
-    @Test
-    void no_elision_hides_that_a_command_failed() {
-        List<String> shown = List.of("[...]");
-        assertEquals("OptionalInt.empty", RunbookOutput.mismatch(shown, List.of("x")).toString());
-        assertEquals("OptionalInt[1]", RunbookOutput.mismatch(shown, List.of("x", "[exit 1]")).toString());
-        assertEquals(List.of("[...]", "[exit 1]"), RunbookOutput.blessed(shown, List.of("x", "[exit 1]")));
-    }
 }

@@ -4,8 +4,6 @@ import docs.RepositoryTest;
 
 import support.Checkout;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +13,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A page whose blocks marked {@code sh} are run. Such a block holds commands only, so that it can
- * be pasted as a whole. What it shows stands in the block marked {@code text} that follows at once.
+ * A page whose {@code sh} blocks are executed. Such a block holds only commands, so that it can be
+ * pasted as a whole. A comment {@code <!-- exit 20 -->} on the next line lists its nonzero exit
+ * codes, and a {@code text} block after that shows an excerpt of its output.
  */
 public record RunbookPage(String name, List<String> lines, List<Part> parts) {
     static final Path ROOT = Checkout.root();
     private static final String FENCE = "```";
+    private static final Pattern EXIT = Pattern.compile("<!-- exit ([0-9 ]+) -->");
     private static final Pattern WORLD =
             Pattern.compile(
                     "<!-- world: (\\S+)(?: --(etcd|etcd-manager))?"
@@ -60,8 +60,10 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
      * Commands to paste, and the lines that they show.
      *
      * @param end the line that closes the block of commands
+     * @param failures the nonzero exit codes, in the form in which {@link RunbookShell} reports
+     *     them
      */
-    record Block(List<Command> commands, int end, List<String> shown) {
+    record Block(List<Command> commands, int end, List<String> failures, List<String> shown) {
         String text() {
             return String.join("\n", commands.stream().map(Command::text).toList());
         }
@@ -71,10 +73,11 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
     record Command(int line, String text) {}
 
     public static Stream<RunbookPage> all() {
-        List<String> names = new ArrayList<>(List.of("README.md", "REPORTS.md"));
-        String[] runbooks =
-                ROOT.resolve("runbooks").toFile().list((folder, name) -> name.endsWith(".md"));
-        Stream.of(runbooks).sorted().forEach(name -> names.add("runbooks/" + name));
+        List<String> names = new ArrayList<>(List.of("README.md"));
+        for (String folder : List.of("docs", "runbooks")) {
+            String[] pages = ROOT.resolve(folder).toFile().list((in, name) -> name.endsWith(".md"));
+            Stream.of(pages).sorted().forEach(name -> names.add(folder + "/" + name));
+        }
         return names.stream().map(RunbookPage::read);
     }
 
@@ -118,7 +121,14 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
             Command begun = commands.remove(commands.size() - 1);
             commands.add(new Command(begun.line(), begun.text() + "\n" + line));
         }
-        return new Block(commands, n + 1, shown(lines, n + 1));
+        int end = n + 1;
+        Matcher exit = EXIT.matcher(end < lines.size() ? lines.get(end) : "");
+        if (!exit.matches()) {
+            return new Block(commands, end, List.of(), shown(lines, end));
+        }
+        List<String> failures =
+                Stream.of(exit.group(1).split(" ")).map(code -> "[exit " + code + "]").toList();
+        return new Block(commands, end, failures, shown(lines, end + 1));
     }
 
     /** The lines of the block that follows at once; none where no such block follows. */
@@ -137,21 +147,5 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
     @Override
     public String toString() {
         return name;
-    }
-
-    /** Replaces the lines that the page's own blocks show. */
-    void rewrite(List<Block> blocks, List<List<String>> shown) throws IOException {
-        List<String> page = new ArrayList<>(lines);
-        for (int n = blocks.size() - 1; n >= 0; n--) {
-            Block block = blocks.get(n);
-            int before = block.shown().isEmpty() ? 0 : block.shown().size() + 3;
-            page.subList(block.end(), block.end() + before).clear();
-            if (!shown.get(n).isEmpty()) {
-                page.add(block.end(), FENCE);
-                page.addAll(block.end(), shown.get(n));
-                page.addAll(block.end(), List.of("", FENCE + "text"));
-            }
-        }
-        Files.writeString(ROOT.resolve(name), String.join("\n", page) + "\n");
     }
 }

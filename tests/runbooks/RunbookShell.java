@@ -101,6 +101,11 @@ public final class RunbookShell {
         return answers;
     }
 
+    /** The lines by which the output reports a failed command, a timeout or a shell that exited. */
+    static List<String> failures(List<String> output) {
+        return output.stream().filter(line -> line.matches("\\[exit \\d+]|still running .*|and the shell ended")).toList();
+    }
+
     private static List<String> lines(String text) {
         return new ArrayList<>(text.isEmpty() ? List.of() : Arrays.asList(text.split("\n")));
     }
