@@ -68,18 +68,18 @@ public final class Findings {
     private void nearMiss(EtcdCluster etcd, Claim claim) {
         for (Reason reason : claim.reasons()) {
             add(reason, reason.code() == Code.RETIRED ? Severity.NOTE : Severity.WARNING, claim,
-                    "near miss of " + etcd.etcd() + " of " + etcd.cluster(), "");
+                    "candidate volume for " + etcd.etcd() + " of " + etcd.cluster(), "");
         }
     }
 
     private void add(Reason reason, Severity severity, Claim claim, String who, String wanted) {
         Volume volume = claim.volume();
-        String value = volume.tag(reason.key()).map(v -> ". It is " + Characters.shown(v))
+        String value = volume.tag(reason.key()).map(v -> ". Its value is " + Characters.shown(v))
                 .orElseGet(() -> almost(volume.tags().keySet(), reason.key()));
         if (reason.code() == Code.DUPLICATE_NAME) {
             value = copies(facts.withNameOf(volume));
         } else if (!claim.member().isEmpty() && volume.tag(LiveTags.NAME).isEmpty() && !EtcdTag.isOn(volume)) {
-            value += ". Snapshots of the volume recorded it as that of member " + claim.member();
+            value += ". Its snapshots identify it as member " + claim.member();
         }
         add(reason, severity, volume.id(), who, value, wanted);
     }
@@ -90,7 +90,7 @@ public final class Findings {
         for (Volume copy : volumes) {
             for (Volume original : volumes) {
                 facts.copiedAt(copy, original).ifPresent(at -> copies.append(". ").append(copy.id()).append(" is a copy of ")
-                        .append(original.id()).append(", as that was at ").append(at));
+                        .append(original.id()).append(" as of ").append(at));
             }
         }
         return copies.toString();
@@ -110,7 +110,7 @@ public final class Findings {
     private void add(Reason reason, Severity severity, String resource, String who, String value, String wanted) {
         String remedy = reason.code().remedy();
         problems.add(new Problem(reason.toString(), severity, resource, who + ": " + reason.sentence() + value,
-                wanted.isEmpty() ? remedy : "its readers look for " + wanted + "; " + remedy));
+                wanted.isEmpty() ? remedy : "expected " + wanted + "; " + remedy));
     }
 
     private static String wanted(EtcdCluster etcd, String member, Reason reason) {
@@ -124,9 +124,10 @@ public final class Findings {
         List<String> possible = etcd.membersPossible().stream().map(list -> String.join(",", list)).toList();
         if (!possible.isEmpty()) {
             problems.add(Problem.error(ProblemCode.MEMBERS_UNPROVEN, etcd.etcd(), etcd.etcd() + " of " + etcd.cluster()
-                    + ": no node holds a volume, and the members are " + String.join(" or ", possible)
-                    + ". If members were removed, their volumes hold old data",
-                    "start no node before you know: kops get cluster " + etcd.cluster() + " -o yaml names them in etcdClusters"));
+                    + ": no volume is attached to a node, and the member list is either " + String.join(" or ", possible)
+                    + ". If members were removed, their volumes hold outdated data",
+                    "do not start any node until you have checked etcdClusters in the spec: kops get cluster " + etcd.cluster()
+                            + " -o yaml"));
         }
     }
 
@@ -136,38 +137,38 @@ public final class Findings {
         if (skewed && !first.isEmpty()) {
             problems.add(new Problem(ProblemCode.START_ORDER.word(), Severity.WARNING, etcd.etcd(),
                     etcd.etcd() + " of " + etcd.cluster() + ": start " + String.join(" and ", first)
-                            + " first and no other until they have a leader",
-                    facts.contents().isEmpty() ? "the order goes by the snapshots' StartTime; to read which logs are the newest: --inspect"
-                            : "the data of the volumes was read"));
+                            + " first. Do not start other members until there is a leader",
+                    facts.contents().isEmpty() ? "this order is based on snapshot times; use --inspect to compare the WALs"
+                            : "this order is based on the volumes' data"));
         }
     }
 
     private void madeAnew(EtcdCluster etcd) {
         String who = etcd.etcd() + " of " + etcd.cluster();
         if (etcd.anew() == Anew.UNTOLD) {
-            problems.add(Problem.warning(ProblemCode.MADE_ANEW, etcd.etcd(), who + ": these volumes may hold the data by now, "
-                    + "as after a restore from S3. Or they are still empty, and the quorum is lost. EC2 cannot tell which"));
+            problems.add(Problem.warning(ProblemCode.MADE_ANEW, etcd.etcd(), who + ": an S3 restore may have filled these volumes. "
+                    + "If they are still empty, quorum is lost. The EC2 API cannot show which is the case"));
         } else if (etcd.anew() == Anew.SERVED) {
-            problems.add(new Problem(ProblemCode.MADE_ANEW.word(), Severity.NOTE, etcd.etcd(), who + ": etcd served from these "
-                    + "volumes at " + facts.served().get(etcd.etcd()) + ", as a backup shows. They were made empty before",
-                    "see that the data is yours: kubectl get namespaces"));
+            problems.add(new Problem(ProblemCode.MADE_ANEW.word(), Severity.NOTE, etcd.etcd(), who + ": these volumes were created "
+                    + "empty, but a backup shows that etcd was up on them at " + facts.served().get(etcd.etcd()),
+                    "confirm that your data is there: kubectl get namespaces"));
         }
     }
 
     private void oddities(EtcdCluster etcd) {
         if (!etcd.membersExpected().isEmpty() && etcd.membersExpected().size() % 2 == 0) {
             problems.add(Problem.warning(ProblemCode.EVEN_MEMBERS, etcd.etcd(), etcd.etcd() + " of " + etcd.cluster()
-                    + ": " + etcd.membersExpected().size() + " members; kops allows odd numbers only"));
+                    + ": " + etcd.membersExpected().size() + " members; kops requires an odd number"));
         }
         if (!QuorumJudgement.KNOWN_ETCDS.contains(etcd.etcd())) {
             problems.add(Problem.warning(ProblemCode.UNKNOWN_ETCD, etcd.etcd(), etcd.etcd() + " of " + etcd.cluster()
-                    + ": kops knows no etcd cluster of this name"));
+                    + ": kops does not support this etcd cluster name"));
         }
     }
 
     /** A kops spec may do without events, so this is no loss. Who names the etcd cluster has it judged. */
     private void eventsUnseen(String cluster) {
         problems.add(Problem.warning(ProblemCode.EVENTS_UNSEEN, "events",
-                "no volume of " + cluster + " leaves a trace of the etcd cluster events"));
+                "no volumes found for the events etcd cluster of " + cluster));
     }
 }

@@ -31,7 +31,7 @@ public enum Generation {
     public static Generation ofKopsVersion(String version) {
         Matcher form = VERSION.matcher(version);
         if (!form.matches()) {
-            throw new IllegalArgumentException("'" + version + "' is no kops version like 1.26");
+            throw new IllegalArgumentException("'" + version + "' is not a kops version (example: 1.26)");
         }
         int number = Integer.parseInt(form.group(1)) * 10_000 + Integer.parseInt(form.group(2));
         return number >= 1_0026 ? ETCD_MANAGER : number >= 1_0009 ? ETCD_MANAGER_BEFORE_1_26 : PROTOKUBE;

@@ -34,7 +34,7 @@ final class MemberProof {
         }
     }
 
-    private static final String OF_RECORD = "the other etcd clusters or snapshots' records";
+    private static final String OF_RECORD = "the other etcd clusters or snapshot tags";
 
     private static final String OF_QUORUM = "the data of a quorum";
 
@@ -93,7 +93,7 @@ final class MemberProof {
         List<String> specified = new ArrayList<>(facts.specified().getOrDefault(etcd, List.of()));
         specified.sort(Comparator.naturalOrder());
         if (!specified.isEmpty() && mayBeLast(specified, listed)) {
-            return proven(specified, "the spec of the cluster");
+            return proven(specified, "the cluster spec");
         }
         Optional<Members> read = ofData();
         if (read.isPresent() && wereOthersRemoved(read.get().names())) {
@@ -112,7 +112,7 @@ final class MemberProof {
         if (!isQuorum && !later.isEmpty()) {
             return undecided(most.get(), later);
         }
-        return proven(most.get(), "the volumes of " + etcd + " that nodes hold");
+        return proven(most.get(), "the attached volumes of " + etcd);
     }
 
     /** The volumes that nodes hold have different lists. The data may bear one of them out. */
@@ -160,7 +160,7 @@ final class MemberProof {
         }
         Set<List<String>> lists = held.isEmpty() ? all : held;
         return lists.size() == 1
-                ? Optional.of(proven(lists.iterator().next(), "the data of its volumes"))
+                ? Optional.of(proven(lists.iterator().next(), "the data on its volumes"))
                 : Optional.empty();
     }
 
@@ -279,7 +279,7 @@ final class MemberProof {
         onNodes.removeIf(each -> !ledger.isHeldByNode(each.volume) || isOutdated(each));
         Optional<List<String>> ofNodes = majority(onNodes).filter(list -> mayBeLast(list, listed));
         if (ofNodes.isPresent()) {
-            return proven(ofNodes.get(), "what nodes hold of other etcd clusters");
+            return proven(ofNodes.get(), "the attached volumes of other etcd clusters");
         }
 
         Set<List<String>> others = new HashSet<>();
@@ -333,7 +333,7 @@ final class MemberProof {
             // The snapshot that was read may be from before members were removed.
             boolean isRead = read != null && others.contains(read.members());
             if (isRead && isOfEtcd(volume) && ledger.nodes().holds(volume)) {
-                return proven(read.members(), "the data of a volume that a node holds");
+                return proven(read.members(), "the data on an attached volume");
             }
         }
         Comparator<List<String>> longestFirst = Comparator.comparing(list -> -list.size());

@@ -57,11 +57,7 @@ final class NewerData {
                 .filter(snapshot -> isOfSuccessor(snapshot, claim))
                 .max(Comparator.comparing(Snapshot::startAt))
                 .ifPresent(
-                        newest ->
-                                warn(
-                                        newest.id(),
-                                        "the snapshot is of a volume that is gone",
-                                        claim));
+                        newest -> warn(newest.id(), "the snapshot is from a lost volume", claim));
     }
 
     private boolean isOfSuccessor(Snapshot snapshot, Claim claim) {
@@ -105,7 +101,7 @@ final class NewerData {
         for (Volume other : facts.volumes()) {
             boolean isCopy = other.isReadable() && other.snapshot().equals(source.get());
             if (isCopy && other.createdAt().isAfter(copiedAt)) {
-                warn(other.id(), "the volume is a later copy of one that is gone", claim);
+                warn(other.id(), "the volume is a later copy of a lost volume", claim);
             }
         }
     }
@@ -123,7 +119,8 @@ final class NewerData {
         for (Member member : etcd.members()) {
             Optional<Volume> other = member.volume().filter(its -> !its.equals(volume));
             if (other.filter(Volume::isReadable).isPresent()) {
-                String because = "the volume of " + member.name() + " can be outvoted with a copy";
+                String because =
+                        "the volume of " + member.name() + " could be outvoted because of a copy";
                 warn(other.get().id(), because, copy);
             }
         }
@@ -138,8 +135,7 @@ final class NewerData {
             etcd.claimsNotRetired().stream()
                     .filter(claim -> mayHaveReplaced(volume, claim.volume()))
                     .findFirst()
-                    .ifPresent(
-                            older -> warn(volume.id(), "the volume has the tags of a node", older));
+                    .ifPresent(older -> warn(volume.id(), "the volume has a node's tags", older));
         }
     }
 
@@ -156,7 +152,7 @@ final class NewerData {
         List<Claim> rivals = new ArrayList<>(etcd.claimsNotRetired());
         rivals.removeIf(claim -> holdings.of(claim.volume()) != Holdings.Standing.RIVAL);
         for (Claim rival : rivals) {
-            String because = "the volume's data cannot be compared";
+            String because = "the volume cannot be compared with the others";
             rivals.stream()
                     .filter(other -> other != rival)
                     .findFirst()
@@ -178,12 +174,15 @@ final class NewerData {
             return;
         }
         for (Claim made : restored) {
-            warn(made.volume().id(), "the volume has gone back in time to a set", former.get(0));
+            warn(
+                    made.volume().id(),
+                    "the volume was restored from an earlier snapshot set",
+                    former.get(0));
         }
         for (Claim old : former) {
             warn(
                     old.volume().id(),
-                    "the volume is from before others went back in time",
+                    "the volume predates the restore of other members",
                     restored.get(0));
         }
     }
@@ -215,7 +214,7 @@ final class NewerData {
                                 + because
                                 + ", and may hold newer data than "
                                 + older.volume().id(),
-                        "before a node starts, compare snapshots of both: inspect-snapshot"
+                        "before starting a node, compare snapshots of both: inspect-snapshot"
                                 + named));
     }
 }

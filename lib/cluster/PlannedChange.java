@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param target   a name that is the same however far a run came: the resource's id, or words such as {@code new main/a} for
  *                 a volume that is not made yet
  * @param resource its id, for people and for EC2; empty until it is made
- * @param reason   a code of REPORTS.md
+ * @param reason   a code of docs/codes.md
  * @param before   TAG: the present values of the keys that are set, where they exist; UNTAG: keys and values to remove;
  *                 DELETE_SNAPSHOT: its set
  * @param after    TAG: keys and values to set; CREATE_VOLUME: what it is made of; COPY_SNAPSHOT: where it

@@ -29,18 +29,19 @@ public final class QuorumJudgement {
      */
     public static final List<String> CANNOT_PROVE =
             List.of(
-                    "that a volume holds the data of the member it is tagged as: on the node,"
-                            + " `etcdctl member list` names each once",
-                    "that all volumes hold one etcd cluster: on the nodes, `ls <mount>/data/` shows"
-                            + " one token, alike on all",
-                    "that the file system is sound: on the node, `lsblk -f` shows ext4; a blank"
-                            + " volume is formatted silently",
-                    "that etcd agrees with itself: `. runbooks/commands.sh; same_data $(nodes)`",
-                    "that the etcd version in the volume's `state` file is still shipped with the"
-                            + " etcd-manager in use",
-                    "that the backup store holds control/etcd-cluster-created and no pending"
-                            + " restore command: without the marker etcd-manager moves the data"
-                            + " away and forms an empty cluster");
+                    "that each volume holds its tagged member's data: `etcdctl member"
+                            + " list` on the node should list each member once",
+                    "that all volumes belong to one etcd cluster: `ls <mount>/data/`"
+                            + " should show the same single token on every node",
+                    "that the file system is intact: `lsblk -f` on the node should show"
+                            + " ext4; a blank volume is formatted silently",
+                    "that all members have the same data: `. runbooks/commands.sh;"
+                            + " same_data $(nodes)`",
+                    "that your etcd-manager still ships the etcd version in the"
+                            + " volume's `state` file",
+                    "that the backup store has control/etcd-cluster-created and no"
+                            + " pending restore command: without that file, etcd-manager moves the"
+                            + " data aside and starts an empty cluster");
 
     static final int SETTLED_BY_DATA = 3;
 

@@ -46,173 +46,165 @@ public record Reason(Code code, String key) implements Comparable<Reason> {
                 Counts.NOT_ONCE_RESTARTED,
                 Data.NONE,
                 Tags.NO_HELP,
-                "no volume of the region claims this member",
-                "the next step brings it back: beside a living quorum on an empty volume,"
-                        + " else from a set"),
+                "the member has no volume in this region",
+                "if the cluster has quorum, give the member an empty volume; otherwise"
+                        + " restore it from a snapshot"),
         DUPLICATE_MEMBER(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.MEND,
-                "more than one volume claims this member: which one a node mounts is chance",
-                "reboot no control-plane node until all but one of them have lost their live tags"),
+                "several volumes are tagged as this member; a node may mount any of them",
+                "do not reboot any control-plane node until only one volume has discovery tags"),
         ETCD_TAG_MALFORMED(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.MEND,
-                "tag %s is not <member>/<member>,<member>,...: its readers skip it or"
-                        + " mistake its name",
-                "give it the form that its siblings have"),
+                "tag %s is not <member>/<member>,<member>,...; kops and etcd-manager"
+                        + " skip or misread it",
+                "use the other volumes' format"),
         MEMBER_NOT_IN_LIST(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.MEND,
-                "tag %s names a member that is not among the etcd cluster's members: etcd"
-                        + " never starts",
-                "a zone is no member: take the member's name from its Name tag or from its"
-                        + " snapshot's record"),
+                "tag %s names an unknown member, so etcd cannot start",
+                "use the member name from the Name tag or snapshot, not the zone"),
         MEMBER_LIST_DISAGREES(
                 Counts.WITH_ETCD_MANAGER,
                 Data.SOUND,
                 Tags.MEND,
-                "tag %s lists other members than most volumes of the etcd cluster do",
-                "give it the list that its siblings agree on"),
+                "tag %s has a different member list than most volumes",
+                "use the other volumes' list"),
         TAG_MISSING(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.MEND,
                 "tag %s is missing",
-                "set it as its siblings have it, once no other volume claims the member"),
+                "set it as on the other volumes, once no other volume is tagged as this member"),
         TAG_WRONG_VALUE(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.MEND,
-                "tag %s has another value than its readers look for",
-                "set it as its siblings have it, once no other volume claims the member"),
+                "tag %s has the wrong value",
+                "set it as on the other volumes, once no other volume is tagged as this member"),
         TWO_ETCD_TAGS(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.MEND,
-                "the volume claims to belong to two etcd clusters: both would run from one disk",
-                "keep the tag that fits its Name, remove the other"),
+                "the volume is tagged for two etcd clusters, which would share it",
+                "keep only the etcd tag that matches its Name"),
         DUPLICATE_NAME(
                 Counts.WHILE_IT_RUNS,
                 Data.UNCLEAR,
                 Tags.MEND,
-                "another volume has the same Name and KubernetesCluster: kops update"
-                        + " cluster stops there",
-                "see which of them is the copy before either loses a tag; the copy loses its"
-                        + " tags by fix-tags --volume ID --retire"),
+                "another volume has the same Name and KubernetesCluster tags, which"
+                        + " blocks kops update cluster",
+                "identify the copy before removing any tags, then retire it: fix-tags"
+                        + " --volume ID --retire"),
         WRONG_ZONE(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.HARM,
-                "the volume is not in the zone of its member's node, which looks for it in"
-                        + " its own zone only",
-                "a volume cannot move: make one from its snapshot in the right zone"),
+                "the volume and its member's node are in different availability zones,"
+                        + " so the node cannot find it",
+                "recreate the volume from its snapshot in the node's zone"),
         NOT_READY(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.NO_HELP,
-                "the volume is neither available nor held by a running node",
-                "tag it only when it is available: a node that finds it before runs out of"
-                        + " device names"),
+                "the volume is neither available nor attached to a running node",
+                "do not tag it until it is available, or a node that finds it runs out"
+                        + " of device names"),
         FOREIGN_ATTACHMENT(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.HARM,
-                "the volume is attached to an instance that is no control-plane node of the"
-                        + " cluster",
-                "detach it there: until then that instance is published as the member's address"),
+                "the volume is attached to an instance outside the cluster's control plane",
+                "detach it; until then, that instance is published as the member's address"),
         TWO_MEMBERS_ONE_NODE(
                 Counts.WHILE_IT_RUNS,
                 Data.UNCLEAR,
                 Tags.NO_HELP,
-                "one node holds volumes of two members of the etcd cluster, and runs one of them",
-                "see on the node which of them is not mounted (lsblk), and detach it;"
-                        + " another node of the zone then takes it"),
+                "one node has the volumes of two members attached but runs only one member",
+                "detach the unmounted one (run lsblk on the node) so that another node"
+                        + " in the zone attaches it"),
         FOREIGN_CLUSTER(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.MEND,
-                "the volume's tags name another cluster as well",
-                "find out whose it is before anything else: the other cluster's nodes may"
-                        + " mount it"),
+                "the volume is also tagged for another cluster",
+                "identify its owner first; the other cluster's nodes may mount it"),
         RECORD_MISMATCH(
                 Counts.NEVER,
                 Data.NONE,
                 Tags.MEND,
-                "the snapshot that the volume came from was recorded for something else",
-                "do not start it: one member's data behind another's name never joins"),
+                "the volume's source snapshot belongs to another member or cluster",
+                "do not start it; data under the wrong member name cannot join"),
         BLANK_SUSPECT(
                 Counts.ALWAYS,
                 Data.UNCLEAR,
                 Tags.HARM,
-                "the volume was made empty, and its member or a sibling had data before: it"
-                        + " may still be empty",
-                "etcd may serve from it, as after a restore from S3; to see what it holds:"
-                        + " snapshot-all, then verify-quorum-volumes --inspect. If it is empty,"
-                        + " start it only beside a living quorum that has the data"),
+                "the volume was created empty after the cluster had data, and may still be empty",
+                "check its contents with snapshot-all, then verify-quorum-volumes"
+                        + " --inspect; etcd may be using it, for example after an S3 restore. If"
+                        + " it is empty, start it only alongside a healthy quorum that has the"
+                        + " data"),
         SKEWED_SET(
                 Counts.ALWAYS,
                 Data.SOUND,
                 Tags.NO_HELP,
-                "the volume holds an older moment than the newest quorum: started too"
-                        + " early, writes are lost",
-                "start the newest quorum first, the rest only after a leader is seen"),
+                "the volume's data is older than that of the newest quorum; starting it"
+                        + " too early loses writes",
+                "start the newest quorum, wait for a leader, then start the rest"),
         BEHIND_QUORUM(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.HARM,
-                "the volume holds an older copy of its member's data, and a quorum has gone"
-                        + " on since: started beside that quorum, it can lose acknowledged writes",
-                "let the member rejoin on an empty volume: restore-volume --member MEMBER --empty"),
+                "the volume is an outdated copy; joining the running quorum with it can"
+                        + " lose acknowledged writes",
+                "give the member an empty volume: restore-volume --member MEMBER --empty"),
         IMPAIRED(
                 Counts.NEVER,
                 Data.UNCLEAR,
                 Tags.NO_HELP,
-                "EC2 calls the volume impaired: its data may be damaged, and EC2 may have"
-                        + " switched its I/O off",
-                "see what happened with aws ec2 describe-volume-status; aws ec2"
-                        + " enable-volume-io switches the I/O on again"),
+                "EC2 reports the volume as impaired; data may be damaged and I/O disabled",
+                "run aws ec2 describe-volume-status; re-enable I/O with aws ec2 enable-volume-io"),
         KEY_UNUSABLE(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.NO_HELP,
-                "the volume's KMS key cannot be used: once the volume is detached, no node"
-                        + " can attach it any more",
-                "detach nothing; make the key usable: aws kms cancel-key-deletion, then aws"
-                        + " kms enable-key"),
+                "the volume's KMS key is unusable; once detached, the volume cannot be reattached",
+                "do not detach any volume; re-enable the key with aws kms"
+                        + " cancel-key-deletion, then aws kms enable-key"),
         DATA_UNFIT(
                 Counts.WHILE_IT_RUNS,
                 Data.UNCLEAR,
                 Tags.NO_HELP,
-                "a snapshot of the volume shows data with which the member cannot start, or"
-                        + " data of another member",
-                "take a snapshot of the volume as it is now, and read that: --inspect"),
+                "the volume's snapshot has data that the member cannot start from, or"
+                        + " another member's data",
+                "take a new snapshot and check it with --inspect"),
         LEFT_OVER(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.NONE,
                 Tags.NO_HELP,
-                "the volume is left over from a member that the etcd cluster no longer has,"
-                        + " and counts for nothing",
-                "once kops get cluster -o yaml shows no such member, delete it: aws ec2"
-                        + " delete-volume; until then a new node of its zone may take it"),
+                "the volume belongs to a removed member and is not usable",
+                "once kops get cluster -o yaml no longer lists the member, run aws ec2"
+                        + " delete-volume; until then, a new node in its zone may attach it"),
         UNTAGGED(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.NO_HELP,
-                "a control-plane node holds the volume in the place of an etcd volume, or has left"
-                        + " it, and no tag names it: it may hold the newest data",
-                "terminate no such node; to see whose it is: snapshot-all, then inspect-snapshot"
-                        + " SNAPSHOT; then tag it: fix-tags --volume ID --etcd ETCD --member MEMBER."
-                        + " If it holds no etcd data and is unattached, retire it: fix-tags --volume ID"
-                        + " --retire. If it holds none and is attached, delete its k8s.io/role/ tags"
-                        + " and give it a Name"),
+                "this untagged volume is or was attached to a control-plane node in"
+                        + " place of an etcd volume, and may hold the newest data",
+                "do not terminate that node. Identify the member with snapshot-all and"
+                        + " inspect-snapshot SNAPSHOT, then run fix-tags --volume ID --etcd ETCD"
+                        + " --member MEMBER. If it has no etcd data: when detached, run fix-tags"
+                        + " --volume ID --retire; when attached, delete its k8s.io/role/ tags and"
+                        + " set a Name"),
         RETIRED(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.NONE,
                 Tags.NO_HELP,
-                "the volume was retired; its live tags are parked",
+                "the volume was retired and its discovery tags stashed",
                 "");
 
         private final Counts counts;

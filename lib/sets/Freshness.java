@@ -49,7 +49,7 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
                 against = Optional.empty(); // the data itself tells
             }
             if (proof.refutes(set)) {
-                against = Optional.of(new Passed(set, ProblemCode.NO_SET, "brings no quorum back, as its data shows"));
+                against = Optional.of(new Passed(set, ProblemCode.NO_SET, "has too little usable data for a quorum"));
             }
             if (against.isEmpty()) {
                 Duration age = Duration.between(set.oldestStartAt().orElseThrow(), now);
@@ -69,30 +69,30 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
             return Optional.of(new Passed(set, ProblemCode.SNAPSHOT_ARCHIVED, "is archived"));
         }
         if (set.isMaybeEmpty()) {
-            return Optional.of(new Passed(set, ProblemCode.NO_SET, "was taken of volumes that may have been empty"));
+            return Optional.of(new Passed(set, ProblemCode.NO_SET, "was taken from possibly empty volumes"));
         }
         if (set.verdict() != SnapshotSet.Verdict.RESTORABLE) {
             return Optional.of(new Passed(set, ProblemCode.NO_SET, "is " + set.verdict().word()));
         }
         if (!members.isEmpty() && !set.membersExpected().equals(members)) {
             return Optional.of(new Passed(set, ProblemCode.MEMBERS_CHANGED,
-                    "has the members " + String.join(",", set.membersExpected())));
+                    "has different members: " + String.join(",", set.membersExpected())));
         }
         if (set.parts().stream().anyMatch(p -> unusable.contains(p.snapshot().kmsKey()))) {
-            return Optional.of(new Passed(set, ProblemCode.KEY_UNUSABLE, "has a KMS key that cannot be used"));
+            return Optional.of(new Passed(set, ProblemCode.KEY_UNUSABLE, "has an unusable KMS key"));
         }
         boolean isCopy = set.parts().stream().anyMatch(p -> SnapshotRecord.hidesItsAge(p.snapshot()));
-        return isCopy ? Optional.of(new Passed(set, ProblemCode.NO_SET, "is a copy, which hides the age of its data"))
+        return isCopy ? Optional.of(new Passed(set, ProblemCode.NO_SET, "is a copy with data of unknown age"))
                 : Optional.empty();
     }
 
     /** Which set counts, how old it is, and why newer sets do not count. */
     public Problem problem() {
-        List<String> words = new ArrayList<>(List.of(counts.map(s -> "the set " + s.set() + " counts, and is " + inWords(age)
-                + " old").orElse("no set counts")));
+        List<String> words = new ArrayList<>(List.of(counts.map(s -> "the latest restorable snapshot set, " + s.set() + ", is "
+                + inWords(age) + " old").orElse("no restorable snapshot set found")));
         passed.stream().limit(SHOWN).forEach(p -> words.add(p.set.set() + " " + p.why));
         if (passed.size() > SHOWN) {
-            words.add(passed.size() - SHOWN + " more do not count");
+            words.add(passed.size() - SHOWN + " more skipped");
         }
         ProblemCode code = stale.orElse(ProblemCode.NEWEST_SET);
         Severity severity = isTroubled() ? Severity.WARNING : Severity.NOTE;

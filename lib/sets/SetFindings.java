@@ -41,17 +41,17 @@ public final class SetFindings {
     /** What cannot be snapshotted. */
     public static List<Problem> impossible(SnapshotPlan plan) {
         return plan.impossible().stream().map(source -> Problem.error(Reason.Code.NOT_READY, source.volume().id(),
-                "EC2 takes no snapshot of a volume that is " + source.volume().state(), "")).toList();
+                "EC2 cannot snapshot a volume in state " + source.volume().state(), "")).toList();
     }
 
     private static Problem pending(SnapshotSet set) {
-        return Problem.error(ProblemCode.SNAPSHOT_NOT_COMPLETED, set.set(), set.etcd() + ": a snapshot is pending",
-                "wait on: --set " + set.set());
+        return Problem.error(ProblemCode.SNAPSHOT_NOT_COMPLETED, set.set(), set.etcd() + ": a snapshot is still pending",
+                "to keep waiting, re-run with --set " + set.set());
     }
 
     private static Problem skewed(SnapshotSet set, Severity severity) {
         return new Problem(Reason.Code.SKEWED_SET.word(), severity, set.set(), set.etcd() + " of " + set.cluster()
-                + ": the members' moments are " + set.skew().toMillis() + " ms apart",
-                "take another set; with this set the newest quorum must start first");
+                + ": snapshot start times are " + set.skew().toMillis() + " ms apart",
+                "take a new snapshot set; if you restore this one, start the newest quorum first");
     }
 }

@@ -43,7 +43,8 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
         List<String> expected = set.membersExpected();
         for (Content content : read) {
             if (!expected.isEmpty() && !expected.containsAll(content.members())) {
-                return Optional.of(mixed(set, "the set is of the members " + expected + ", and data lists " + content.members()));
+                return Optional.of(mixed(set, "the snapshot set has members " + expected + ", but the data lists "
+                        + content.members()));
             }
         }
         return Optional.empty();
@@ -69,12 +70,12 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
     public SetProof beside(List<Content> survivors, SnapshotSet set) {
         boolean isAnyOfAnother = survivors.stream().anyMatch(survivor -> !survivor.cluster().equals(cluster));
         if (!cluster.isEmpty() && isAnyOfAnother) {
-            return mixed(set, "the snapshot has data of the etcd cluster " + cluster
-                    + ", and a volume that is left has data of another one");
+            return mixed(set, "the snapshot is from etcd cluster " + cluster
+                    + ", but a surviving volume is from a different one");
         }
         for (Content saved : contents.values()) {
             if (survivors.stream().anyMatch(saved::hasDropped)) {
-                return mixed(set, "a volume that is left is of a member that was made anew before the snapshot");
+                return mixed(set, "a surviving volume belongs to a member that was replaced before the snapshot");
             }
         }
         List<Content> all = new ArrayList<>(survivors);
@@ -83,8 +84,8 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
         contents.forEach((id, saved) -> {
             if (all.stream().anyMatch(newer -> newer.hasDropped(saved))) {
                 dropped.put(id, Problem.error(ProblemCode.MEMBER_REPLACED, id,
-                        "the member was made anew since the snapshot, as newer data shows",
-                        "let the member rejoin on an empty volume, once a quorum lives"));
+                        "newer data shows that the member was replaced after the snapshot",
+                        "once a quorum is up, give the member an empty volume"));
             }
         });
         return ofMoreMembers(survivors, set).orElseGet(() -> without(dropped));
