@@ -64,7 +64,7 @@ final class ChangeRows {
             boolean comes = live.stream().anyMatch(change.after()::containsKey);
             boolean isOfNewVolume = comes && made.contains(member);
             if (!live.isEmpty() && !isOfNewVolume) {
-                String tags = "the " + Plural.of(live.size(), "tag") + " of a live volume";
+                String tags = Plural.of(live.size(), "discovery tag");
                 Tone tone = comes ? Tone.GOOD : Tone.BAD;
                 rows.add(head(change).and(tone, (comes ? COME : GO) + tags));
             }

@@ -127,7 +127,7 @@ public record Console(
         if (!out.checkError()) {
             return Optional.empty();
         }
-        String why = out instanceof Stdout stdout && stdout.failure != null ? stdout.failure.getMessage() : "nobody takes it";
+        String why = out instanceof Stdout stdout && stdout.failure != null ? stdout.failure.getMessage() : "the stream is closed";
         boolean hasSeenEnough = out instanceof Stdout stdout && stdout.begun && why.contains("Broken pipe");
         return forPeople && hasSeenEnough ? Optional.empty() : Optional.of(why);
     }
@@ -138,7 +138,7 @@ public record Console(
         String name = launcher.command(command.getCommandName());
         StringWriter help = new StringWriter();
         command.setExpandAtFiles(false).setOut(new PrintWriter(help, true)).setParameterExceptionHandler((wrong, given) -> {
-            error(wrong.getMessage().lines().findFirst().orElse("wrong usage"), name + " --help");
+            error(wrong.getMessage().lines().findFirst().orElse("invalid usage"), name + " --help");
             return Outcome.USAGE;
         });
         int code = HelpFooter.installIn(command).execute(args);

@@ -37,7 +37,7 @@ record ExpectedProblems(Report report) {
         }
         boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());
         if (isBlank && hasChange("create_volume", resource)) {
-            return note(problem, "the volume is empty on purpose. The running quorum fills it");
+            return note(problem, "the volume is intentionally empty. It resyncs from the quorum");
         }
         return Optional.empty();
     }

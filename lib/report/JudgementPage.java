@@ -22,7 +22,8 @@ public final class JudgementPage {
         blocks.addAll(view.next());
         blocks.addAll(pictures);
         blocks.addAll(joined(view.found()));
-        String account = report.account().isEmpty() ? "no account" : "account " + report.account();
+        String account =
+                report.account().isEmpty() ? "account unknown" : "account " + report.account();
         String at = Report.second(report.startedAt());
         String where = report.answeredFor();
         return new Page(
@@ -46,7 +47,7 @@ public final class JudgementPage {
             }
         }
         if (!untitled.isEmpty()) {
-            joined.add(0, new Rows("What was found", untitled));
+            joined.add(0, new Rows("Findings", untitled));
         }
         return joined;
     }
@@ -68,7 +69,7 @@ public final class JudgementPage {
             return report.problems().stream()
                     .findFirst()
                     .map(problem -> problem.summary())
-                    .orElse("Every member of every etcd cluster counts.");
+                    .orElse("Every etcd member has a usable volume.");
         }
         return String.join("; ", parts) + ".";
     }

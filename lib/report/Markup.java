@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 public final class Markup {
     private static final Pattern ID = Pattern.compile("\\b(?:vol|snap|i)-[0-9a-f]{8,17}\\b");
 
-    private static final Pattern PAGE = Pattern.compile("https?://[\\w:/.@%+~-]*\\brunbooks/[\\w-]+\\.md\\b");
+    private static final Pattern PAGE = Pattern.compile("https?://[\\w:/.@%+~-]*\\b(?:runbooks|docs)/[\\w.-]+\\.md\\b");
 
     private Markup() {
     }

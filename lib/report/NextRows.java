@@ -22,15 +22,13 @@ record NextRows(Report report, boolean isVerbose) {
         List<EtcdCluster> etcds = report.etcdClusters();
         boolean isHealthy =
                 !etcds.isEmpty() && etcds.stream().allMatch(e -> e.verdict() == Verdict.HEALTHY);
-        return report.way().isEmpty() || isHealthy ? "Next" : "The way to healthy";
+        return report.way().isEmpty() || isHealthy ? "Next" : "Recovery steps";
     }
 
     /** The warning comes before the commands. */
     private List<Row> next() {
         List<Row> rows = new ArrayList<>();
-        report.danger()
-                .ifPresent(
-                        danger -> rows.add(Row.comment(ReportView.sentence(danger.hint()) + ".")));
+        report.danger().ifPresent(danger -> rows.add(Row.comment("WARNING: " + danger.hint())));
         rows.addAll(steps());
         report.rechecks().forEach(line -> rows.add(Row.commentedOut("After each step: " + line)));
         List<String> other = new ArrayList<>(report.next());

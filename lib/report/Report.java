@@ -37,7 +37,7 @@ import sets.RecoveryPoint;
 import sets.SnapshotSet;
 
 /**
- * What a command found and did: one JSON document, the same shape for all commands (REPORTS.md). Filled as things become
+ * What a command found and did: one JSON document, the same shape for all commands (docs/report.md). Filled as things become
  * true, so that it can be printed at any moment, also when the command is interrupted.
  */
 public final class Report {
@@ -48,7 +48,7 @@ public final class Report {
     public static final DateTimeFormatter RUN_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
-    private static final Pattern PAGE = Pattern.compile("(?<![\\w/.-])(?:runbooks/[\\w-]+\\.(?:md|sh)|REPORTS\\.md)\\b");
+    private static final Pattern PAGE = Pattern.compile("(?<![\\w/.-])(?:runbooks|docs)/[\\w.-]+\\.(?:md|sh)\\b");
 
     private final String command;
     private final Instant startedAt;
@@ -341,7 +341,7 @@ public final class Report {
         return List.copyOf(way);
     }
 
-    /** The document, keys in the order of REPORTS.md. */
+    /** The document, keys in the order of docs/report.md. */
     public synchronized ObjectNode json() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("format_version", FORMAT_VERSION).put("command", command).put("tool_version", TOOL_VERSION)
@@ -503,12 +503,9 @@ public final class Report {
                     CODE,
                     Problem.Severity.WARNING,
                     "",
-                    "kops and Terraform can make empty volumes, which nodes take in the place of those"
-                            + " that are missing",
+                    "kops and Terraform can create empty volumes, which nodes mount in place of the missing ones",
                     "do not run kops update, kops reconcile or terraform apply until the cluster is"
-                            + " healthy. "
-                            + page(worst)
-                            + " leads on from here");
+                            + " healthy. Runbook: " + page(worst));
         }
 
         private static String page(EtcdCluster worst) {

@@ -35,7 +35,7 @@ public final class ReportLine {
         report.qualifier().ifPresent(words -> line.append("; ").append(words));
         RecoveryView.inOneLine(report).ifPresent(words -> line.append("; ").append(words));
         if (report.danger().isPresent()) {
-            line.append("; no kops update, kops reconcile or terraform apply now");
+            line.append("; do not run kops update, kops reconcile or terraform apply");
         }
         report.next().stream()
                 .filter(next -> !report.undo().contains(next))

@@ -72,7 +72,7 @@ public record ReportView(Report report, boolean isVerbose) {
             }
         }
         for (Map.Entry<SnapshotSet.Verdict, Integer> sound : counted.entrySet()) {
-            String sets = "sets of " + Plural.of(sound.getValue(), "etcd cluster");
+            String sets = "snapshot sets of " + Plural.of(sound.getValue(), "etcd cluster");
             found.add(Rows.of(counted(sets, Tone.of(sound.getKey()), sound.getKey().word())));
         }
         clusters(found);
@@ -150,7 +150,7 @@ public record ReportView(Report report, boolean isVerbose) {
         etcd.members().forEach(member -> members.addAll(member(member)));
         List<Row> nearMisses = etcd.nearMisses().stream().map(ReportView::claim).toList();
         if (!nearMisses.isEmpty()) {
-            members.add(Row.of("near misses").with(nearMisses));
+            members.add(Row.of("mis-tagged volumes").with(nearMisses));
         }
         return head.with(members);
     }
@@ -163,8 +163,8 @@ public record ReportView(Report report, boolean isVerbose) {
 
     static String counts(EtcdCluster etcd) {
         int members = etcd.membersExpected().size();
-        String count = etcd.counted() + " of " + members + " members count";
-        return count + ", quorum is " + etcd.quorum();
+        String count = etcd.counted() + "/" + members + " members have a usable volume";
+        return count + " (" + etcd.quorum() + " needed)";
     }
 
     private String ofCluster(String cluster) {
@@ -199,7 +199,7 @@ public record ReportView(Report report, boolean isVerbose) {
     private Row set(SnapshotSet set) {
         int members = set.membersExpected().size();
         String count =
-                Plural.of(set.parts().size(), "snapshot") + " of " + Plural.of(members, "member");
+                Plural.of(set.parts().size(), "snapshot") + " for " + Plural.of(members, "member");
         String label = isShort() ? "snapshot set " + set.set() + ": " : "snapshot set: ";
         String more = isShort() ? "" : ", " + set.skew().toMillis() + " ms apart";
         Row head =
@@ -258,7 +258,7 @@ public record ReportView(Report report, boolean isVerbose) {
         }
         List<Row> rows =
                 new ArrayList<>(ProblemRows.of(problems, isShort(), areMany(), report.undo()));
-        String title = rows.isEmpty() ? "" : "Why";
+        String title = rows.isEmpty() ? "" : "Details";
         if (!general.isEmpty()) {
             rows.add(
                     Row.prose(
@@ -280,10 +280,11 @@ public record ReportView(Report report, boolean isVerbose) {
             List<Row> open = new ArrayList<>();
             QuorumJudgement.cannotProve(report.etcdClusters())
                     .forEach(what -> open.add(Row.prose("- " + what.replace("`", ""))));
-            add(found, "The EC2 API cannot prove", open);
+            add(found, "Not verifiable through the EC2 API", open);
         } else if (report.outcome() == Outcome.HEALTHY) {
             String more =
-                    "The EC2 API cannot prove all of this. --verbose says what else to look at.";
+                    "The EC2 API cannot verify everything. Use --verbose to see what else to"
+                            + " check.";
             found.add(Rows.of(Row.prose(more)));
         }
     }

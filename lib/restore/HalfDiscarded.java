@@ -215,7 +215,7 @@ public final class HalfDiscarded {
                 of.etcd() + " of " + of.cluster() + ": " + ProblemCode.DISCARD_BEGUN.sentence(),
                 "roll it back: restore-volume --rollback "
                         + restore
-                        + "; only to give up what was written since its set, end it with the same"
-                        + " command");
+                        + ". Only if you accept losing all writes since its snapshot set,"
+                        + " finish it by re-running the same command");
     }
 }

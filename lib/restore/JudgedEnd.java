@@ -130,7 +130,7 @@ final class JudgedEnd {
                 reason.toString(),
                 Severity.ERROR,
                 volume.id(),
-                who + " would not be right: " + reason.sentence(),
+                who + " would fail a check afterwards: " + reason.sentence(),
                 reason.code().remedy().replace("--member MEMBER", named));
     }
 

@@ -120,7 +120,10 @@ final class LeftBehind {
                             .isAfter(until);
             if (isGone && isNewer && family.contains(source)) {
                 String of =
-                        SnapshotRecord.of(snapshot).set().map(name -> " of set " + name).orElse("");
+                        SnapshotRecord.of(snapshot)
+                                .set()
+                                .map(name -> " in snapshot set " + name)
+                                .orElse("");
                 byVolume.put(source, warning(snapshot.id(), "the snapshot" + of));
             }
         }
@@ -167,9 +170,6 @@ final class LeftBehind {
         return Problem.warning(
                 ProblemCode.NEWEST_SET,
                 resource,
-                what
-                        + " may hold newer data of "
-                        + etcd.etcd()
-                        + ", which this restore leaves behind");
+                what + " may hold newer " + etcd.etcd() + " data that this restore does not use");
     }
 }

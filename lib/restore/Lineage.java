@@ -63,10 +63,10 @@ final class Lineage {
                 set,
                 "restore "
                         + restore
-                        + " went back behind set "
+                        + " used data older than snapshot set "
                         + set
-                        + ", and gave up what was written in between",
-                "to go back so far again: --set " + Restores.source(restore));
+                        + " and discarded the writes in between",
+                "to use that recovery point again: --set " + Restores.source(restore));
     }
 
     /** The restore from an older set that retired the volume, or one made from the snapshot. */
@@ -119,11 +119,11 @@ final class Lineage {
         return Problem.error(
                 ProblemCode.GIVEN_UP,
                 part.snapshot().id(),
-                "set "
+                "snapshot set "
                         + set.set()
-                        + " is no past of "
+                        + " has a different history from "
                         + survivor.id()
-                        + ", since a restore came between them");
+                        + ", because a restore happened in between");
     }
 
     private boolean isPastOf(String member, Volume survivor, SnapshotSet set) {

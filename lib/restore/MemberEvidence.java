@@ -26,10 +26,10 @@ import java.util.function.BiPredicate;
 final class MemberEvidence {
     enum Source {
         TAG("its etcd tag"),
-        NAME("its Name"),
-        RECORD("its snapshot's record"),
+        NAME("its Name tag"),
+        RECORD("its source snapshot's tags"),
         /** Of snapshots that were taken of the volume itself. */
-        OWN_RECORD("the record of its own snapshots"),
+        OWN_RECORD("the tags of its own snapshots"),
         /** The same snapshots tell it, where somebody read them. */
         DATA("its data"),
         HAND("the command line");
@@ -112,26 +112,27 @@ final class MemberEvidence {
     Finding found() {
         if (isRecordedForAnotherCluster()) {
             return Finding.unproven(
-                    Code.RECORD_MISMATCH, "its snapshot was recorded for another cluster");
+                    Code.RECORD_MISMATCH, "its source snapshot belongs to another cluster");
         }
         Set<Membership> named = new LinkedHashSet<>();
         said.forEach(each -> named.add(each.membership));
         if (named.isEmpty()) {
             return Finding.unproven(
                     ProblemCode.MEMBER_UNPROVEN,
-                    "neither its etcd tag nor its Name nor a snapshot's record names a member; a"
-                            + " zone is no proof");
+                    "its etcd tag, Name tag and snapshots name no member, and the zone alone"
+                            + " is not enough");
         }
         Optional<Membership> recorded = of(Source.RECORD);
         if (recorded.isPresent() && named.size() > 1 && count(recorded.get()) == 1) {
-            return Finding.unproven(Code.RECORD_MISMATCH, "against each other: " + said);
+            return Finding.unproven(Code.RECORD_MISMATCH, "the sources conflict: " + said);
         }
         if (etcdKeys.size() > 1) {
             return ofTwoTags(recorded);
         }
         Optional<Membership> known = recorded.or(() -> of(own));
         if (named.size() > 1 && known.isEmpty()) {
-            return Finding.unproven(ProblemCode.EVIDENCE_DISAGREES, "against each other: " + said);
+            return Finding.unproven(
+                    ProblemCode.EVIDENCE_DISAGREES, "the sources conflict: " + said);
         }
         return proven(known.orElse(named.iterator().next()));
     }
@@ -142,7 +143,8 @@ final class MemberEvidence {
         boolean isRefuted = recorded.isPresent() && !recorded.equals(name);
         if (name.isEmpty() || isRefuted) {
             return Finding.unproven(
-                    Code.TWO_ETCD_TAGS, "no Name says which of its etcd tags is right: " + said);
+                    Code.TWO_ETCD_TAGS,
+                    "no Name tag confirms which of its etcd tags is correct: " + said);
         }
         return proven(name.get());
     }
@@ -154,7 +156,7 @@ final class MemberEvidence {
         if (isOfAnother || isRecordedForAnotherCluster()) {
             return Finding.unproven(
                     Code.RECORD_MISMATCH,
-                    "its snapshot was recorded for "
+                    "its source snapshot belongs to "
                             + recorded.map(Membership::toString).orElse("another cluster"));
         }
         Optional<String> tagged = EtcdTag.listed(volume, membership.etcd()).map(EtcdTag::member);
@@ -163,7 +165,7 @@ final class MemberEvidence {
         if (retags && name.isPresent() && !name.get().equals(membership)) {
             return Finding.unproven(
                     ProblemCode.EVIDENCE_DISAGREES,
-                    "its etcd tag is well formed and its Name says " + name.get());
+                    "it has a valid etcd tag, and its Name tag says " + name.get());
         }
         say(Source.HAND, membership);
         return proven(membership);

@@ -74,7 +74,7 @@ final class MemberLists {
         int nodes = facts.runningNodes(etcd.cluster()).size();
         boolean fits = nodes == 0 || nodes <= list.size() && nodes > list.size() / 2;
         return fits && list.containsAll(etcd.membersExpected())
-                ? new Proof(list, "the other etcd clusters or snapshots' records", Optional.empty())
+                ? new Proof(list, "the other etcd clusters or snapshot tags", Optional.empty())
                 : Proof.missing(etcd, ProblemCode.MEMBERS_UNPROVEN);
     }
 

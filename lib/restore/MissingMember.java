@@ -48,9 +48,9 @@ public record MissingMember(Problem refusal, Optional<Proposal> instead) {
                         .formatted(etcd.etcd(), member);
         String hint =
                 instead.isPresent()
-                        ? "Give it an empty volume, which the other members fill: --member %s --empty"
+                        ? "Give it an empty volume to resync from the others: --member %s --empty"
                                 .formatted(member)
-                        : "Run verify-quorum-volumes for the steps that bring it back.";
+                        : "Run verify-quorum-volumes for the recovery steps.";
         return new MissingMember(
                 new Problem(refusal.code(), refusal.severity(), refusal.resource(), summary, hint),
                 instead);

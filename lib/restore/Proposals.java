@@ -124,8 +124,8 @@ public final class Proposals {
         return Problem.error(
                 ProblemCode.NO_RESTORABLE_SET,
                 cluster,
-                "no set is the newest of every etcd cluster that is named",
-                "one after the other, first: "
+                "the given etcd clusters have different latest snapshot sets",
+                "restore them one at a time, starting with: "
                         + String.join(" ", restoreWords(first, "--set", set)));
     }
 
@@ -211,7 +211,7 @@ public final class Proposals {
         return Problem.error(
                 ProblemCode.UNKNOWN_RESTORE,
                 restore,
-                "nothing of such a restore is left",
+                "no volume from a restore with this name was found",
                 "restores that can be rolled back: "
                         + (known.isEmpty() ? "none" : String.join(", ", known)));
     }

@@ -185,12 +185,11 @@ public final class Restore {
      * long EC2 takes to load the data without a rate is not said anywhere.
      */
     public Problem expectedTime(int rate) {
-        String loaded =
-                rate == 0 ? "" : ". All data is loaded after " + loadSeconds(rate) + " s at most";
+        String loaded = rate == 0 ? "" : ". All data is loaded within " + loadSeconds(rate) + " s";
         return Problem.note(
                 ProblemCode.EXPECTED_TIME,
-                "the new volumes are there after about 5 s. Then a node takes its volume within a"
-                        + " minute"
+                "creating the volumes takes about 5 s. A node then attaches its volume within"
+                        + " a minute"
                         + loaded);
     }
 
@@ -218,8 +217,9 @@ public final class Restore {
                 ProblemCode.RESTORED_BEFORE.word(),
                 Severity.WARNING,
                 volume.id(),
-                volume.id() + " came from the set before, and what was written to it since stays",
-                "to restore the set once more, first: restore-volume --rollback " + id());
+                volume.id()
+                        + " was already restored from this snapshot set and keeps its later writes",
+                "to restore it again, first run: restore-volume --rollback " + id());
     }
 
     /**
@@ -242,9 +242,9 @@ public final class Restore {
                                     id,
                                     "the snapshot of "
                                             + id
-                                            + " may hold no data, since the volume was made empty."
-                                            + " If etcd never served from this volume, name an"
-                                            + " older set"));
+                                            + " may hold no data, because the volume was"
+                                            + " created empty. If etcd never ran on it, use"
+                                            + " an older snapshot set"));
                 }
             }
         }
@@ -285,11 +285,11 @@ public final class Restore {
                 ProblemCode.TERRAFORM.word(),
                 Severity.NOTE,
                 change.resource(),
-                "the new volume of "
+                "if you use Terraform, import the new "
                         + change.etcd()
                         + "/"
                         + change.member()
-                        + " in Terraform's state"
+                        + " volume"
                         + (isEncryptedByEc2 ? warning : ""),
                 "terraform state rm "
                         + address
@@ -313,8 +313,8 @@ public final class Restore {
 
     private static Problem startOrder(RestoreRequest request) {
         String first = String.join(" and ", request.startFirst());
-        String proof = request.isProved() ? ". Their logs were read" : "";
-        String better = request.isProved() ? "" : "; to read whose log is the newest: --inspect";
+        String proof = request.isProved() ? ". Their WALs were read" : "";
+        String better = request.isProved() ? "" : ". To find the newest WAL, add --inspect";
         return new Problem(
                 ProblemCode.START_ORDER.word(),
                 Severity.NOTE,

@@ -133,10 +133,11 @@ final class RestoreChoice {
         return Problem.error(
                 ProblemCode.NOTHING_LOST,
                 cluster,
-                "no etcd cluster of " + cluster + " is lost",
+                "no etcd cluster of " + cluster + " has lost quorum",
                 isAtRisk
                         ? "correct the tags before a node restarts: fix-tags"
-                        : "to restore one all the same, name it and a set: --etcd NAME --set ID");
+                        : "to restore one anyway, specify it and a snapshot set: --etcd NAME"
+                                + " --set ID");
     }
 
     /**
@@ -171,21 +172,23 @@ final class RestoreChoice {
             return Problem.error(
                     ProblemCode.NO_SNAPSHOT,
                     set,
-                    "the set holds no snapshot of " + String.join(", ", named));
+                    "the snapshot set has no snapshot of " + String.join(", ", named));
         }
         if (names.contains(set)) {
             return Problem.error(
-                    ProblemCode.NOTHING_LOST, set, "no etcd cluster of the set is lost");
+                    ProblemCode.NOTHING_LOST,
+                    set,
+                    "no etcd cluster in the snapshot set has lost quorum");
         }
         String newest = String.join(", ", names.stream().limit(5).toList());
         return Problem.error(
                 ProblemCode.NO_SNAPSHOT,
                 set,
-                cluster + " has no set of this name",
+                cluster + " has no snapshot set with this name",
                 names.isEmpty()
-                        ? "the cluster has no set: --snapshot takes a snapshot that another tool"
-                                + " took"
-                        : "the sets of the cluster: " + newest);
+                        ? "the cluster has no snapshot sets. For a snapshot from another"
+                                + " tool, use --snapshot"
+                        : "latest snapshot sets: " + newest);
     }
 
     /**
@@ -338,7 +341,7 @@ final class RestoreChoice {
                 ProblemCode.NOTHING_LOST,
                 member,
                 "every etcd cluster of " + cluster + " has a volume for " + member,
-                "to replace it all the same, name the etcd cluster:" + " --etcd NAME");
+                "to replace it anyway, specify the etcd cluster: --etcd NAME");
     }
 
     private List<String> expected(String etcd) {
@@ -520,9 +523,9 @@ final class RestoreChoice {
                         Problem.error(
                                 Reason.Code.DUPLICATE_MEMBER,
                                 id,
-                                "the set holds snapshots of " + parts + " volumes of " + who,
-                                "no record says which of the volumes was the member's: take another"
-                                        + " set"));
+                                "the snapshot set covers " + parts + " volumes for " + who,
+                                "it is unknown which volume the member used. Use another"
+                                        + " snapshot set"));
             }
         }
         for (String member : members) {
@@ -532,8 +535,8 @@ final class RestoreChoice {
                         Problem.error(
                                 ProblemCode.NO_SNAPSHOT,
                                 who,
-                                "set " + set.set() + " holds no snapshot of " + who,
-                                "let the member rejoin on an empty volume, once a quorum lives"));
+                                "snapshot set " + set.set() + " has no snapshot of " + who,
+                                "once quorum is restored, give the member an empty volume"));
             }
         }
         return unusable;

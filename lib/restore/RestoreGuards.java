@@ -5,6 +5,7 @@ import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
 import cluster.Facts;
+import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
@@ -79,7 +80,7 @@ final class RestoreGuards {
         return Problem.error(
                 ProblemCode.SET_NOT_NAMED,
                 proposedSet,
-                "a set is only a proposal until somebody names it");
+                "this snapshot set is only a suggestion until you select it with --set");
     }
 
     /**
@@ -98,11 +99,10 @@ final class RestoreGuards {
                 Problem.error(
                         ProblemCode.CLUSTER_UNSEEN,
                         cluster,
-                        "the region shows no etcd volume of "
+                        "no etcd volume of "
                                 + cluster
-                                + " at all, so nothing is done unseen",
-                        "check the account and the region, look at the plan, then give its id:"
-                                + " --plan ID"));
+                                + " was found in this region, so the plan must be confirmed",
+                        "check the account and region, review the plan, then add --plan ID"));
     }
 
     private void refuse(ReportCode code, String resource, String summary, String hint) {
@@ -143,11 +143,10 @@ final class RestoreGuards {
         refuse(
                 Reason.Code.UNTAGGED,
                 volume.id(),
-                "the volume was the last one of "
+                "the volume has lost its tags. Its snapshots show that member "
                         + member
-                        + ", as its snapshots recorded, and has newer data than any of them; no tag"
-                        + " names it any more",
-                "give it its tags back: fix-tags");
+                        + " used it last, and its data is newer than theirs",
+                "restore its tags: fix-tags");
     }
 
     /** Fewer members than a quorum elect no leader, however they are started. */
@@ -160,8 +159,8 @@ final class RestoreGuards {
             refuse(
                     ProblemCode.NOTHING_LOST,
                     request.etcd(),
-                    kept + " volumes are sound, quorum is " + request.quorum(),
-                    "start their nodes; to go back in time all the same: --discard-survivors");
+                    "found " + Plural.of(kept, "intact volume") + needed(),
+                    "start their nodes. To restore older data anyway, add --discard-survivors");
         } else if (!isAlone && kept + request.pieces().size() < request.quorum()) {
             refusals.addAll(request.unusable());
             refuseTooFew(kept);
@@ -171,21 +170,23 @@ final class RestoreGuards {
         }
     }
 
+    private String needed() {
+        return " (" + request.quorum() + " needed)";
+    }
+
     private void refuseTooFew(int kept) {
-        String survived = kept == 0 ? "" : ", " + kept + " survived";
+        String survived = kept == 0 ? "" : " and " + kept + " survived";
         refuse(
                 ProblemCode.FEWER_THAN_QUORUM,
                 request.etcd(),
-                "volumes can be made for "
-                        + request.pieces().size()
-                        + " of "
+                request.pieces().size()
+                        + "/"
                         + request.members().size()
-                        + " members"
+                        + " members can be restored"
                         + survived
-                        + ", quorum is "
-                        + request.quorum(),
-                "take another set; one readable volume alone is a case for etcd's"
-                        + " --force-new-cluster, apart from all nodes");
+                        + needed(),
+                "use another snapshot set. A single readable volume needs etcd's"
+                        + " --force-new-cluster, isolated from all nodes");
     }
 
     /**
@@ -214,11 +215,11 @@ final class RestoreGuards {
         refuse(
                 ProblemCode.MEMBERS_UNPROVEN,
                 request.etcd(),
-                "the volumes that are left may be of members that were removed",
-                "see which members the spec names: kops get cluster "
+                "the remaining volumes may belong to removed members",
+                "check the members in the cluster spec: kops get cluster "
                         + request.cluster()
-                        + " -o yaml; delete the volumes of all others; to give up what is left:"
-                        + " --discard-survivors");
+                        + " -o yaml. Delete the volumes of members that it does not list. To"
+                        + " discard the surviving data, add --discard-survivors");
     }
 
     /**
@@ -256,18 +257,18 @@ final class RestoreGuards {
             refuse(
                     ProblemCode.START_ORDER,
                     request.etcd(),
-                    "all members at once may elect one that lacks the newest writes",
-                    "use --stage quorum, see a leader, then --stage rest");
+                    "starting all members at once may elect a leader that lacks the newest writes",
+                    "use --stage quorum, wait for a leader, then use --stage rest");
         }
         int started = started();
         if (request.stage() == Stage.REST && started < request.quorum()) {
             refuse(
                     ProblemCode.QUORUM_NOT_STARTED,
                     request.etcd(),
-                    "running nodes hold "
-                            + started
-                            + " restored volumes, quorum is "
-                            + request.quorum(),
+                    "running nodes have "
+                            + Plural.of(started, "restored volume")
+                            + " attached"
+                            + needed(),
                     ProblemCode.QUORUM_NOT_STARTED.remedy());
         }
     }
@@ -285,22 +286,22 @@ final class RestoreGuards {
             refuse(
                     ProblemCode.QUORUM_NOT_STARTED,
                     request.etcd(),
-                    "only a living quorum fills an empty volume, and running nodes hold the"
-                            + " volumes of "
-                            + others
-                            + " other members",
-                    "bring the quorum back first: restore-volume --set");
+                    "an empty volume can only resync from a running quorum. Running nodes"
+                            + " have volumes for "
+                            + Plural.of(others, "other member")
+                            + needed(),
+                    "restore quorum first: restore-volume --set");
         }
         boolean isOneOfSeveral = !request.isOfEmptyVolumes() && request.members().size() > 1;
         if (isOneOfSeveral && others < request.quorum() && !onlyMoves()) {
             refuse(
                     ProblemCode.FEWER_THAN_QUORUM,
                     request.etcd(),
-                    "one snapshot brings back one of "
+                    "one snapshot restores only 1/"
                             + request.members().size()
-                            + " members, quorum is "
-                            + request.quorum(),
-                    "use a set: restore-volume --set");
+                            + " members"
+                            + needed(),
+                    "use a snapshot set: restore-volume --set");
         }
     }
 
@@ -332,13 +333,13 @@ final class RestoreGuards {
         refuse(
                 ProblemCode.LIVE_QUORUM,
                 request.etcd(),
-                "running nodes hold the volumes of "
-                        + serving()
-                        + " members, so a quorum may live; data from a snapshot beside it breaks"
-                        + " what it acknowledged",
-                "let the lost member rejoin on an empty volume: restore-volume --etcd "
+                "running nodes have volumes for "
+                        + Plural.of(serving(), "member")
+                        + ", so a quorum may be up. Adding snapshot data to it can lose"
+                        + " acknowledged writes",
+                "give the lost member an empty volume: restore-volume --etcd "
                         + request.etcd()
-                        + " --member MEMBER --empty; if the quorum is really lost, stop every"
+                        + " --member MEMBER --empty. If quorum really is lost, stop every"
                         + " control-plane node first");
     }
 
@@ -378,11 +379,11 @@ final class RestoreGuards {
             refuse(
                     Reason.Code.MEMBER_LIST_DISAGREES,
                     request.etcd(),
-                    "the snapshots are of the members "
+                    "the snapshots list members "
                             + request.members()
-                            + ", the volumes name "
+                            + ", but the volumes list "
                             + now,
-                    "data from before a change of members never joins: take a newer set");
+                    "data from before a membership change cannot join. Use a newer snapshot set");
         }
     }
 
@@ -392,8 +393,8 @@ final class RestoreGuards {
                 refuse(
                         Reason.Code.FOREIGN_CLUSTER,
                         request.etcd(),
-                        "a volume names another cluster as well",
-                        "find out first whose volume it is: verify-quorum-volumes");
+                        "a volume is also tagged for another cluster",
+                        "first check which cluster owns it: verify-quorum-volumes");
                 return;
             }
         }
@@ -425,9 +426,11 @@ final class RestoreGuards {
         refuse(
                 ProblemCode.LATER_RESTORE,
                 volume.id(),
-                "the volume came from another set since restore " + request.restore() + " began",
+                "the volume was created from another snapshot set after restore "
+                        + request.restore()
+                        + " began",
                 maker.isPresent()
                         ? "roll that restore back first: restore-volume --rollback " + maker.get()
-                        : "name a set that was taken since");
+                        : "use a snapshot set taken since then");
     }
 }

@@ -59,11 +59,11 @@ final class Retirement {
         long after = volume.tags().keySet().stream().filter(k -> !k.startsWith("aws:")).count() + originals().size() + 1
                 + (volume.tag(LiveTags.NAME).isPresent() ? 0 : 1);
         if (!isOf(volume, restore) && after > MOST_TAGS) {
-            return Optional.of("the volume has too many tags to park its live ones beside them (EC2 takes 50)");
+            return Optional.of("stashing the discovery tags would exceed the EC2 limit of 50 tags per volume");
         }
         boolean tooLong = originals().keySet().stream().anyMatch(k -> OwnTags.parked(k).length() > LONGEST_KEY)
                 || RETIRED_NAME.length() + originals().getOrDefault(LiveTags.NAME, "").length() > LONGEST_VALUE;
-        return tooLong ? Optional.of("a tag of the volume is too long to be parked") : Optional.empty();
+        return tooLong ? Optional.of("one of the volume's tags is too long to be stashed") : Optional.empty();
     }
 
     PlannedChange park() {

@@ -69,7 +69,7 @@ final class RollbackGuards {
     private void refuseMadeSince(Trace trace) {
         String id = trace.volume().id();
         String untagIt =
-                "take its etcd tag off first: aws ec2 delete-tags --resources "
+                "remove its etcd tag first: aws ec2 delete-tags --resources "
                         + id
                         + " --tags Key="
                         + EtcdTag.key(trace.of().etcd());
@@ -80,8 +80,8 @@ final class RollbackGuards {
                         id
                                 + " of "
                                 + trace.of()
-                                + " was made after the restore, and what it holds never fits the"
-                                + " old volumes",
+                                + " was created after the restore, so its data is"
+                                + " incompatible with the old volumes",
                         rollBackFirst(trace).orElse(untagIt)));
     }
 
@@ -128,7 +128,7 @@ final class RollbackGuards {
         return trace.madeBy().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "roll back first what made it: restore-volume --rollback "
+                        "first roll back the restore that created it: restore-volume --rollback "
                                 + trace.madeBy());
     }
 
@@ -166,9 +166,9 @@ final class RollbackGuards {
                                             + etcd.etcd()
                                             + " of "
                                             + cluster
-                                            + " were removed since the restore, and the old"
-                                            + " volumes are of all of them",
-                                    "take the set that is right for today's members:"
+                                            + " were removed after the restore, but the old"
+                                            + " volumes still include them",
+                                    "use a snapshot set that matches the current members:"
                                             + " verify-snapshots"));
                 }
             }

@@ -36,7 +36,7 @@ import java.util.TreeSet;
  */
 final class Survivors {
     private static final String READ_IT =
-            "to read what it holds: snapshot-all, then restore-volume --inspect";
+            "to check its data, run snapshot-all, then restore-volume --inspect";
 
     /**
      * For a restore of one member, which asks for a living quorum or for an etcd cluster of one
@@ -202,7 +202,7 @@ final class Survivors {
                         volume.id(),
                         who + ": the volume may hold the newest writes, but " + first.sentence(),
                         (mayBeBlank ? READ_IT : first.code().remedy())
-                                + "; to give its writes up: restore-volume --discard-survivors"));
+                                + ". To discard its writes: restore-volume --discard-survivors"));
     }
 
     /** What the reason says of the data. Of two reasons the volume itself tells more. */
@@ -283,8 +283,7 @@ final class Survivors {
                 volume,
                 "the surviving volume of " + member,
                 node,
-                "an etcd that lived through the loss panics when a member comes back with less"
-                        + " than it had");
+                "An etcd that kept running panics if a member rejoins with older data");
     }
 
     /** What is given up when nothing is kept. */
@@ -310,7 +309,8 @@ final class Survivors {
                                                 + etcd
                                                 + "/"
                                                 + member
-                                                + " may hold writes up to the loss; the set is "
+                                                + " may hold writes up to the failure. The"
+                                                + " snapshot set is "
                                                 + old)));
         return givenUp;
     }

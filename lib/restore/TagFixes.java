@@ -215,7 +215,7 @@ public final class TagFixes {
         if (volume.isPresent()) {
             fix(volume.get());
         } else {
-            String summary = "the region shows no such volume";
+            String summary = "the volume was not found in this region";
             refuse(ProblemCode.VOLUME_UNSEEN, named.volume(), summary);
         }
     }
@@ -239,7 +239,7 @@ public final class TagFixes {
             refuse(
                     finding.code().get(),
                     volume.id(),
-                    "the volume's member is not proven: " + finding.because(),
+                    "cannot identify the volume's member: " + finding.because(),
                     byHandInstead(volume));
         }
         Optional<Membership> member = finding.membership();
@@ -291,11 +291,10 @@ public final class TagFixes {
     private boolean isOfRestore(Trace trace) {
         String id = trace.volume().id();
         String hint =
-                "restore-volume --rollback gives a retired volume its tags back; restore-volume"
-                        + " finishes what it began";
+                "use restore-volume --rollback to re-tag a retired volume, or re-run"
+                        + " restore-volume to finish the restore";
         if (trace.isParked()) {
-            String retired =
-                    "a restore retired the volume; its live tags are parked on the volume itself";
+            String retired = "a restore retired the volume and stashed its discovery tags on it";
             refuse(Code.RETIRED, id, retired, hint);
             return true;
         }
@@ -312,7 +311,7 @@ public final class TagFixes {
     }
 
     private static String byHandInstead(Volume volume) {
-        return "if you know the member, name it: --volume "
+        return "if you know the member, specify it: --volume "
                 + volume.id()
                 + " --etcd ETCD --member MEMBER";
     }
@@ -354,7 +353,7 @@ public final class TagFixes {
         boolean namesAnother =
                 named.stream().anyMatch(c -> !c.equals(cluster) && clusters.names().contains(c));
         if (namesAnother || !named.isEmpty() && !isAtHome) {
-            refuse(Reason.of(Code.FOREIGN_CLUSTER), volume.id(), "not of " + cluster + " alone");
+            refuse(Reason.of(Code.FOREIGN_CLUSTER), volume.id(), "not exclusive to " + cluster);
         } else if (!isAtHome && byHand.isEmpty()) {
             refuse(
                     ProblemCode.CLUSTER_UNPROVEN,
@@ -371,7 +370,7 @@ public final class TagFixes {
             refuse(
                     list.missing().get(),
                     volume.id(),
-                    who + ": nothing proves which members " + membership.etcd() + " has",
+                    who + ": cannot determine the member list of " + membership.etcd(),
                     ProblemCode.MEMBERS_UNPROVEN.remedy());
             return;
         }
@@ -385,11 +384,11 @@ public final class TagFixes {
         if (!changes.isEmpty()) {
             String evidence =
                     who
-                            + ": the member is proven by "
+                            + ": identified from "
                             + because
-                            + ", its members "
+                            + ". Member list "
                             + String.join(",", list.members())
-                            + " by "
+                            + " taken from "
                             + list.by();
             fixes.put(
                     volume.id(), new Fix(volume, right.etcd(), right.member(), changes, evidence));
@@ -449,8 +448,8 @@ public final class TagFixes {
             refuse(
                     ProblemCode.UNKNOWN_ETCD,
                     volume.id(),
-                    who + ": kops knows no etcd cluster of this name, and no Name says it",
-                    "if the key is mistyped, name the right one: --volume "
+                    who + ": kops has no etcd cluster with this name, and no Name tag confirms it",
+                    "if the tag key is mistyped, specify the etcd cluster: --volume "
                             + volume.id()
                             + " --etcd ETCD --member MEMBER");
         }
@@ -461,7 +460,7 @@ public final class TagFixes {
         Set<String> keys = fixed.volume(volume.id()).orElseThrow().tags().keySet();
         long tags = keys.stream().filter(key -> !key.startsWith("aws:")).count();
         if (tags > MOST_TAGS) {
-            String has = ": the volume would have " + tags + " tags, EC2 takes " + MOST_TAGS;
+            String has = ": the volume would have " + tags + " tags, but EC2 allows " + MOST_TAGS;
             refuse(ProblemCode.TAG_LIMIT, volume.id(), who + has);
         }
     }
@@ -539,7 +538,7 @@ public final class TagFixes {
                             && (member.hasOnly(Code.WRONG_ZONE)
                                     || member.hasOnly(Code.TWO_MEMBERS_ONE_NODE));
             if (!member.counted() && !isShown && wasCounted(etcd.etcd(), member.name())) {
-                String worse = " counts now and would not count any more: " + member.reasons();
+                String worse = " would no longer have a usable volume: " + member.reasons();
                 fixes.keySet().forEach(id -> refuse(ProblemCode.WOULD_WORSEN, id, who + worse));
             }
         }

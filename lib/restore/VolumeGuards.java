@@ -65,10 +65,10 @@ final class VolumeGuards {
                     request.refusal(
                             ProblemCode.KEY_UNUSABLE,
                             key,
-                            "the key of the volumes is " + unusable.get(key),
+                            "the volumes' KMS key is " + unusable.get(key),
                             "make it usable: aws kms enable-key or cancel-key-deletion --key-id "
                                     + key
-                                    + "; or take a set that was copied to another key"));
+                                    + ". Or use a snapshot set that was copied with another key"));
         }
         return problems;
     }
@@ -78,9 +78,9 @@ final class VolumeGuards {
             refuse(
                     Reason.Code.MEMBER_NOT_IN_LIST,
                     piece.member(),
-                    "no member has this name; the members are "
+                    "no member has this name. The members are "
                             + String.join(", ", request.members()),
-                    "name one of them");
+                    "specify one of them");
         }
     }
 
@@ -96,17 +96,17 @@ final class VolumeGuards {
             refuse(
                     Reason.Code.RECORD_MISMATCH,
                     snapshot.id(),
-                    "the snapshot was recorded for "
+                    "the snapshot belongs to "
                             + record.etcd().orElse("?")
                             + "/"
                             + record.member().orElse("?")
                             + " of "
                             + record.cluster().orElse("?")
-                            + ", not for "
+                            + ", not to "
                             + request.etcd()
                             + "/"
                             + piece.member(),
-                    "one member's data behind another's name never joins");
+                    "a member cannot join with another member's data");
         }
     }
 
@@ -126,7 +126,8 @@ final class VolumeGuards {
                             ProblemCode.SNAPSHOT_ARCHIVED,
                             s.id(),
                             s.id() + " is in the archive tier",
-                            "up to 72 hours: aws ec2 restore-snapshot-tier --snapshot-id "
+                            "retrieve it, which takes up to 72 hours: aws ec2"
+                                    + " restore-snapshot-tier --snapshot-id "
                                     + s.id()
                                     + " --temporary-restore-days 7"));
         }
@@ -138,8 +139,9 @@ final class VolumeGuards {
                             s.id(),
                             s.id() + " is " + s.state() + progress,
                             s.isFailed()
-                                    ? "nothing can be made from it: take another set"
-                                    : "wait: aws ec2 wait snapshot-completed --snapshot-ids "
+                                    ? "it cannot be restored. Use another snapshot set"
+                                    : "wait for it to complete: aws ec2 wait"
+                                            + " snapshot-completed --snapshot-ids "
                                             + s.id()));
         }
         return Optional.empty();
@@ -153,9 +155,9 @@ final class VolumeGuards {
                 refuse(
                         Reason.Code.RECORD_MISMATCH,
                         made.id(),
-                        "the volume was made for "
+                        "the volume was created for "
                                 + piece.member()
-                                + ", and its tag names "
+                                + ", but is tagged for "
                                 + claimed,
                         "correct the tags first: fix-tags --inspect");
             }
@@ -164,7 +166,7 @@ final class VolumeGuards {
             refuse(
                     Reason.Code.DUPLICATE_MEMBER,
                     piece.member(),
-                    "this restore made more than one volume for the member",
+                    "this restore created more than one volume for the member",
                     "delete all but one");
         }
     }
@@ -201,7 +203,7 @@ final class VolumeGuards {
 
     /** A volume is to lose its tags while an etcd works on it. */
     static Problem stillAttached(Volume volume, String whose, String holder) {
-        String because = "its etcd goes on with the volume whatever the tags say";
+        String because = "Changing tags does not stop etcd from using it";
         return stillAttached(volume, whose, holder, because);
     }
 
@@ -209,8 +211,8 @@ final class VolumeGuards {
         return Problem.error(
                 ProblemCode.STILL_ATTACHED,
                 volume.id(),
-                whose + " is attached to " + holder + ", which runs; " + because,
-                "take etcd off the node, and leave the node running: . runbooks/commands.sh; "
+                whose + " is attached to running instance " + holder + ". " + because,
+                "stop etcd, but leave the node running: . runbooks/commands.sh; "
                         + etcdForCommands(volume)
                         + "stop_etcd "
                         + holder);
@@ -239,9 +241,9 @@ final class VolumeGuards {
                     old.volume().id(),
                     "member "
                             + old.member()
-                            + " has a volume that is younger than the restore, so etcd-manager may"
+                            + " has a volume that is newer than the restore, so etcd-manager may"
                             + " have replaced the member",
-                    "start its node; if the member does not join: restore-volume --etcd "
+                    "start its node. If the member does not join: restore-volume --etcd "
                             + request.etcd()
                             + " --member "
                             + old.member()
@@ -266,11 +268,11 @@ final class VolumeGuards {
             refuse(
                     Reason.Code.WRONG_ZONE,
                     piece.member(),
-                    "the snapshot is of a volume in "
+                    "the snapshot's source volume was in "
                             + piece.zone()
-                            + ", the member's volumes are in "
+                            + ", but the member's volumes are in "
                             + known.first(),
-                    "the member moved: take a newer set");
+                    "the member changed zones. Use a newer snapshot set");
         }
     }
 
@@ -282,7 +284,7 @@ final class VolumeGuards {
         String what =
                 possible.isEmpty()
                         ? ProblemCode.ZONE_UNKNOWN.sentence()
-                        : "the member's node may be in " + String.join(" or in ", possible);
+                        : "the member's node may be in " + String.join(" or ", possible);
         refuse(ProblemCode.ZONE_UNKNOWN, member, what, ProblemCode.ZONE_UNKNOWN.remedy());
     }
 }

@@ -57,17 +57,11 @@ enum VolumeLimits {
     private Optional<String> refusal(int gib, int iops, int throughput) {
         if (gib > 0 && (gib < leastGib || gib > mostGib)) {
             return Optional.of(
-                    word()
-                            + " takes "
-                            + leastGib
-                            + " to "
-                            + mostGib
-                            + " GiB, and the volume has "
-                            + gib);
+                    word() + " supports " + leastGib + " to " + mostGib + " GiB, not " + gib);
         }
         if (mostIops == 0) {
             return iops > 0 || throughput > 0
-                    ? Optional.of(word() + " takes neither --iops nor --throughput")
+                    ? Optional.of(word() + " supports neither --iops nor --throughput")
                     : Optional.empty();
         }
         Optional<String> ofIops = refusalOfIops(gib, iops);
@@ -83,7 +77,7 @@ enum VolumeLimits {
         if (iops < leastIops || iops > mostIops) {
             return Optional.of(
                     word()
-                            + " takes --iops from "
+                            + " supports --iops from "
                             + leastIops
                             + " to "
                             + mostIops
@@ -96,7 +90,7 @@ enum VolumeLimits {
                         word()
                                 + " of "
                                 + gib
-                                + " GiB takes at most --iops "
+                                + " GiB supports at most --iops "
                                 + most
                                 + ", not "
                                 + iops)
@@ -108,11 +102,11 @@ enum VolumeLimits {
             return Optional.empty();
         }
         if (this != GP3) {
-            return Optional.of(word() + " takes no --throughput");
+            return Optional.of(word() + " does not support --throughput");
         }
         if (throughput < LEAST_THROUGHPUT || throughput > MOST_THROUGHPUT) {
             return Optional.of(
-                    "gp3 takes --throughput from "
+                    "gp3 supports --throughput from "
                             + LEAST_THROUGHPUT
                             + " to "
                             + MOST_THROUGHPUT
@@ -126,7 +120,7 @@ enum VolumeLimits {
                                 + throughput * IOPS_PER_MIB
                                 + " for a throughput of "
                                 + throughput
-                                + " MiB/s, and has "
+                                + " MiB/s, but has "
                                 + iops);
     }
 }

@@ -101,18 +101,17 @@ final class NewTags {
      * stopped shows in EC2, and all nodes are started with it.
      */
     private List<Step> steps() {
-        String rereads = "has etcd-manager read the corrected tags";
+        String rereads = "make etcd-manager read the corrected tags";
         if (!renamed.isEmpty() && stopped.isEmpty()) {
             List<String> words = List.of("snapshot-all", "--cluster", ledger.cluster());
-            String saves = "takes a new set, since earlier ones may have the wrong names";
+            String saves = "take a snapshot set, as older ones may have wrong member names";
             return List.of(step("restart_etcd", renamed, rereads), Step.command(words, saves, 60));
         }
         if (!renamed.isEmpty()) {
             return List.of(step("stop_etcd", renamed, rereads));
         }
         if (!stopped.isEmpty()) {
-            return List.of(
-                    step("start_all", stopped, "starts etcd on the volumes that have tags again"));
+            return List.of(step("start_all", stopped, "start etcd on the re-tagged volumes"));
         }
         return List.of();
     }

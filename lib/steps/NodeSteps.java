@@ -38,7 +38,7 @@ record NodeSteps(Way way) {
     private void free(EtcdCluster etcd, Instance node, List<Volume> unused) {
         List<Volume> volumes = new ArrayList<>(way.facts().volumes());
         volumes.replaceAll(volume -> unused.contains(volume) ? volume.free() : volume);
-        String does = "detaches the volumes that the node holds and does not use";
+        String does = "detach the node's unused volumes";
         way.take(
                 way.onNodes("detach_unused", List.of(node.id()), Set.of(etcd.etcd()), does, 30),
                 way.facts().withVolumes(volumes));
@@ -55,7 +55,7 @@ record NodeSteps(Way way) {
                 filled.put(volume.id(), new Content(Content.Kind.SOUND, ""));
             }
             if (!nodes.isEmpty()) {
-                String does = "lets the members with empty volumes join one after the other";
+                String does = "let the members with empty volumes join one at a time";
                 way.take(
                         way.onNodes(
                                 "join_in_turn",

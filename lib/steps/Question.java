@@ -23,19 +23,19 @@ import java.util.Optional;
  */
 enum Question {
     WHICH_VOLUME("volumes-not-mounted.md", "Two volumes for one member"),
-    WHOSE_VOLUME("volumes-not-mounted.md", "A volume without tags, or of a member that is gone"),
-    WHICH_MEMBERS("volumes-not-mounted.md", "A volume without tags, or of a member that is gone"),
+    WHOSE_VOLUME("volumes-not-mounted.md", "Untagged volume or removed member"),
+    WHICH_MEMBERS("volumes-not-mounted.md", "Untagged volume or removed member"),
     WHO_WORKS_WITH_IT("volumes-not-mounted.md", "A volume on another machine"),
     WHICH_ZONE("volumes-not-mounted.md", "No node in the zone of a volume"),
-    WHICH_TAGS("volumes-not-mounted.md", "Steps"),
-    WHAT_DATA("quorum-lost.md", "Snapshots cannot be read"),
-    EXPORT_SURVIVOR("quorum-lost.md", "A backup of what is left"),
-    WHICH_SNAPSHOTS("quorum-lost.md", "Only snapshots of another tool are left"),
-    WHICH_BACKUP("quorum-lost.md", "Restore the backup"),
-    WHICH_NODES_FIRST("quorum-lost.md", "Steps"),
-    WHICH_WRITES("quorum-lost.md", "Steps"),
-    WHICH_SET("quorum-lost.md", "The members of a set are mixed up"),
-    AFTER_RESTORE("after-a-restore.md", "Steps");
+    WHICH_TAGS("volumes-not-mounted.md", "Procedure"),
+    WHAT_DATA("restore-troubleshooting.md", "Snapshots cannot be read"),
+    EXPORT_SURVIVOR("export-a-survivor.md", "Procedure"),
+    WHICH_SNAPSHOTS("restore-troubleshooting.md", "Only snapshots from another tool exist"),
+    WHICH_BACKUP("restore-s3-backup.md", "Procedure"),
+    WHICH_NODES_FIRST("quorum-lost.md", "Manual procedure"),
+    WHICH_WRITES("quorum-lost.md", "Manual procedure"),
+    WHICH_SET("restore-troubleshooting.md", "Snapshots have the wrong member names"),
+    AFTER_RESTORE("after-a-restore.md", "Procedure");
 
     private final String page;
     private final String heading;
@@ -64,7 +64,7 @@ enum Question {
                 return WHO_WORKS_WITH_IT.asked(
                         "whether "
                                 + ids(List.of(claim))
-                                + " may be detached from "
+                                + " can be detached from "
                                 + claim.volume().attachedTo().orElseThrow());
             }
         }
@@ -89,11 +89,11 @@ enum Question {
         }
         boolean areUnproven = !etcd.agreed() || has(refusals, ProblemCode.MEMBERS_UNPROVEN);
         if (areUnproven && !etcd.claimsNotRetired().isEmpty()) {
-            return WHICH_MEMBERS.asked("which members " + etcd.etcd() + " has today");
+            return WHICH_MEMBERS.asked("which members " + etcd.etcd() + " currently has");
         }
         if (has(refusals, ProblemCode.SURVIVOR_UNCLEAR)) {
             return WHICH_WRITES.asked(
-                    "whether what a volume of " + etcd.etcd() + " holds is still needed");
+                    "whether the data on a surviving " + etcd.etcd() + " volume is still needed");
         }
         // Sound volumes on stopped nodes are no case for a backup.
         boolean isSound =
@@ -107,14 +107,14 @@ enum Question {
         }
         if (has(refusals, ProblemCode.ZONE_UNKNOWN)) {
             return WHICH_ZONE.asked(
-                    "in which zone the missing member of " + etcd.etcd() + " will have its node");
+                    "which zone the node of the missing " + etcd.etcd() + " member will run in");
         }
         for (Claim claim : etcd.claimsNotRetired()) {
             if (claim.reasons().stream().anyMatch(r -> r.code().tags() == Reason.Tags.MEND)) {
                 return WHICH_TAGS.asked(
                         "which tags "
                                 + ids(List.of(claim))
-                                + " should have, since fix-tags refuses");
+                                + " should have, because fix-tags refuses to set them");
             }
         }
         return WHICH_NODES_FIRST.asked("which nodes of " + etcd.etcd() + " start first");
@@ -133,13 +133,15 @@ enum Question {
         }
         List<String> snapshots = left.snapshotsOfOtherTools().stream().map(Snapshot::id).toList();
         if (snapshots.isEmpty()) {
-            return WHICH_BACKUP.asked("no set can bring " + etcd + " back, only a backup can");
+            return WHICH_BACKUP.asked(
+                    "no snapshot set can restore " + etcd + ", only an S3 backup can");
         }
         String use =
                 has(refusals, ProblemCode.ZONE_UNKNOWN)
                         ? "To use restore-volume, tag each snapshot with %s and the availability zone of its member"
                                 .formatted(OwnTags.ZONE)
-                        : "If the data is newer than the S3 backup, export it with inspect-snapshot --export";
+                        : "If the data is newer than the S3 backup, export it with"
+                                + " inspect-snapshot --export";
         return WHICH_SNAPSHOTS.asked(
                 "another tool saved %s in %s. %s"
                         .formatted(etcd, String.join(", ", snapshots), use));
@@ -153,19 +155,19 @@ enum Question {
     /** The newest set cannot be restored, and an older one lacks what was written since. */
     static Step goBack(EtcdCluster etcd, String set) {
         return WHICH_SET.asked(
-                "whether to go back behind set "
-                        + set
-                        + " of "
+                "whether to restore "
                         + etcd.etcd()
-                        + ", whose members are mixed up");
+                        + " from a snapshot set older than "
+                        + set
+                        + ", which has the wrong member names");
     }
 
     /** The next step depends on the data of these volumes, and their snapshots were not read. */
     static Step whatIsOn(Map<String, Unread> unread) {
         return WHAT_DATA.asked(
-                "it is unknown what data is on "
+                "the data on "
                         + String.join(", ", unread.keySet())
-                        + ". Do not stop etcd until you know. "
+                        + " is unknown. Do not stop etcd until you have checked it. "
                         + remedy(unread));
     }
 

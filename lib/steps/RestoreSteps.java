@@ -70,7 +70,7 @@ record RestoreSteps(Way way, boolean mayStop) {
             begun.getValue().forEach(etcd -> choices.add(Set.of(etcd)));
             for (Set<String> etcds : new LinkedHashSet<>(choices)) {
                 Proposal proposal = way.proposals().ofRollback(begun.getKey(), etcds);
-                String does = "gives back the volumes that an unfinished restore has retired";
+                String does = "roll back the unfinished restore";
                 if (!mayHaveGoneOn(begun.getKey(), etcds) && way.take(proposal, does, 10)) {
                     return true;
                 }
@@ -170,7 +170,7 @@ record RestoreSteps(Way way, boolean mayStop) {
             return false;
         }
         Proposal proposal = way.proposals().ofSnapshot(whole.get(0), etcd.etcd(), member);
-        String does = "copies the volume of member " + member + " to the zone of its node";
+        String does = "copy the volume of member " + member + " to the zone of its node";
         if (!way.take(proposal, does, 30)) {
             return false;
         }
@@ -195,7 +195,7 @@ record RestoreSteps(Way way, boolean mayStop) {
                 way.sets().stream().map(SnapshotSet::set).distinct().limit(MOST_SETS).toList();
         for (String set : names) {
             Proposal proposal = way.proposals().ofSet(set, etcds, Stage.QUORUM);
-            String does = "makes volumes for a quorum from set " + set;
+            String does = "restore a quorum from snapshot set " + set;
             boolean isTooSmall = isTooSmall(proposal, etcds);
             if (isTooSmall ? way.take(proposal, does, 30) : takeOrStop(proposal, etcds, does, 30)) {
                 return true;
@@ -286,7 +286,7 @@ record RestoreSteps(Way way, boolean mayStop) {
             return true;
         }
         for (Map.Entry<String, Proposal> each : bySet.entrySet()) {
-            String does = "makes volumes for the other members from set " + each.getKey();
+            String does = "restore the other members from snapshot set " + each.getKey();
             if (takeOrStop(each.getValue(), Set.of(etcd.etcd()), does, 30)) {
                 return true;
             }
@@ -338,7 +338,7 @@ record RestoreSteps(Way way, boolean mayStop) {
         for (Member member : etcd.members()) {
             if (isLost(etcd, member) && isItsTurn(etcd, member)) {
                 Proposal proposal = way.proposals().ofNothing(etcd.etcd(), member.name());
-                String does = "makes an empty volume for member " + member.name();
+                String does = "create an empty volume for member " + member.name();
                 if (takeOrStop(proposal, Set.of(etcd.etcd()), does, 30)) {
                     return true;
                 }

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 record SpareSteps(Way way, boolean withRemoved) {
     /** A node takes any volume that it finds in its zone, so a spare volume loses its tags. */
     boolean retire() {
-        String does = "takes the tags off a volume that no member needs";
+        String does = "retire a volume that no member needs";
         for (EtcdCluster etcd : way.judged()) {
             for (Volume volume : spares(etcd)) {
                 if (way.take(way.proposals().ofSpare(volume.id()), does, 10)) {
@@ -52,7 +52,7 @@ record SpareSteps(Way way, boolean withRemoved) {
             }
         }
         Optional<List<String>> first = etcdsByNodes.keySet().stream().findFirst();
-        String does = "frees volumes that are blank or outdated";
+        String does = "stop etcd and detach blank or outdated volumes";
         first.ifPresent(nodes -> way.stop(etcdsByNodes.get(nodes), nodes, does));
         return first.isPresent();
     }

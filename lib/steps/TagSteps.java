@@ -11,7 +11,7 @@ import java.util.Set;
 
 /** The steps that change only tags. Each method says whether it has taken one. */
 record TagSteps(Way way) {
-    private static final String SETS_TAGS = "sets the tags by which nodes find the volumes";
+    private static final String SETS_TAGS = "repair the discovery tags";
 
     boolean fixTags() {
         if (fixTags(way.account().etcds())) {
