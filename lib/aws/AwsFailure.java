@@ -60,19 +60,19 @@ public final class AwsFailure extends RuntimeException {
 
     public static AwsFailure noRegion(String doing) {
         return new AwsFailure(Kind.NO_REGION, doing, ProblemCode.NO_REGION.word(),
-                "no region is set anywhere the AWS SDK looks", null);
+                "no AWS region is configured", null);
     }
 
     /** A machine on which AWS was never used. */
     static AwsFailure noSettings() {
         return new AwsFailure(Kind.NO_CREDENTIALS, "reading the AWS settings", ProblemCode.NO_CREDENTIALS.word(),
-                "this machine has none: no region, and " + SignIn.NOWHERE, null);
+                "no region is configured, and " + SignIn.NOWHERE, null);
     }
 
     /** @param known may have the one that is meant */
     static AwsFailure noProfile(String typed, Collection<String> known) {
         return new AwsFailure(Kind.BAD_PROFILE, "reading the profile", ProblemCode.BAD_SETTING.word(),
-                "the AWS files have none named " + AwsSettings.shown(typed),
+                "the AWS config files have no profile named " + AwsSettings.shown(typed),
                 new SignIn.Missing("", "", List.copyOf(known)));
     }
 
@@ -95,7 +95,7 @@ public final class AwsFailure extends RuntimeException {
     /** EC2 accepted a call and left a volume out: the volume may have been detached since the first look. */
     public static AwsFailure notMade(String doing) {
         return new AwsFailure(Kind.REJECTED, doing, ProblemCode.NOT_MADE.word(),
-                "EC2 accepted the call and made no snapshot of it", null);
+                "EC2 accepted the call but did not snapshot the volume", null);
     }
 
     /** What EC2 would answer to a further snapshot. */
@@ -106,19 +106,20 @@ public final class AwsFailure extends RuntimeException {
     /** A write that cannot be read back. */
     public static AwsFailure notSeen(String doing) {
         return new AwsFailure(Kind.REJECTED, doing, ProblemCode.NOT_READ_BACK.word(),
-                "EC2 accepted the write and does not show it", null);
+                "EC2 accepted the change but does not show it", null);
     }
 
     /** A new volume that cannot be used. An unusable key shows only like this (CreateVolume, API reference). */
     public static AwsFailure volumeFailed(String id, String state) {
         return new AwsFailure(Kind.REJECTED, "waiting for " + id, ProblemCode.VOLUME_FAILED.word(), state.isEmpty()
-                ? "it was being made and is gone, as happens when its KMS key cannot be used" : "it is " + state, null);
+                ? "the volume disappeared during creation, which happens if its KMS key is unusable" : "the volume's state is " + state,
+                        null);
     }
 
     /** A copy that is not completed: it failed, or the time to wait for it is over. */
     public static AwsFailure notCopied(String id, String state) {
         return new AwsFailure(Kind.REJECTED, "waiting for " + id, ProblemCode.SNAPSHOT_NOT_COMPLETED.word(),
-                "it is " + state, null);
+                "the copy is " + state, null);
     }
 
     /** Work that was not begun, since the time that the user gave does not suffice for it. */
@@ -147,7 +148,7 @@ public final class AwsFailure extends RuntimeException {
             }
         }
         if (cause instanceof ApiCallTimeoutException || cause instanceof ApiCallAttemptTimeoutException) {
-            return new AwsFailure(Kind.UNREACHABLE, doing, "Timeout", "no whole reply came in time", cause);
+            return new AwsFailure(Kind.UNREACHABLE, doing, "Timeout", "no complete response arrived in time", cause);
         }
         Throwable root = root(cause);
         if (root instanceof IOException && !isCut(root)) {
@@ -251,7 +252,7 @@ public final class AwsFailure extends RuntimeException {
 
     /** What the failure means to a plan: a resource that the plan knew and that EC2 does not know any more has changed. */
     public AwsFailure ofPlan() {
-        return code.endsWith(".NotFound") ? changedMeanwhile("carrying out the plan", getMessage()) : this;
+        return code.endsWith(".NotFound") ? changedMeanwhile("applying the plan", getMessage()) : this;
     }
 
     /** Whether an image uses the snapshot, so that EC2 deletes it no sooner than the image (EC2 error codes). */

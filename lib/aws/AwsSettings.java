@@ -45,14 +45,14 @@ public final class AwsSettings {
 
     private static final String YES_OR_NO = "(?i)true|false";
     private static final List<Variable> VARIABLES = List.of(
-            new Variable("AWS_MAX_ATTEMPTS", "[1-9]\\d{0,8}", "is no number of 1 or more"),
-            new Variable("AWS_METADATA_SERVICE_TIMEOUT", "(?!0*(\\.0*)?$)\\d{1,5}(\\.\\d{1,9})?", "is no number of seconds"),
+            new Variable("AWS_MAX_ATTEMPTS", "[1-9]\\d{0,8}", "is not a positive integer"),
+            new Variable("AWS_METADATA_SERVICE_TIMEOUT", "(?!0*(\\.0*)?$)\\d{1,5}(\\.\\d{1,9})?", "is not a positive number of seconds"),
             new Variable("AWS_USE_FIPS_ENDPOINT", YES_OR_NO, "is neither true nor false"),
             new Variable("AWS_USE_DUALSTACK_ENDPOINT", YES_OR_NO, "is neither true nor false"),
             new Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", YES_OR_NO, "is neither true nor false"),
-            new Variable("AWS_RETRY_MODE", "(?i)legacy|standard|adaptive", "is none of legacy, standard, adaptive"),
+            new Variable("AWS_RETRY_MODE", "(?i)legacy|standard|adaptive", "is not one of legacy, standard, adaptive"),
             new Variable("AWS_DEFAULTS_MODE", "(?i)legacy|standard|in-region|cross-region|mobile|auto",
-                    "is none of legacy, standard, in-region, cross-region, mobile, auto"));
+                    "is not one of legacy, standard, in-region, cross-region, mobile, auto"));
     /** Their values stand in no message. */
     private static final List<String> SECRETS = List.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN");
     /** Endpoints of services that only the SDK calls, to get credentials. */
@@ -152,8 +152,8 @@ public final class AwsSettings {
         }
         for (String name : SECRETS) {
             if (!env.getOrDefault(name, "").matches("[!-~]*")) {
-                throw AwsFailure.badSetting(Kind.BAD_VARIABLE, name, "it holds a blank, an end of a line or another character "
-                        + "that none has");
+                throw AwsFailure.badSetting(Kind.BAD_VARIABLE, name,
+                        "the value contains a space, a line break or another invalid character");
             }
         }
         for (String name : ENDPOINTS_OF_OTHERS) {
@@ -185,7 +185,7 @@ public final class AwsSettings {
         if (path.toString().isEmpty() || path.equals(Path.of("/dev/null")) || !Files.exists(path)) {
             return ProfileFile.aggregator().build();
         }
-        String wrong = Files.isRegularFile(path) ? "the file cannot be read" : "this is no regular file";
+        String wrong = Files.isRegularFile(path) ? "the file cannot be read" : "not a regular file";
         try {
             if (Files.isRegularFile(path) && Files.isReadable(path)) {
                 byte[] content = Files.readAllBytes(path);

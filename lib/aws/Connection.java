@@ -97,7 +97,7 @@ public final class Connection {
         String found = region.orElseGet(() -> configured(() -> regionOf(profile.isPresent(), endpoints)));
         if (!AwsSettings.isRegion(found)) {
             throw AwsFailure.badSetting(AwsFailure.Kind.NO_REGION, "the region",
-                    AwsSettings.shown(found) + " is no region like eu-central-1");
+                    AwsSettings.shown(found) + " is not a valid region (example: eu-central-1)");
         }
         Proxies.use(env, where.orElseGet(() -> URI.create("https://ec2." + found + ".amazonaws.com")));
         String home = env.getOrDefault("HOME", System.getProperty("user.home"));
@@ -249,7 +249,7 @@ public final class Connection {
         }
         try (StsClient sts = client(StsClient.builder(), variable, c -> c.retryStrategy(AwsRetryStrategy.doNotRetry())
                 .apiCallTimeout(Transport.CONNECT))) {
-            return ask("asking for the account", () -> sts.getCallerIdentity().account());
+            return ask("getting the account id", () -> sts.getCallerIdentity().account());
         } catch (AwsFailure untold) {
             return "";
         }
@@ -327,10 +327,10 @@ public final class Connection {
                 throw AwsFailure.of(doing, e, caller);
             } catch (RuntimeException e) {
                 if (String.valueOf(e.getMessage()).contains("in message header")) { // what follows there is the secret itself
-                    throw AwsFailure.ofProfile(doing, new IllegalArgumentException("the credentials hold a wrong character"));
+                    throw AwsFailure.ofProfile(doing, new IllegalArgumentException("the credentials contain an invalid character"));
                 }
                 if (isSent.get()) {
-                    throw AwsFailure.garbled(doing, "a part of the reply cannot be read" + (e.getMessage() == null ? "" : ": "
+                    throw AwsFailure.garbled(doing, "part of the response cannot be parsed" + (e.getMessage() == null ? "" : ": "
                             + e.getMessage()));
                 }
                 throw isOfProfile(e) ? AwsFailure.ofProfile(doing, e) : e;

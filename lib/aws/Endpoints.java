@@ -105,7 +105,7 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
                 .flatMap(section -> section.property(ofService))
                 .or(() -> said().flatMap(p -> p.property(ofService)))
                 .or(() -> said().flatMap(p -> p.property(ProfileProperty.ENDPOINT_URL)))
-                .map(value -> url(Kind.BAD_PROFILE, "the profile " + profile, value));
+                .map(value -> url(Kind.BAD_PROFILE, "profile " + profile, value));
     }
 
     /**
@@ -118,8 +118,10 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
                         () ->
                                 AwsFailure.badSetting(
                                         Kind.BAD_PROFILE,
-                                        "the profile " + profile,
-                                        "the AWS files have no section [services " + name + "]"));
+                                        "profile " + profile,
+                                        "the AWS config files have no section [services "
+                                                + name
+                                                + "]"));
     }
 
     /**
@@ -133,7 +135,8 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
                                         kind,
                                         setting,
                                         AwsSettings.shown(value)
-                                                + " is no URL like http://127.0.0.1:4566"));
+                                                + " is not a valid endpoint URL (example:"
+                                                + " http://127.0.0.1:4566)"));
     }
 
     /**

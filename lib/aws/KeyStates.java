@@ -52,7 +52,7 @@ public final class KeyStates {
 
     private Optional<String> state(KmsClient kms, String id) {
         try {
-            KeyMetadata key = connection.ask("asking KMS for " + id, () -> kms.describeKey(r -> r.keyId(id)).keyMetadata());
+            KeyMetadata key = connection.ask("describing KMS key " + id, () -> kms.describeKey(r -> r.keyId(id)).keyMetadata());
             return Optional.ofNullable(key).map(KeyMetadata::keyStateAsString);
         } catch (AwsFailure failure) {
             if (failure.getCause() instanceof NotFoundException) {

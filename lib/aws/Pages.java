@@ -46,7 +46,7 @@ public final class Pages {
             return false;
         }
         if (next.isBlank() || !tokens.add(next) || tokens.size() > MOST) {
-            throw AwsFailure.garbled(doing, "the list of pages does not end");
+            throw AwsFailure.garbled(doing, "the paginated response never ends");
         }
         token = next;
         return true;

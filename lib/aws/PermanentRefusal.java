@@ -81,8 +81,9 @@ public record PermanentRefusal(Cause cause, Caller caller) {
                             + " administrators of your AWS organization to allow this one.";
             case REGION_NOT_ENABLED ->
                     caller.region()
-                            + " is an opt-in region, and AWS answers like this if it is not enabled for the account."
-                            + " Enable it or choose another region. If it is enabled, check your credentials.";
+                            + " is an opt-in region, and AWS returns this error if it is not"
+                            + " enabled for the account. Enable it or choose another region. If it"
+                            + " is enabled, check your credentials.";
         };
     }
 }

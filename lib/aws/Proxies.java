@@ -99,7 +99,7 @@ final class Proxies extends ProxySelector {
         int port = !parts.matches() ? 0 : parts.group(4) == null ? USUAL_PORT : Integer.parseInt(parts.group(4));
         if (port < 1 || port > AwsSettings.LAST_PORT) {
             throw AwsFailure.badSetting(AwsFailure.Kind.BAD_VARIABLE, variable,
-                    AwsSettings.shown(value) + " is no proxy like http://proxy.example.com:3128");
+                    AwsSettings.shown(value) + " is not a valid proxy URL (example: http://proxy.example.com:3128)");
         }
         return new Server(parts.group(3), port, decoded(parts.group(1)), decoded(parts.group(2)).toCharArray());
     }

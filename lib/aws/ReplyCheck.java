@@ -46,16 +46,16 @@ final class ReplyCheck implements ExecutionInterceptor {
         try (InputStream stream = context.responseBody().orElseGet(InputStream::nullInputStream)) {
             byte[] body = stream.readNBytes(LONGEST + 1);
             if (body.length > LONGEST) {
-                throw garbled(action, "it is longer than " + (LONGEST >> 20) + " MiB");
+                throw garbled(action, "it is larger than " + (LONGEST >> 20) + " MiB");
             }
             check(action, body);
             return Optional.of(new ByteArrayInputStream(body));
         } catch (CharacterCodingException wrong) {
-            throw garbled(action, "it is no text in UTF-8");
+            throw garbled(action, "it is not valid UTF-8");
         } catch (IOException cut) {
-            throw SdkClientException.create("reading the reply to " + action + ": " + cut.getMessage(), cut);
+            throw SdkClientException.create("reading the response to " + action + ": " + cut.getMessage(), cut);
         } catch (XMLStreamException wrong) {
-            throw garbled(action, "it is no XML document: " + wrong.getMessage());
+            throw garbled(action, "it is not valid XML: " + wrong.getMessage());
         }
     }
 
@@ -89,6 +89,6 @@ final class ReplyCheck implements ExecutionInterceptor {
     }
 
     private static SdkClientException garbled(String action, String why) {
-        return SdkClientException.create("the reply is no reply to " + action + ": " + why);
+        return SdkClientException.create("invalid response to " + action + ": " + why);
     }
 }

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  *     one, and the AWS CLI does
  */
 record SignIn(String what, String command, boolean isOfProgram, boolean isWithCode) {
-    static final String NOWHERE = "no credentials anywhere the AWS SDK looks";
+    static final String NOWHERE = "the AWS SDK found no credentials";
 
     /** As in the documentation of the AWS CLI, for programs that know no single sign-on. */
     private static final Pattern EXPORT =
@@ -73,7 +73,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
         }
         if (properties.containsKey("sso_session")
                 || properties.containsKey(ProfileProperty.SSO_START_URL)) {
-            return Optional.of(expired("the single sign-on", name, "aws sso login"));
+            return Optional.of(expired("the SSO session", name, "aws sso login"));
         }
         if (properties.containsKey(ProfileProperty.ROLE_ARN)) {
             if (properties.containsKey(ProfileProperty.MFA_SERIAL)) {
@@ -84,7 +84,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
                     .map(source -> source.isWithCode ? withCode(name) : source);
         }
         if (properties.containsKey(ProfileProperty.LOGIN_SESSION)) {
-            return Optional.of(expired("the sign-in", name, "aws login"));
+            return Optional.of(expired("the login session", name, "aws login"));
         }
         String process = properties.getOrDefault(ProfileProperty.CREDENTIAL_PROCESS, "");
         Matcher export = EXPORT.matcher(process);
@@ -95,7 +95,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
                 ? Optional.empty()
                 : Optional.of(
                         new SignIn(
-                                "the credential_process of the profile " + name + " failed",
+                                "the credential_process of profile " + name + " failed",
                                 with("aws sts get-caller-identity", name),
                                 true,
                                 false));
@@ -103,7 +103,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
 
     private static SignIn expired(String what, String profile, String command) {
         return new SignIn(
-                what + " of the profile " + profile + " has expired, or was never made",
+                what + " of profile " + profile + " has expired or was never started",
                 with(command, profile),
                 false,
                 false);
@@ -112,7 +112,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
     /** Any call makes the AWS CLI ask for the code. It keeps what it got for an hour. */
     private static SignIn withCode(String profile) {
         return new SignIn(
-                "the role of the profile " + profile + " wants a code (MFA)",
+                "the role of profile " + profile + " requires an MFA code",
                 with("aws sts get-caller-identity", profile),
                 true,
                 true);
@@ -148,7 +148,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
         }
         String why = isOfProgram ? AwsFailure.oneLine(root.getMessage()) : "";
         if (why.contains("usage:") || why.contains("not found")) {
-            why = "this takes version 2 of the AWS CLI";
+            why = "AWS CLI version 2 is required";
         }
         why = why.replaceFirst("^Command returned .* error message: ", "");
         return new Missing(what + (why.isEmpty() ? "" : ": " + why), command, List.of());

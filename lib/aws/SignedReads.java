@@ -92,7 +92,7 @@ public final class SignedReads {
                 return reading.read(reply.httpResponse(), body);
             }
         } catch (IOException failed) {
-            throw SdkClientException.create("no whole reply came", failed);
+            throw SdkClientException.create("the response is missing or incomplete", failed);
         }
     }
 
@@ -164,7 +164,8 @@ public final class SignedReads {
 
         private void check() throws IOException {
             if (System.nanoTime() - begun > LONGEST.toNanos()) {
-                throw new IOException("the reply took longer than " + LONGEST.toSeconds() + " s");
+                throw new IOException(
+                        "the response took longer than " + LONGEST.toSeconds() + " s");
             }
         }
     }

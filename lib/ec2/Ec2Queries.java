@@ -109,7 +109,7 @@ public final class Ec2Queries {
      * @param ids    volumes that are to be looked at whatever their tags
      */
     Facts again(Facts before, Set<String> ids) {
-        List<Volume> volumes = new ArrayList<>(volumes("looking again at the etcd volumes of " + region,
+        List<Volume> volumes = new ArrayList<>(volumes("rechecking the etcd volumes in " + region,
                 filter("tag-key", List.of("*etcd*"))));
         Set<String> others = new TreeSet<>(ids);
         volumes.forEach(v -> others.remove(v.id()));
@@ -152,7 +152,7 @@ public final class Ec2Queries {
         if (newest.isEmpty()) {
             return List.of();
         }
-        String doing = "describing snapshots of etcd volumes of " + region;
+        String doing = "describing snapshots of etcd volumes in " + region;
         Filter recorded = filter("tag-key", List.of("*etcd*")); // our own keys, or a copy of the volume's etcd tag
         // An emulator may know no wildcards in times. So the first records are read without.
         List<Snapshot> records = new ArrayList<>();
@@ -210,7 +210,7 @@ public final class Ec2Queries {
     }
 
     private List<Volume> volumes() {
-        return volumes("describing volumes of " + region);
+        return volumes("describing volumes in " + region);
     }
 
     /** Those of the volumes that EC2 shows. A filter is used, since naming an id that is gone fails. */
@@ -220,7 +220,7 @@ public final class Ec2Queries {
 
     /** The volumes that were made from one of these snapshots. */
     public List<Volume> volumesFrom(Collection<String> snapshots) {
-        return inBatches(snapshots, batch -> volumes("looking for volumes made from " + String.join(", ", batch),
+        return inBatches(snapshots, batch -> volumes("describing volumes created from " + String.join(", ", batch),
                 filter("snapshot-id", batch)));
     }
 
@@ -233,7 +233,7 @@ public final class Ec2Queries {
 
     /** The volumes of the region that EC2 calls impaired: it cannot read them, or it switched them off to protect their data. */
     public List<String> impaired() {
-        return paged("describing impaired volumes of " + region, token -> {
+        return paged("describing impaired volumes in " + region, token -> {
             var reply = ec2.describeVolumeStatus(r -> r.maxResults(PAGE).nextToken(token)
                     .filters(filter("volume-status.status", List.of("impaired"))));
             return new Page<>(reply.volumeStatuses().stream().map(v -> text(v.volumeId())).toList(), reply.nextToken());
@@ -265,12 +265,13 @@ public final class Ec2Queries {
     /** The names of the zones that volumes can be made in. */
     public List<String> zones() {
         Filter ordinary = filter("zone-type", List.of("availability-zone"));
-        var reply = connection.ask("describing the zones of " + region, () -> ec2.describeAvailabilityZones(r -> r.filters(ordinary)));
+        var reply = connection.ask("describing availability zones in " + region,
+                () -> ec2.describeAvailabilityZones(r -> r.filters(ordinary)));
         return reply.availabilityZones().stream().map(z -> text(z.zoneName())).sorted().toList();
     }
 
     public Map<String, Instance> instances(Collection<String> ids) {
-        String doing = "describing instances of " + region;
+        String doing = "describing instances in " + region;
         List<Instance> found = inBatches(ids, batch -> instances(doing, filter("instance-id", batch)));
         return byId(found, Instance::id);
     }
@@ -310,7 +311,7 @@ public final class Ec2Queries {
     /** The facts with every control-plane node of the region, also those that are stopped or hold no volume. */
     public Facts withNodes(Facts facts) {
         Map<String, Instance> all = new HashMap<>(facts.instances());
-        instances("describing the control-plane nodes of " + region,
+        instances("describing control-plane nodes in " + region,
                 filter("tag-key", List.of(LiveTags.ROLE_MASTER, LiveTags.ROLE_CONTROL_PLANE)),
                 filter("instance-state-name", List.of("pending", "running", "stopping", "stopped")))
                 .forEach(node -> all.put(node.id(), node));
@@ -318,20 +319,20 @@ public final class Ec2Queries {
     }
 
     private List<Instance> nodes() {
-        return instances("describing the control-plane nodes of " + region,
+        return instances("describing control-plane nodes in " + region,
                 filter("tag-key", List.of(LiveTags.ROLE_MASTER, LiveTags.ROLE_CONTROL_PLANE)),
                 filter("instance-state-name", List.of("running")));
     }
 
     /** Those of the snapshots that still exist. A filter is used, since one id that is gone fails the whole call. */
     public List<Snapshot> snapshots(Collection<String> ids) {
-        return inBatches(ids, batch -> described("describing snapshots of " + region, List.of(),
+        return inBatches(ids, batch -> described("describing snapshots in " + region, List.of(),
                 filter("snapshot-id", batch)));
     }
 
     /** The snapshots of one set of one cluster, in whatever state. */
     public List<Snapshot> snapshotsOfSet(String set, String cluster) {
-        return described("describing the snapshots of set " + set, List.of("self"),
+        return described("describing snapshot set " + set, List.of("self"),
                 filter("tag:" + OwnTags.SET, List.of(set)), filter("tag:" + OwnTags.CLUSTER, List.of(cluster)));
     }
 
@@ -343,7 +344,7 @@ public final class Ec2Queries {
 
     /** How many snapshots of the account are not completed yet, whoever took them. */
     int pendingSnapshots() {
-        return described("counting the pending snapshots of " + region, List.of("self"), filter("status", List.of("pending")))
+        return described("counting pending snapshots in " + region, List.of("self"), filter("status", List.of("pending")))
                 .size();
     }
 
@@ -367,7 +368,7 @@ public final class Ec2Queries {
      * the cluster has or had, or a volume was made from it.
      */
     private Facts withSnapshots(Facts facts, String cluster) {
-        Supplier<List<Snapshot>> tagged = Connection.beside(() -> described("describing the snapshots that name " + cluster,
+        Supplier<List<Snapshot>> tagged = Connection.beside(() -> described("describing snapshots tagged with cluster " + cluster,
                 List.of("self"), filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)),
                 filter("tag-key", List.of(EtcdTag.key("*")))));
         Supplier<List<Snapshot>> named = Connection.beside(() -> described("describing the snapshots named after volumes of " + cluster,
@@ -386,7 +387,7 @@ public final class Ec2Queries {
 
     /** Those of the snapshots that the account may copy: its own, and others' that are shared with it. */
     public Set<String> mayCopy(List<String> snapshots) {
-        List<Snapshot> found = inBatches(snapshots, batch -> paged("asking which snapshots may be copied",
+        List<Snapshot> found = inBatches(snapshots, batch -> paged("checking which snapshots can be copied",
                 token -> page(ec2.describeSnapshots(r -> r.restorableByUserIds("self").filters(filter("snapshot-id", batch))
                         .maxResults(PAGE).nextToken(token)))));
         return found.stream().map(Snapshot::id).collect(Collectors.toSet());
@@ -394,7 +395,7 @@ public final class Ec2Queries {
 
     /** The ids of the snapshots that nobody may delete yet. A lock that has expired stays in the list (API reference). */
     public Set<String> lockedSnapshots() {
-        return Set.copyOf(paged("describing the locked snapshots of " + region, token -> {
+        return Set.copyOf(paged("describing locked snapshots in " + region, token -> {
             var reply = ec2.describeLockedSnapshots(r -> r.maxResults(PAGE).nextToken(token));
             return new Page<>(locked(reply), reply.nextToken());
         }));
@@ -403,7 +404,7 @@ public final class Ec2Queries {
     /** The images of the account that use one of these snapshots, by the snapshot. EC2 deletes none of these. */
     public Map<String, String> imagesOf(Collection<String> snapshots) {
         Map<String, String> images = new HashMap<>();
-        inBatches(snapshots, batch -> paged("describing the images of snapshots", token -> {
+        inBatches(snapshots, batch -> paged("describing AMIs that use the snapshots", token -> {
             var reply = ec2.describeImages(r -> r.owners("self").includeDisabled(true).maxResults(PAGE).nextToken(token)
                     .filters(filter("block-device-mapping.snapshot-id", batch)));
             return new Page<>(reply.images(), reply.nextToken());
@@ -432,7 +433,7 @@ public final class Ec2Queries {
     public List<Snapshot> snapshotsOfSets(Optional<String> cluster) {
         Filter[] filters = Stream.concat(Stream.of(filter("tag-key", List.of(OwnTags.SET))),
                 cluster.stream().map(c -> filter("tag:" + OwnTags.CLUSTER, List.of(c)))).toArray(Filter[]::new);
-        return paged("describing the snapshots of all sets", token -> {
+        return paged("describing all snapshot sets", token -> {
             Page<Snapshot> page = page(ec2.describeSnapshots(
                     r -> r.ownerIds("self").maxResults(MOST_ITEMS).filters(filters).nextToken(token)));
             List<Snapshot> records = page.items.stream().map(SnapshotRecord::only).toList();
@@ -562,7 +563,7 @@ public final class Ec2Queries {
     /** Nothing can be concluded from a resource that lacks its id or its time. */
     static <T> T present(T value, String element) {
         if (value == null) {
-            throw SdkClientException.create("a resource of the reply has no " + element);
+            throw SdkClientException.create("a resource in the response has no " + element);
         }
         return value;
     }

@@ -76,7 +76,7 @@ public final class Ec2Writer {
      * @param minutes in which EC2 must complete the copy; 0 leaves the time to EC2
      */
     public String copySnapshot(String region, String snapshot, Optional<String> key, int minutes, Map<String, String> tags) {
-        return made("copying " + snapshot + " of " + region, () -> present(ec2.copySnapshot(r -> r.sourceRegion(region)
+        return made("copying " + snapshot + " from " + region, () -> present(ec2.copySnapshot(r -> r.sourceRegion(region)
                 .sourceSnapshotId(snapshot).destinationRegion(connection.region()) // else the SDK looks for it in the endpoint's name
                 .encrypted(true).kmsKeyId(key.orElse(null))
                 .completionDurationMinutes(orNull(minutes)).description("copy of " + snapshot + " of " + region)
@@ -90,8 +90,8 @@ public final class Ec2Writer {
      */
     public String createVolume(VolumeSpec spec, int rate, Map<String, String> tags, String token) {
         CreateVolumeRequest request = volume(spec, tags).volumeInitializationRate(orNull(rate)).clientToken(token).build();
-        String what = spec.snapshot().isEmpty() ? "in " + spec.zone() : "of " + spec.snapshot();
-        return made("making a volume " + what, () -> present(ec2.createVolume(request).volumeId(), "volumeId"));
+        String what = spec.snapshot().isEmpty() ? "in " + spec.zone() : "from " + spec.snapshot();
+        return made("creating a volume " + what, () -> present(ec2.createVolume(request).volumeId(), "volumeId"));
     }
 
     private static CreateVolumeRequest.Builder volume(VolumeSpec spec, Map<String, String> tags) {
@@ -154,7 +154,7 @@ public final class Ec2Writer {
      */
     public void deleteSnapshot(Snapshot seen) {
         if (!SnapshotRecord.isOwn(seen) || !SnapshotRecord.isMarked(seen)) {
-            throw AwsFailure.changedMeanwhile("deleting " + seen.id(), "it is not marked for deletion as a snapshot of ours");
+            throw AwsFailure.changedMeanwhile("deleting " + seen.id(), "it is not an etcd-ops snapshot that is marked for deletion");
         }
         made("deleting " + seen.id(), () -> ec2.deleteSnapshot(r -> r.snapshotId(seen.id())));
     }

@@ -92,7 +92,7 @@ public final class LabelFallback {
 
     public synchronized List<Problem> warnings() {
         List<Problem> warnings = new ArrayList<>();
-        String why = "a policy of the account refused the request with them";
+        String why = "an account policy rejected the request that included them";
         leftOut.forEach(
                 (resource, keys) -> Labels.leftOut(resource, keys, why).ifPresent(warnings::add));
         return warnings;

@@ -55,14 +55,14 @@ public record TagChanger(Lookout lookout, Ec2Writer writer) implements ChangeMak
     /** The volume's tags as they are, if the change may be made to them. */
     private static Map<String, String> look(PlannedChange change, Facts now) {
         Volume volume = now.volume(change.resource()).filter(Volume::exists).orElseThrow(
-                () -> AwsFailure.changedMeanwhile(doing(change), "the volume is gone"));
+                () -> AwsFailure.changedMeanwhile(doing(change), "the volume no longer exists"));
         for (String key : keys(change)) {
             String value = volume.tags().get(key);
             String before = change.before().get(key);
             if (!Objects.equals(value, before) && !Objects.equals(value, change.after().get(key))) {
-                String is = value == null ? "gone" : "now '" + value + "'";
-                String was = before == null ? "not there" : "'" + before + "'";
-                throw AwsFailure.changedMeanwhile(doing(change), "tag " + key + " is " + is + ", it was " + was);
+                String is = value == null ? "now absent" : "now '" + value + "'";
+                String was = before == null ? "absent" : "'" + before + "'";
+                throw AwsFailure.changedMeanwhile(doing(change), "tag " + key + " is " + is + ", but was " + was);
             }
         }
         return volume.tags();

@@ -70,7 +70,7 @@ public record PrivateFolder(Path path, Process deleting) implements AutoCloseabl
             end(deleting(path));
         }
         if (Files.exists(path)) {
-            throw new IOException(path + " holds Secrets, and cannot be deleted");
+            throw new IOException(path + " contains Secrets and could not be deleted");
         }
     }
 }

@@ -109,7 +109,7 @@ public record RunningEtcd(EtcdProgram program, Process process, Path log) implem
                             .orElse("");
             why = ": " + reason.group(1) + error;
         }
-        return "etcd " + program.version() + " ended with " + process.exitValue() + why;
+        return "etcd " + program.version() + " exited with code " + process.exitValue() + why;
     }
 
     private String said() throws IOException {
@@ -121,7 +121,7 @@ public record RunningEtcd(EtcdProgram program, Process process, Path log) implem
         process.getOutputStream().write('\n');
         process.getOutputStream().flush();
         if (!process.waitFor(END_S, TimeUnit.SECONDS)) {
-            throw new IOException("etcd " + program.version() + " does not end");
+            throw new IOException("etcd " + program.version() + " did not shut down");
         }
     }
 

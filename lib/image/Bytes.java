@@ -26,7 +26,7 @@ public final class Bytes {
 
     private int place(long at, long length) {
         if (at < 0 || length < 0 || at > size() - length) {
-            throw Flaw.damaged(what + " points outside itself");
+            throw Flaw.damaged(what + " has an out-of-range offset");
         }
         return (int) at;
     }

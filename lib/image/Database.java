@@ -63,9 +63,9 @@ final class Database {
         Optional<Meta> second = first.isPresent() ? meta(file, first.get().pageSize)
                 : meta(file, 4096).or(() -> meta(file, 65536));
         Meta newest = first.filter(f -> second.isEmpty() || f.transaction > second.get().transaction).or(() -> second)
-                .orElseThrow(() -> Flaw.damaged("the database has no valid beginning"));
+                .orElseThrow(() -> Flaw.damaged("the database has no valid meta page"));
         if (newest.pages < 0 || newest.pages > Math.min(file.size() / newest.pageSize, Integer.MAX_VALUE)) {
-            throw Flaw.damaged("the database is cut: it has fewer pages than it says");
+            throw Flaw.damaged("the database is truncated: it has fewer pages than its meta page records");
         }
         return new Database(file, newest, first.isPresent() && second.isPresent());
     }
@@ -203,7 +203,7 @@ final class Database {
             }
             long end = number + links.pages;
             if (used.nextSetBit((int) number) >= 0 && used.nextSetBit((int) number) < end) {
-                throw Flaw.damaged("the pages of the database overlap");
+                throw Flaw.damaged("the database has overlapping pages");
             }
             used.set((int) number, (int) end);
             for (long next : links.next) {
@@ -245,7 +245,7 @@ final class Database {
     }
 
     private Bytes first(long number) {
-        return Bytes.little("a page of the database", file.read(number * meta.pageSize, (int) meta.pageSize));
+        return Bytes.little("a database page", file.read(number * meta.pageSize, (int) meta.pageSize));
     }
 
     /** @param first the page without those that it flows over into */
@@ -254,9 +254,9 @@ final class Database {
         int elements = first.u16(10);
         long count = 1 + first.u32(12);
         if (count * meta.pageSize > LONGEST_PAGE || number + count > meta.pages) {
-            throw Flaw.damaged("the pages of the database overlap");
+            throw Flaw.damaged("the database has overlapping pages");
         }
-        Bytes bytes = count == 1 ? first : Bytes.little("a page of the database",
+        Bytes bytes = count == 1 ? first : Bytes.little("a database page",
                 file.read(number * meta.pageSize, (int) (count * meta.pageSize)));
         long[] next = new long[elements];
         int found = 0;
@@ -298,14 +298,14 @@ final class Database {
 
     private Page page(long number) {
         if (number < 2 || number >= meta.pages) {
-            throw Flaw.damaged("the database names a page that it does not have");
+            throw Flaw.damaged("the database references a page that does not exist");
         }
         if (++pagesRead > mostPages) {
-            throw Flaw.damaged("the tree of the database leads in a circle");
+            throw Flaw.damaged("the database's B+tree has a cycle");
         }
         long at = number * meta.pageSize;
         if (Bytes.little("a page", file.read(at, HEADER)).i64(0) != number) {
-            throw Flaw.damaged("a page of the database is another page than it should be");
+            throw Flaw.damaged("a database page has the wrong page id");
         }
         return pageAt(at);
     }
@@ -318,14 +318,14 @@ final class Database {
     private static int kind(Bytes page) {
         int kind = page.u16(8);
         if (kind != BRANCH && kind != LEAF) {
-            throw Flaw.damaged("a page of the database is of no known kind");
+            throw Flaw.damaged("a database page has an unknown type");
         }
         return kind;
     }
 
     private Page child(Page page, int index, int levels) {
         if (levels == 0) {
-            throw Flaw.damaged("the tree of the database has no end");
+            throw Flaw.damaged("the database's B+tree is too deep");
         }
         long at = page.at + HEADER + (long) ELEMENT * index;
         return page(Bytes.little("a page", file.read(at, ELEMENT)).i64(8));
@@ -345,7 +345,7 @@ final class Database {
 
     private byte[] read(long at, long length) {
         if (length > LONGEST) {
-            throw Flaw.damaged("a record of the database is longer than any of etcd");
+            throw Flaw.damaged("a database record is too large for etcd");
         }
         return file.read(at, (int) length);
     }

@@ -47,7 +47,9 @@ public record EtcdVersion(String text) {
     void mustBeKnown() {
         if (isKnown() && number() > NEWEST) {
             throw Flaw.unreadable(
-                    "the data is of etcd " + text + ", which is newer than this reader knows");
+                    "the data was written by etcd "
+                            + text
+                            + ", which is newer than etcd-ops supports");
         }
     }
 }

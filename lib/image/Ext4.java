@@ -64,7 +64,7 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
             return;
         }
         if (number < 0 || number >= about.blocks()) {
-            throw Flaw.damaged("the file system points outside itself");
+            throw Flaw.damaged("the file system references a block out of range");
         }
         image.read(number * blockSize() + from, count, bytes, to);
     }
@@ -119,11 +119,11 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
 
     private Inode inode(long number) {
         if (number < 1 || number > about.inodes()) {
-            throw Flaw.damaged("the file system names an inode that it does not have");
+            throw Flaw.damaged("the file system references an inode that does not exist");
         }
         long group = (number - 1) / about.inodesPerGroup();
         long place = group * about.groupSize();
-        Bytes groups = Bytes.little("a group of blocks", block(about.firstGroup() + place / blockSize()));
+        Bytes groups = Bytes.little("a block group descriptor", block(about.firstGroup() + place / blockSize()));
         long at = place % blockSize();
         long table = groups.u32(at + 8) + (about.groupSize() >= 64 ? groups.u32(at + 0x28) << 32 : 0);
         long offset = (number - 1) % about.inodesPerGroup() * about.inodeSize();
@@ -131,11 +131,11 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
         long from = offset % blockSize();
         int kind = b.u16(from) & KIND;
         if ((b.u32(from + 0x20) & HAS_EXTENTS) == 0 && (kind == FILE || kind == FOLDER)) {
-            throw Flaw.unreadable("a file has the map of blocks of ext3, and only extents can be read");
+            throw Flaw.unreadable("a file uses ext3 block maps; only extents are supported");
         }
         long size = b.u32(from + 4) + (b.u32(from + 0x6C) << 32);
         if (size < 0) {
-            throw Flaw.damaged("a file has a size that no file can have");
+            throw Flaw.damaged("a file has an invalid size");
         }
         boolean isLarge = about.inodeSize() >= 0x8C;
         return new Inode(kind, size, b.part(from + 0x28, 60), time(b.u32(from + 0xC), isLarge ? b.u32(from + 0x84) : 0),
@@ -149,7 +149,7 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
 
     private Ext4File file(Inode inode) {
         List<Extent> extents = new ArrayList<>();
-        extents(Bytes.little("the extents of a file", inode.map), MOST_LEVELS, new int[] {MOST_EXTENTS}, extents);
+        extents(Bytes.little("a file's extent tree", inode.map), MOST_LEVELS, new int[] {MOST_EXTENTS}, extents);
         return new Ext4File(this, inode.size, extents);
     }
 
@@ -158,23 +158,23 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
         int count = node.u16(2);
         int depth = node.u16(6);
         if (node.u16(0) != EXTENTS_MAGIC || depth > levels) {
-            throw Flaw.damaged("the extents of a file are damaged");
+            throw Flaw.damaged("a file's extent tree is damaged");
         }
         for (int n = 0; n < count; n++) {
             long at = 12 + 12L * n;
             if (--left[0] < 0) {
-                throw Flaw.damaged("a file has more extents than can be");
+                throw Flaw.damaged("a file has too many extents");
             }
             if (depth > 0) {
                 long child = node.u32(at + 4) + ((long) node.u16(at + 8) << 32);
-                extents(Bytes.little("the extents of a file", block(child)), depth - 1, left, into);
+                extents(Bytes.little("a file's extent tree", block(child)), depth - 1, left, into);
                 continue;
             }
             int length = node.u16(at + 4); // more than 32768 means unwritten
             Extent extent = new Extent(node.u32(at), length > 32768 ? length - 32768 : length,
                     node.u32(at + 8) + ((long) node.u16(at + 6) << 32), length <= 32768);
             if (!into.isEmpty() && extent.first() < into.get(into.size() - 1).first() + into.get(into.size() - 1).length()) {
-                throw Flaw.damaged("the extents of a file are out of order");
+                throw Flaw.damaged("a file's extents are out of order");
             }
             into.add(extent);
         }
@@ -183,16 +183,16 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
     /** The blocks of a folder's index look like entries without a file, so all of them can be read alike. */
     private Map<String, Long> entries(Inode folder) {
         if (folder.size > LARGEST_FOLDER) {
-            throw Flaw.damaged("a folder is larger than any of etcd");
+            throw Flaw.damaged("a directory is too large for an etcd volume");
         }
         Ext4File file = file(folder);
         Map<String, Long> entries = new TreeMap<>();
         for (long from = 0; from + blockSize() <= folder.size; from += blockSize()) {
-            Bytes b = Bytes.little("a folder", file.read(from, blockSize()));
+            Bytes b = Bytes.little("a directory", file.read(from, blockSize()));
             for (int at = 0; at + 8 <= blockSize(); ) {
                 int length = b.u16(at + 4);
                 if (length < 8 || length % 4 != 0) {
-                    throw Flaw.damaged("a folder is damaged");
+                    throw Flaw.damaged("a directory is damaged");
                 }
                 if (b.u32(at) != 0) {
                     entries.put(b.text(at + 8, b.u8(at + 6)), b.u32(at));

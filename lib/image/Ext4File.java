@@ -16,7 +16,7 @@ record Ext4File(Ext4 volume, long size, List<Extent> extents) implements Content
     @Override
     public byte[] read(long at, int length) {
         if (at < 0 || length < 0 || at > size - length) {
-            throw Flaw.damaged("a file ends too early");
+            throw Flaw.damaged("a file is truncated");
         }
         byte[] bytes = new byte[length];
         int blockSize = volume.blockSize();

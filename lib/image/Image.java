@@ -65,7 +65,7 @@ public final class Image implements Content {
     /** Reads into a part of {@code bytes}. */
     public void read(long at, int length, byte[] bytes, int to) {
         if (at < 0 || length < 0 || at > size() - length) {
-            throw Flaw.damaged("the file system points behind the end of the volume");
+            throw Flaw.damaged("the file system points past the end of the volume");
         }
         for (int done = 0; done < length; ) {
             long place = at + done;

@@ -29,7 +29,7 @@ public final class ImageFile implements Image.Source, Closeable {
         try {
             while (block.hasRemaining()) {
                 if (file.read(block, at + block.position()) < 0) {
-                    throw new IOException("the file became shorter");
+                    throw new IOException("the file was truncated while it was being read");
                 }
             }
         } catch (IOException cannot) {

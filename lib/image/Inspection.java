@@ -34,8 +34,8 @@ import sets.SnapshotSet;
 
 /** The option to read the data in snapshots, and what the reading proves of sets and of volumes. Nothing is read twice. */
 public final class Inspection {
-    @Option(names = "--inspect", description = "prove it from the data in the snapshots, which holds every Secret; needs "
-            + "ebs:ListSnapshotBlocks and ebs:GetSnapshotBlock")
+    @Option(names = "--inspect", description = "read the snapshot contents, which include every Secret, to verify the etcd data; needs"
+            + " ebs:ListSnapshotBlocks and ebs:GetSnapshotBlock")
     private boolean isAsked;
 
     private final Map<String, Inspected> read = new LinkedHashMap<>();
@@ -115,7 +115,7 @@ public final class Inspection {
                 if (snapshot.isPresent()) {
                     from.put(volume, snapshot.get());
                 } else {
-                    unread(volume.id(), etcd.etcd() + " of " + etcd.cluster() + ": the volume has no snapshot that could be read");
+                    unread(volume.id(), etcd.etcd() + " of " + etcd.cluster() + ": the volume has no readable snapshot");
                 }
             }
             read(List.copyOf(from.values()));

@@ -1,5 +1,6 @@
 package image;
 
+import cluster.Plural;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
@@ -20,8 +21,8 @@ import java.util.Locale;
 public final class InspectionReport {
     /** The export takes the newer database. */
     private static final String EXPORT =
-            "start no etcd from it: it alone may hold the newest writes. Make a backup of them: "
-                    + "inspect-snapshot --export FOLDER";
+            "do not start etcd from this data: it may be the only copy of the latest writes. Back"
+                    + " them up: inspect-snapshot --export FOLDER";
 
     private InspectionReport() {}
 
@@ -53,8 +54,8 @@ public final class InspectionReport {
                                                     Severity.WARNING,
                                                     i.resource(),
                                                     i.label()
-                                                            + " is a learner: it has no vote, and"
-                                                            + " counts for no quorum",
+                                                            + " is a learner: it does not vote or"
+                                                            + " count toward quorum",
                                                     "")));
             etcd.snapshots().forEach(i -> problems.addAll(problems(i)));
         }
@@ -149,10 +150,11 @@ public final class InspectionReport {
     /** How many members can start, as a part of a sentence. */
     public static String able(Judged etcd) {
         return etcd.able()
-                + " of "
+                + "/"
                 + etcd.voters()
-                + " members can start, quorum is "
-                + etcd.order().quorum();
+                + " members can start ("
+                + etcd.order().quorum()
+                + " needed)";
     }
 
     public static void print(Judged etcd, PrintWriter out) {
@@ -171,7 +173,7 @@ public final class InspectionReport {
                             + String.join(", ", etcd.order().first())
                             + (etcd.order().atRisk() == 0
                                     ? ""
-                                    : "  (entries that another order could lose: "
+                                    : "  (entries at risk in another order: "
                                             + etcd.order().atRisk()
                                             + ")"));
         }
@@ -186,12 +188,12 @@ public final class InspectionReport {
                                     data.health().word(),
                                     i.label(),
                                     i.resource())
-                            + (etcd.learners().contains(i) ? "  (a learner, without a vote)" : ""));
+                            + (etcd.learners().contains(i) ? "  (non-voting learner)" : ""));
             if (!data.id().isEmpty()) {
                 out.println(
-                        "      log to "
+                        "      WAL to index "
                                 + data.lastIndex()
-                                + " of term "
+                                + ", term "
                                 + data.lastTerm()
                                 + ", committed "
                                 + data.commit()
@@ -204,8 +206,8 @@ public final class InspectionReport {
                 out.println(
                         String.format(
                                 Locale.ROOT,
-                                "      read %d blocks, $%.4f",
-                                i.blocks(),
+                                "      read %s, $%.4f",
+                                Plural.of(i.blocks(), "block"),
                                 i.dollars()));
             }
         }

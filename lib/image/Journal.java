@@ -52,13 +52,13 @@ final class Journal {
         this.blockSize = blockSize;
         long features = head.u32(4) == 4 ? head.u32(0x28) : 0;
         if ((features & ~KNOWN) != 0) {
-            throw Flaw.unreadable("the journal has features that this reader does not know: 0x"
+            throw Flaw.unreadable("the journal has unsupported features: 0x"
                     + Long.toHexString(features & ~KNOWN));
         }
         first = head.u32(0x14);
         end = head.u32(0x10);
         if (head.u32(0xC) != blockSize || first == 0 || first >= end || end > MOST_BLOCKS || end > file.size() / blockSize) {
-            throw Flaw.damaged("the superblock of the journal is damaged");
+            throw Flaw.damaged("the journal superblock is damaged");
         }
         wide = (features & WIDE) != 0;
         isThird = (features & CHECKSUM_3) != 0;
@@ -89,7 +89,7 @@ final class Journal {
     /** Takes a transaction when its commit block is there. What follows the last commit block never happened. */
     private void scan(long start, long sequence) {
         if (start < first || start >= end) {
-            throw Flaw.damaged("the journal begins outside itself");
+            throw Flaw.damaged("the journal's start block is out of range");
         }
         Map<Long, Copy> open = new HashMap<>();
         Map<Long, Long> revoked = new HashMap<>();
@@ -101,7 +101,7 @@ final class Journal {
         for (long scanned = 0; scanned < end - first; ) {
             file.expect(block * blockSize, AHEAD);
             byte[] bytes = file.read(block * blockSize, blockSize);
-            Bytes b = new Bytes("a block of the journal", bytes, ByteOrder.BIG_ENDIAN);
+            Bytes b = new Bytes("a journal block", bytes, ByteOrder.BIG_ENDIAN);
             if (b.u32(0) != MAGIC || b.u32(8) != transaction) {
                 break;
             }
@@ -119,7 +119,7 @@ final class Journal {
                     if (b.i64(0x30) < committedAt) {
                         break; // left from an earlier use of these blocks
                     }
-                    throw Flaw.damaged("a transaction of the journal is damaged");
+                    throw Flaw.damaged("a journal transaction is damaged");
                 }
                 committedAt = b.i64(0x30);
                 copies.putAll(open);

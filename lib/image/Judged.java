@@ -94,7 +94,7 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
         List<Inspected> able = isMixed ? List.of() : snapshots.stream().filter(i -> i.data().canStart()).toList();
         Map<String, Problem> against = new HashMap<>();
         copies.forEach(i -> against.put(i.resource(), Problem.warning(Reason.Code.DUPLICATE_MEMBER, i.resource(),
-                "the snapshot is of an older copy of the volume of " + i.label())));
+                "the snapshot is from an older copy of the volume of " + i.label())));
         snapshots.stream().filter(i -> isMixed || i.data().health() == Member.Health.DAMAGED).forEach(i -> against.put(
                 i.resource(), isMixed ? Problem.error(ProblemCode.MEMBERS_MIXED, i.resource(), order.because())
                         : InspectionReport.problems(i).get(0)));
@@ -136,7 +136,7 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
                 .collect(Collectors.joining(", "));
         return unread.isEmpty() || order.verdict() != StartOrder.Verdict.ANY_ORDER ? order
                 : new StartOrder(StartOrder.Verdict.ORDERED, order.quorum(), order.first(), order.atRisk(), order.shared(),
-                        "nothing is known of " + unread);
+                        "the data could not be read for " + unread);
     }
 
     /** Why the snapshots do not belong together; empty where they do. */
@@ -145,18 +145,19 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
         String cluster = "";
         for (Inspected i : snapshots) {
             if (i.isMistaken()) {
-                return i.resource() + " is tagged as " + i.etcd().orElse("") + " " + i.label() + ", and holds " + i.data().name();
+                return i.resource() + " is tagged as " + i.etcd().orElse("") + " " + i.label() + ", but contains the data of "
+                        + i.data().name();
             }
             if (i.data().id().isEmpty()) {
                 continue;
             }
             if (!cluster.isEmpty() && !cluster.equals(i.data().cluster())) {
-                return "the snapshots are of several etcd clusters: " + cluster + " and " + i.data().cluster();
+                return "the snapshots belong to different etcd clusters: " + cluster + " and " + i.data().cluster();
             }
             cluster = i.data().cluster();
             Inspected same = byId.put(i.data().id(), i);
             if (same != null) {
-                return same.resource() + " and " + i.resource() + " are of one member, " + i.label();
+                return same.resource() + " and " + i.resource() + " belong to the same member, " + i.label();
             }
         }
         return "";

@@ -74,7 +74,7 @@ public record Log(
             switch (type) {
                 case LogRecords.METADATA -> {
                     if (metadata != null && !Arrays.equals(metadata, data)) {
-                        throw Flaw.damaged("two files of the log are of different members");
+                        throw Flaw.damaged("two WAL files belong to different members");
                     }
                     metadata = data;
                 }
@@ -92,13 +92,13 @@ public record Log(
                 }
                 case LogRecords.SNAPSHOT ->
                         snapshots.add(new Place(message.number(2), message.number(1)));
-                default -> throw Flaw.unreadable("the log has a record of no known kind");
+                default -> throw Flaw.unreadable("the WAL has a record of an unknown type");
             }
         }
 
         Log log(long from, String damage) {
             if (metadata == null) {
-                throw Flaw.damaged("the log does not say whose it is");
+                throw Flaw.damaged("the WAL has no member metadata");
             }
             // A snapshot counts once its entry is committed (wal.go, ValidSnapshotEntries).
             snapshots.removeIf(snapshot -> snapshot.index > commit);

@@ -57,18 +57,18 @@ public final class LogRecords {
                 segment.expect(end, 2 * AHEAD);
                 expected = end + AHEAD;
             }
-            long frame = Bytes.little("the log", segment.read(end, 8)).i64(0);
+            long frame = Bytes.little("the WAL", segment.read(end, 8)).i64(0);
             if (frame == 0) {
                 return; // preallocated
             }
             long length = frame & 0xFFFFFFFFFFFFFFL;
             long padding = frame < 0 ? frame >>> 56 & 7 : 0;
             if (length + padding > segment.size() - end - 8) {
-                torn(isLast, "a record is longer than its file");
+                torn(isLast, "a record extends past the end of its file");
                 return;
             }
             if (length > LONGEST) {
-                throw Flaw.damaged("the log has a record that is longer than any of etcd");
+                throw Flaw.damaged("a WAL record is too large for etcd");
             }
             byte[] bytes = segment.read(end + 8, (int) (length + padding));
             try {
@@ -83,14 +83,14 @@ public final class LogRecords {
             end += 8 + length + padding;
         }
         if (end < segment.size()) {
-            torn(isLast, "a file ends within a record");
+            torn(isLast, "a file ends in the middle of a record");
         }
     }
 
     /** A last record that was written in part only was never acknowledged: etcd cuts it off. */
     private static void torn(boolean mayBe, String why) {
         if (!mayBe) {
-            throw Flaw.damaged("the log is damaged: " + why);
+            throw Flaw.damaged("the WAL is damaged: " + why);
         }
     }
 
@@ -110,7 +110,7 @@ public final class LogRecords {
         int sum = (int) record.number(2);
         if (record.number(1) == CRC) { // begins a file, and says how the file before ended
             if (crc != 0 && crc != sum) {
-                throw Flaw.damaged("a file of the log does not follow the file before");
+                throw Flaw.damaged("a WAL file does not continue the previous one");
             }
             crc = sum;
             return;
@@ -118,7 +118,7 @@ public final class LogRecords {
         byte[] data = record.bytes(3);
         int now = Crc32c.update(crc, data);
         if (now != sum) {
-            throw Flaw.damaged("a record has a wrong checksum");
+            throw Flaw.damaged("a record has an invalid checksum");
         }
         crc = now;
         listener.record((int) record.number(1), data);

@@ -108,17 +108,17 @@ final class MemberData {
     private Log readLog() {
         List<String> names = names("wal", SEGMENT);
         if (names.isEmpty()) {
-            throw Flaw.damaged("the member has no log");
+            throw Flaw.damaged("the member has no WAL");
         }
         List<Content> segments = new ArrayList<>();
         for (int n = 0; n < names.size(); n++) {
             String name = names.get(n);
             if (n > 0 && hex(name) != hex(names.get(n - 1)) + 1) {
-                throw Flaw.damaged("a file of the log is missing before " + name);
+                throw Flaw.damaged("a WAL file is missing before " + name);
             }
             segments.add(
                     volume.file(folder + "/wal/" + name)
-                            .orElseThrow(() -> Flaw.damaged(name + " is no file")));
+                            .orElseThrow(() -> Flaw.damaged(name + " is not a regular file")));
         }
         Log read = Log.of(segments, deep);
         if (!read.damage().isEmpty()) {
@@ -149,7 +149,7 @@ final class MemberData {
                     new Finding(
                             isLost ? Kind.DAMAGED : Kind.DOUBTFUL,
                             "the database is missing"
-                                    + (isLost ? "" : "; etcd makes it anew from the log")));
+                                    + (isLost ? "" : "; etcd rebuilds it from the WAL")));
             return;
         }
         Content content = own.get();
@@ -167,8 +167,8 @@ final class MemberData {
                             .orElseThrow(
                                     () ->
                                             Flaw.damaged(
-                                                    "the database that came with the newest"
-                                                            + " snapshot is missing"));
+                                                    "the database for the latest Raft snapshot is"
+                                                            + " missing"));
             content = volume.file(folder + "/" + name).orElseThrow();
             database = Database.of(content);
         }
@@ -183,7 +183,7 @@ final class MemberData {
             findings.add(
                     new Finding(
                             Kind.DOUBTFUL,
-                            "one of the two beginnings of the database is damaged; etcd takes the"
+                            "one of the database's two meta pages is damaged; etcd uses the"
                                     + " other"));
         }
         if (written >= snapshot) {
@@ -199,11 +199,11 @@ final class MemberData {
             findings.add(
                     new Finding(
                             Kind.DOUBTFUL,
-                            "the log ends at "
+                            "the WAL ends at index "
                                     + log.get().lastIndex()
-                                    + ", and the database already has "
+                                    + ", but the database is at index "
                                     + Math.max(written, snapshot)
-                                    + ": a part of the log is lost"));
+                                    + ": part of the WAL is lost"));
         }
     }
 
@@ -215,9 +215,9 @@ final class MemberData {
             long unbroken = log.get().unbrokenAfter();
             if (last < unbroken) {
                 String why =
-                        "etcd would begin after entry "
+                        "etcd would start after entry "
                                 + last
-                                + ", and its log lacks entries up to "
+                                + ", but its WAL is missing entries up to "
                                 + unbroken;
                 findings.add(new Finding(Kind.DAMAGED, why));
             }
@@ -262,7 +262,7 @@ final class MemberData {
                                 node.path("isLearner").asBoolean(),
                                 node.path("peerURLs").path(0).asText("")));
             } catch (IOException damaged) {
-                throw Flaw.damaged("the database has a member that cannot be read");
+                throw Flaw.damaged("the database has an unreadable member record");
             }
         }
         return peers;

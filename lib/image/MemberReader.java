@@ -78,10 +78,10 @@ public final class MemberReader {
                                                 "the member had just received a newer database"
                                                         + " (revision "
                                                         + newer.revision()
-                                                        + "), and etcd would serve the old one"
-                                                        + " (revision "
+                                                        + "), but etcd would silently serve the"
+                                                        + " old one (revision "
                                                         + data.served().revision()
-                                                        + ") without a word")));
+                                                        + ")")));
         return data.member(token, isQuarantined, findings);
     }
 
@@ -101,15 +101,16 @@ public final class MemberReader {
             Optional<String> older = folders(volume, OLDER).findFirst();
             return older.or(() -> unnamed(volume, "missing"))
                     .orElseThrow(
-                            () -> Flaw.noEtcd("the volume has a file system, and no etcd in it"));
+                            () -> Flaw.noEtcd("the volume has a file system but no etcd data"));
         }
         if (state.get().size() == 0) { // etcd-manager writes the file without a sync
             return unnamed(volume, "empty")
-                    .orElseThrow(() -> Flaw.damaged("the volume has no log of etcd"));
+                    .orElseThrow(() -> Flaw.damaged("the volume has no etcd WAL"));
         }
         readState(state.get());
         if (token.isEmpty() || volume.names(DATA + "/" + token + "/member").isEmpty()) {
-            throw Flaw.damaged("etcd-manager has no data of the cluster that its state names");
+            throw Flaw.damaged(
+                    "the volume has no data for the cluster named in etcd-manager's state file");
         }
         return DATA + "/" + token + "/member";
     }
@@ -121,12 +122,12 @@ public final class MemberReader {
             findings.add(
                     new Finding(
                             Member.Kind.DAMAGED,
-                            "the file state is "
+                            "the state file is "
                                     + how
-                                    + ": etcd-manager would start no etcd from this volume"));
+                                    + ": etcd-manager would not start etcd from this volume"));
         }
         if (left.isEmpty() && !findings.isEmpty()) {
-            throw Flaw.damaged("etcd-manager has moved the data of the member to " + TRASH);
+            throw Flaw.damaged("etcd-manager has moved the member's data to " + TRASH);
         }
         return left;
     }
@@ -140,7 +141,7 @@ public final class MemberReader {
             isQuarantined = message.number(4) != 0;
         } catch (Flaw nonsense) {
             throw Flaw.damaged(
-                    "the file state cannot be read: etcd-manager would start no etcd from this"
+                    "the state file is unreadable: etcd-manager would not start etcd from this"
                             + " volume");
         }
         version.mustBeKnown();

@@ -50,7 +50,7 @@ public final class Message {
                     }
                 }
                 case 5 -> skip(4);
-                default -> throw Flaw.damaged("a protobuf message has a field of no known kind");
+                default -> throw Flaw.damaged("a protobuf message has a field of an unknown type");
             }
         }
         return number;
@@ -58,7 +58,7 @@ public final class Message {
 
     private void skip(long length) {
         if (length < 0 || length > bytes.size() - at) {
-            throw Flaw.damaged("a protobuf message is cut");
+            throw Flaw.damaged("a protobuf message is truncated");
         }
         at += length;
     }
@@ -72,6 +72,6 @@ public final class Message {
                 return value;
             }
         }
-        throw Flaw.damaged("a protobuf message has a number that is too long");
+        throw Flaw.damaged("a protobuf message has a varint that is too long");
     }
 }

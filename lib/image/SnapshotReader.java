@@ -100,7 +100,7 @@ public final class SnapshotReader implements AutoCloseable {
         int fetched = 0;
         if (!snapshot.isCompleted() || !snapshot.tier().equals("standard")) {
             found = unread("the snapshot is " + (snapshot.isCompleted() ? "archived" : snapshot.state())
-                    + ", and only a completed one can be read");
+                    + "; only completed, unarchived snapshots can be read");
         } else {
             try {
                 Listed source = of(snapshot.id());
@@ -130,7 +130,7 @@ public final class SnapshotReader implements AutoCloseable {
             reply = connection.askAgain(doing, () -> list(snapshot, pages.token()));
             reply.path("Blocks").forEach(block -> tokens.put(block.get("BlockIndex").intValue(), block.get("BlockToken").textValue()));
             if (tokens.size() > MOST_BLOCKS) {
-                throw Flaw.unreadable("the snapshot is larger than any of an etcd volume");
+                throw Flaw.unreadable("the snapshot is too large for an etcd volume");
             }
         } while (pages.goOn(reply.path("NextToken").textValue()));
         long size = reply.get("VolumeSize").longValue() << 30;
@@ -151,7 +151,7 @@ public final class SnapshotReader implements AutoCloseable {
 
     private void count() {
         int now = fetched.incrementAndGet();
-        bar.show(Math.min(99, 100 * now / Math.max(1, likely.get())), now + " blocks");
+        bar.show(Math.min(99, 100 * now / Math.max(1, likely.get())), Plural.of(now, "block"));
     }
 
     /** One page (EBS direct APIs reference, ListSnapshotBlocks). */
@@ -165,7 +165,7 @@ public final class SnapshotReader implements AutoCloseable {
             try {
                 return checked(new ObjectMapper().readTree(json));
             } catch (JsonProcessingException garbled) {
-                throw SdkClientException.create("the list of blocks is no JSON");
+                throw SdkClientException.create("the block list is not valid JSON");
             }
         });
     }
@@ -173,16 +173,16 @@ public final class SnapshotReader implements AutoCloseable {
     /** A block that is missed here would be read as zeros, and a sound volume would look blank. */
     private static JsonNode checked(JsonNode page) {
         if (!page.path("VolumeSize").canConvertToLong() || page.path("BlockSize").intValue() != Image.BLOCK) {
-            throw SdkClientException.create("the list does not say how large the blocks are");
+            throw SdkClientException.create("the block list has no valid volume size or block size");
         }
         JsonNode blocks = page.path("Blocks");
         for (JsonNode block : blocks) {
             if (!block.path("BlockIndex").isInt() || !block.path("BlockToken").isTextual()) {
-                throw SdkClientException.create("the list names a block without its index or its token");
+                throw SdkClientException.create("the block list has an entry without an index or token");
             }
         }
         if (!blocks.isArray() && !blocks.isMissingNode() && !blocks.isNull()) {
-            throw SdkClientException.create("the list has no blocks");
+            throw SdkClientException.create("the block list has an invalid Blocks field");
         }
         return page;
     }
@@ -238,7 +238,7 @@ public final class SnapshotReader implements AutoCloseable {
         /** Many blocks are on their way at once, so each call takes its part of the budget before it is made. */
         private void spend() {
             if (fetched.getAndUpdate(calls -> Math.min(budget, calls + 1)) >= budget) {
-                throw Flaw.unreadable("the budget of " + budget + " blocks is spent");
+                throw Flaw.unreadable("the limit of " + Plural.of(budget, "block") + " was reached");
             }
             pace();
             count();
@@ -252,10 +252,10 @@ public final class SnapshotReader implements AutoCloseable {
                 spend();
                 return reads.get(path, Map.of("blockToken", tokens.get(index)), (reply, body) -> {
                     if (body.readNBytes(bytes, 0, bytes.length) < bytes.length || body.read() >= 0) {
-                        throw new IOException("the block has another length than " + bytes.length);
+                        throw new IOException("the block's length is not " + bytes.length);
                     }
                     if (reply.firstMatchingHeader("x-amz-Checksum").filter(sum(bytes)::equals).isEmpty()) {
-                        throw new IOException("the block has another checksum than AWS says");
+                        throw new IOException("the block does not match the checksum from AWS");
                     }
                     return bytes;
                 });

@@ -49,26 +49,25 @@ public record StartOrder(Verdict verdict, int quorum, List<String> first, long a
     public static StartOrder of(List<Log> logs, int voters) {
         int quorum = voters / 2 + 1;
         if (logs.isEmpty()) {
-            return notRestorable(quorum, "no member could start with its data");
+            return notRestorable(quorum, "no member can start from its data");
         }
         List<Log> best = logs.stream().sorted(Log.BY_WORTH).toList();
         Log newest = best.get(0);
         List<String> first = best.stream().limit(quorum).map(Log::member).toList();
         if (logs.size() < quorum) {
-            return new StartOrder(Verdict.SINGLE, quorum, first.subList(0, 1), 0, 0, logs.size() + " of " + voters
-                    + " members can start, and a quorum is " + quorum + "; " + newest.member + " has the newest log");
+            return new StartOrder(Verdict.SINGLE, quorum, first.subList(0, 1), 0, 0, logs.size() + "/" + voters
+                    + " members can start (" + quorum + " needed); " + newest.member + " has the newest WAL");
         }
         Log weakest = logs.stream().sorted(Log.BY_AGE).toList().get(quorum - 1);
         long commit = logs.stream().mapToLong(Log::commit).max().orElse(0);
         long atRisk = Math.max(newest.lastIndex - weakest.lastIndex, newest.lastTerm == weakest.lastTerm ? 0 : 1);
-        String leader = "any quorum of them elects a log that ends at " + weakest.lastIndex + " or later";
+        String leader = "any quorum elects a leader whose WAL reaches index " + weakest.lastIndex + " or later";
         if (commit <= weakest.lastIndex) {
             return new StartOrder(Verdict.ANY_ORDER, quorum, first, atRisk, weakest.lastIndex, leader
-                    + ", and no member knows of a commit after " + commit);
+                    + ", and the highest known commit is " + commit);
         }
         return new StartOrder(Verdict.ORDERED, quorum, first, atRisk, weakest.lastIndex,
-                "a quorum could elect a log that ends at " + weakest.lastIndex + ", and entries up to " + commit
-                        + " are committed");
+                "another start order could lose the committed entries after index " + weakest.lastIndex + ", up to " + commit);
     }
 
     public static StartOrder notRestorable(int quorum, String because) {

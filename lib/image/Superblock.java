@@ -34,7 +34,7 @@ public record Superblock(
         refuse(incompatible, 0x8000, "inline_data");
         refuse(b.u32(0x64), 0x200, "bigalloc");
         if ((incompatible & ~KNOWN) != 0) {
-            throw Flaw.unreadable("the file system has features that this reader does not know: 0x"
+            throw Flaw.unreadable("the file system has unsupported features: 0x"
                     + Long.toHexString(incompatible & ~KNOWN));
         }
         boolean hasJournal = (compatible & HAS_JOURNAL) != 0;
@@ -54,7 +54,7 @@ public record Superblock(
 
     private static void refuse(long features, int feature, String name) {
         if ((features & feature) != 0) {
-            throw Flaw.unreadable("the file system has the feature " + name + ", which this reader does not know");
+            throw Flaw.unreadable("the file system has the unsupported feature " + name);
         }
     }
 
@@ -66,11 +66,11 @@ public record Superblock(
             return Flaw.unreadable("the volume is encrypted with LUKS");
         }
         if (b.u32(0) == 0x58465342) {
-            return Flaw.unreadable("the volume has the file system xfs, and only ext4 can be read");
+            return Flaw.unreadable("the volume has an XFS file system; only ext4 is supported");
         }
         if (b.u16(510) == 0x55AA) {
-            return Flaw.unreadable("the volume has a partition table, and etcd-manager makes none");
+            return Flaw.unreadable("the volume has a partition table, which etcd-manager never creates");
         }
-        return Flaw.noFileSystem("the volume has no file system; etcd-manager would format it without a word");
+        return Flaw.noFileSystem("the volume has no file system; etcd-manager would format it without warning");
     }
 }

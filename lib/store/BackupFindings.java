@@ -29,17 +29,17 @@ public final class BackupFindings {
         String write = "echo '{\"timestamp\":1}' | aws s3 cp - " + marker;
         if (store.marker() == BackupStore.Marker.MISSING) {
             dangers.add(new Problem(ProblemCode.MARKER_MISSING.word(), severity, store.etcd(), marker
-                    + " is missing. etcd-manager then makes a new cluster, and moves the data of every volume to data-trashcan",
+                    + " is missing. Without it, etcd-manager creates a new cluster and moves the data on every volume to data-trashcan",
                     write));
         } else if (store.marker() == BackupStore.Marker.EMPTY) {
             dangers.add(new Problem(ProblemCode.MARKER_EMPTY.word(), Severity.WARNING, store.etcd(), marker
-                    + " is empty. etcd goes on, but etcd-manager takes no backup, restores none and replaces no member", write));
+                    + " is empty. etcd keeps running, but etcd-manager does not take backups, restore them or replace members", write));
         }
         for (String backup : store.waiting()) {
             dangers.add(new Problem(ProblemCode.COMMAND_WAITING.word(), severity, store.etcd(),
-                    "a command waits in " + store.url() + "/control/ that restores the backup " + backup
-                            + ". It overwrites what volumes hold, and may have begun. If nobody wants it, this stops etcd on "
-                            + "every node, then deletes it",
+                    "a command is pending in " + store.url() + "/control/ to restore backup " + backup
+                            + ". It overwrites the data on the volumes and may already have started. If it is unwanted, cancel_restore"
+                            + " stops etcd on every node and then deletes it",
                     deletion(store, backup)));
         }
         return dangers;
@@ -65,22 +65,22 @@ public final class BackupFindings {
             return Optional.empty();
         }
         return Optional.of(new Problem(ProblemCode.OTHER_VERSION.word(), Severity.WARNING, store.etcd(),
-                "the data is of etcd " + version + ", and etcd-manager's spec wants " + store.version()
-                        + ". Once all members are healthy, etcd-manager changes the data to " + store.version()
-                        + " again, unless the spec is changed before. An etcd-manager without etcd " + version
-                        + " never starts the data",
+                "the data was written by etcd " + version + ", but etcd-manager's spec requires " + store.version()
+                        + ". Once all members are healthy, etcd-manager migrates the data to " + store.version()
+                        + " again, unless you change the spec first. An etcd-manager that does not include etcd " + version
+                        + " cannot start from this data",
                 "etcd-manager-ctl --backup-store=" + store.url() + " --etcd-version=" + version + " configure-cluster"));
     }
 
     /** How many backups there are and how old the newest is, with what the spec wants. */
     public static Problem backups(BackupStore store, Instant now) {
         String spec = store.members() == 0 ? "no spec"
-                : "the spec wants " + Plural.of(store.members(), "member") + " of etcd " + store.version();
-        String backups = store.newest().map(newest -> Plural.of(store.backups().size(), "backup") + ", the newest is " + newest
-                + store.newestAt().map(at -> ", " + age(at, now) + " old").orElse("")).orElse("no backup");
+                : "the spec requires " + Plural.of(store.members(), "member") + " on etcd " + store.version();
+        String backups = store.newest().map(newest -> Plural.of(store.backups().size(), "backup") + ", the latest is " + newest
+                + store.newestAt().map(at -> ", " + age(at, now) + " old").orElse("")).orElse("no backups");
         boolean isOld = store.newestAt().filter(now.minus(OLD)::isAfter).isPresent();
         return new Problem(ProblemCode.BACKUPS.word(), isOld ? Severity.WARNING : Severity.NOTE, store.etcd(), store.url()
-                + " holds " + backups
+                + " has " + backups
                 + "; " + spec,
                 store.newest().isEmpty() ? "" : "etcd-manager-ctl --backup-store=" + store.url() + " list-backups");
     }
@@ -95,14 +95,14 @@ public final class BackupFindings {
                                               Optional<Instant> setAt, Instant now) {
         Optional<Instant> backupAt = store.newestAt();
         boolean isBackup = backupAt.filter(at -> setAt.filter(at::isBefore).isEmpty()).isPresent();
-        Optional<String> copy = isBackup ? backupAt.map(at -> "the backup " + store.newest().orElseThrow() + ", " + age(at, now)
-                + " old") : setAt.map(at -> "the set " + set.orElse("") + ", " + age(at, now) + " old");
-        return survivor.map(member -> "the volume of the member " + member + ", if this member ran until the loss"
-                + copy.map(other -> ". If not, it is " + other).orElse("")).or(() -> copy).map(way -> way(store, way));
+        Optional<String> copy = isBackup ? backupAt.map(at -> "S3 backup " + store.newest().orElseThrow() + ", " + age(at, now)
+                + " old") : setAt.map(at -> "snapshot set " + set.orElse("") + ", " + age(at, now) + " old");
+        return survivor.map(member -> "the volume of member " + member + ", if that member was up until quorum was lost"
+                + copy.map(other -> ". Otherwise it is " + other).orElse("")).or(() -> copy).map(way -> way(store, way));
     }
 
     private static Problem way(BackupStore store, String way) {
-        return new Problem(ProblemCode.NEWEST_WAY_BACK.word(), Severity.NOTE, store.etcd(), "the newest way back is " + way,
+        return new Problem(ProblemCode.NEWEST_WAY_BACK.word(), Severity.NOTE, store.etcd(), "the most recent recovery option is " + way,
                 ProblemCode.NEWEST_WAY_BACK.remedy());
     }
 

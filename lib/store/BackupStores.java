@@ -30,7 +30,7 @@ public final class BackupStores {
     public static final String BUCKET = "s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[\\w.:=+@-]+)*/?";
 
     @Option(names = "--state-store", paramLabel = "s3://BUCKET", converter = Url.class,
-            description = "kops' state store, to look at etcd-manager's backups too (also KOPS_STATE_STORE)")
+            description = "kops state store, to also check etcd-manager's backups (or set KOPS_STATE_STORE)")
     private String url = "";
 
     /** By etcd cluster, the stores that were found at the last look. */
@@ -59,7 +59,7 @@ public final class BackupStores {
         @Override
         public String convert(String value) {
             if (!value.matches(BUCKET)) {
-                throw new TypeConversionException(AwsSettings.shown(value) + " is no state store like s3://my-kops-state");
+                throw new TypeConversionException(AwsSettings.shown(value) + " is not a valid state store (example: s3://my-kops-state)");
             }
             return value;
         }
@@ -82,7 +82,7 @@ public final class BackupStores {
             return List.of();
         }
         if (!named.matches(BUCKET)) {
-            notes.accept(unread(VARIABLE, "it names no state store like s3://my-kops-state"));
+            notes.accept(unread(VARIABLE, "the value is not a valid state store (example: s3://my-kops-state)"));
             return List.of();
         }
         List<BackupStore> stores = new ArrayList<>();

@@ -3,6 +3,7 @@ package store;
 import aws.AwsFailure;
 import aws.Connection;
 
+import cluster.Plural;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
@@ -85,20 +86,20 @@ public record Lifecycles(
             Optional<StoredObject> backup =
                     connection.ask("reading " + url, () -> reader.object(place, Map.of()));
             if (backup.flatMap(rule::deletes).isPresent()) {
-                String age = rule.days() > 0 ? " that are " + rule.days() + " days old" : "";
+                String age = rule.days() > 0 ? " older than " + Plural.of(rule.days(), "day") : "";
                 return Optional.of(
                         new Problem(
                                 ProblemCode.BACKUPS_ARCHIVED.word(),
                                 Severity.WARNING,
                                 store.etcd(),
-                                "the lifecycle rule "
+                                "lifecycle rule "
                                         + rule.id()
                                         + " moves backups"
                                         + age
                                         + " to Glacier. etcd-manager cannot read them there, and a"
-                                        + " restore moves the data of all members away before it"
+                                        + " restore moves every member's data aside before it"
                                         + " fails",
-                                "take the backups out of the rule: aws s3api"
+                                "exclude the backups from the rule: aws s3api"
                                         + " get-bucket-lifecycle-configuration --bucket "
                                         + place.bucket()));
             }
@@ -139,26 +140,26 @@ public record Lifecycles(
 
     private static Problem problem(
             BackupStore store, String url, LifecycleRule rule, Instant at, Instant now) {
-        String when = at.isAfter(now) ? "On " + DAY.format(at) : "Any moment now";
+        String when = at.isAfter(now) ? "On " + DAY.format(at) : "At any moment";
         String renewed =
                 rule.date().isPresent()
                         ? ""
-                        : "; to win "
-                                + rule.days()
-                                + " days: echo '{\"timestamp\":1}' | aws s3 cp - "
+                        : "; to postpone it by "
+                                + Plural.of(rule.days(), "day")
+                                + ": echo '{\"timestamp\":1}' | aws s3 cp - "
                                 + url;
         return new Problem(
                 ProblemCode.MARKER_EXPIRES.word(),
                 Severity.WARNING,
                 store.etcd(),
                 when
-                        + " the lifecycle rule "
+                        + ", lifecycle rule "
                         + rule.id()
-                        + " deletes "
+                        + " will delete "
                         + url
-                        + ". Seconds later etcd-manager makes a new, empty cluster, also where etcd"
-                        + " serves, and moves the data of every volume to data-trashcan",
-                "take control/ out of the rule: aws s3api get-bucket-lifecycle-configuration"
+                        + ". Seconds later, etcd-manager creates a new, empty cluster, even if"
+                        + " etcd is up, and moves the data on every volume to data-trashcan",
+                "exclude control/ from the rule: aws s3api get-bucket-lifecycle-configuration"
                         + " --bucket "
                         + StoreReader.Place.of(url).bucket()
                         + renewed);

@@ -104,11 +104,12 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
     private static List<Problem> refusals(List<SnapshotSet> sets, String from, String to, List<Snapshot> there) {
         List<Problem> refusals = new ArrayList<>();
         sets.stream().filter(s -> s.verdict() != SnapshotSet.Verdict.RESTORABLE).forEach(s -> refusals.add(Problem.error(
-                ProblemCode.NO_RESTORABLE_SET, s.set(), s.etcd() + " of the set is " + s.verdict().word()
-                + ", and only what can be restored is copied", "take another set, or wait until this one is completed")));
+                ProblemCode.NO_RESTORABLE_SET, s.set(), s.etcd() + " is " + s.verdict().word()
+                + " in this snapshot set; only restorable sets are copied",
+                "choose another snapshot set, or wait for this one to complete")));
         there.stream().filter(s -> !s.tags().getOrDefault(OwnTags.COPY_OF, "").startsWith(from + "/")).findFirst()
                 .ifPresent(other -> refusals.add(Problem.error(ProblemCode.OTHER_SET, other.id(), to
-                        + " has a set of this name that is no copy of the set in " + from, ProblemCode.OTHER_SET.remedy())));
+                        + " has a snapshot set with this name that is not a copy of the one in " + from, ProblemCode.OTHER_SET.remedy())));
         return refusals;
     }
 }

@@ -149,7 +149,7 @@ public final class SnapshotCopier implements ChangeMaker {
                 throw AwsFailure.notCopied(copy, inWords(now));
             }
             if (writer.stop().nanos() > news) {
-                told.accept("Still waiting for " + copy + ": " + now.stream().mapToInt(Snapshot::progress).sum() + " %");
+                told.accept("Still waiting for " + copy + ": " + now.stream().mapToInt(Snapshot::progress).sum() + "%");
                 news += NEWS.toNanos();
             }
         }
@@ -161,6 +161,6 @@ public final class SnapshotCopier implements ChangeMaker {
     }
 
     private static String inWords(List<Snapshot> now) {
-        return now.isEmpty() ? "gone" : now.get(0).state() + ", " + now.get(0).progress() + " %";
+        return now.isEmpty() ? "gone" : now.get(0).state() + ", " + now.get(0).progress() + "%";
     }
 }

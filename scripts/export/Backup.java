@@ -1,5 +1,6 @@
 package scripts.export;
 
+import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
 
@@ -109,18 +110,18 @@ public final class Backup {
                 OutputStream out = ownersFile(to)) {
             in.transferTo(out);
         } catch (ZipException | EOFException cut) {
-            throw Flaw.damaged("the backup is cut, or no backup: " + cut.getMessage());
+            throw Flaw.damaged("the backup is truncated or not a gzip file: " + cut.getMessage());
         }
         try (FileChannel file =
                 FileChannel.open(to, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long size = file.size() - SUM;
             ByteBuffer sum = ByteBuffer.allocate(SUM);
             if (size <= 0 || file.read(sum, size) != SUM) {
-                throw Flaw.damaged("the backup holds no data");
+                throw Flaw.damaged("the backup contains no data");
             }
             file.truncate(size);
             if (!Arrays.equals(sum.array(), sum(to))) {
-                throw Flaw.damaged("the SHA-256 at the end of the backup is not that of its data");
+                throw Flaw.damaged("the backup's data does not match its SHA-256 checksum");
             }
         }
     }
@@ -239,8 +240,8 @@ public final class Backup {
             OptionalLong missing = copied.missing();
             String entries =
                     missing.isPresent()
-                            ? missing.getAsLong() + " entries of the log are missing"
-                            : "nobody knows how many entries are missing";
+                            ? "missing " + Plural.of(missing.getAsLong(), "WAL entry")
+                            : "an unknown number of WAL entries is missing";
             return new Problem(
                     ProblemCode.EXPORT_BEHIND.word(),
                     Problem.Severity.WARNING,
@@ -272,7 +273,7 @@ public final class Backup {
             return from.etcd()
                     + "  revision "
                     + revision
-                    + " of "
+                    + " from "
                     + from.place()
                     + "  ->  "
                     + store

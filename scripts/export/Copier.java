@@ -82,7 +82,7 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
             store.accept(url + "/" + Backup.DATA, packed);
             Path database = folder.path().resolve("db");
             Backup.unpack(packed, database);
-            here.say().accept("Read the backup " + url);
+            here.say().accept("Read backup " + url);
             return use.of(CopiedData.whole(database));
         }
     }
@@ -121,20 +121,20 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
         CopiedData whole = CopiedData.whole(database);
         if (after(from).isEmpty()) {
             return new CopiedData(
-                    database, OptionalLong.empty(), Optional.empty(), "its log cannot be read", "");
+                    database, OptionalLong.empty(), Optional.empty(), "its WAL cannot be read", "");
         }
         if (from.behind() > 0) {
             whole =
                     whole.without(
                             from.behind(),
-                            "the member with the newest log has no database that can be read",
+                            "the member with the newest WAL has no readable database",
                             "");
         }
         long last = from.copy().copy().data().lastIndex();
         OptionalLong cutAfter = LogEnd.cut(MemberFiles.log(folder));
         if (cutAfter.isPresent()) {
             last = cutAfter.getAsLong();
-            String why = "the log is damaged after entry " + last;
+            String why = "the WAL is damaged after entry " + last;
             whole = new CopiedData(database, OptionalLong.empty(), Optional.empty(), why, "");
         }
         long unread = last - from.copy().copy().applied();
@@ -156,7 +156,7 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
                     .accept(
                             "etcd "
                                     + etcd.version()
-                                    + " read "
+                                    + " replayed "
                                     + Plural.of(entries.count, "entry"));
             return whole.readBy(etcd.version());
         } catch (InterruptedIOException interrupted) {
@@ -278,7 +278,7 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
             if (why.isEmpty() || missing.isEmpty()) {
                 return why;
             }
-            return Plural.of(missing.getAsLong(), "entry") + " of its log, since " + why;
+            return Plural.of(missing.getAsLong(), "entry") + " of its WAL, because " + why;
         }
 
         boolean isWhole() {

@@ -63,22 +63,23 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
             names = "--export",
             paramLabel = "WHERE",
             description =
-                    "write the newest member's data as a backup that etcd-manager restores, into a"
-                            + " folder or into the cluster's backup store s3://...")
+                    "export the newest member data as an etcd-manager backup, to a directory or to"
+                            + " the cluster's backup store (s3://...)")
     private String where;
 
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
             description =
-                    "with --export, take the data in this folder of data or data-trashcan, where"
-                            + " the volumes hold data of several clusters")
+                    "with --export, use this subdirectory of data or data-trashcan if the volumes"
+                            + " contain data from several clusters")
     private String token;
 
     @Option(
             names = "--accept-foreign-store",
             description =
-                    "write every Secret of the cluster into a bucket that its spec does not name")
+                    "allow the export, which contains every Secret, to go to a bucket that the"
+                            + " cluster spec does not name")
     private boolean mayBeForeign;
 
     @Mixin private PlanOptions plan;
@@ -121,12 +122,14 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                             || plan.isYes()
                             || plan.isNamed();
             if (isAlone) {
-                throw wrongUsage("--export says where to write the backup, and is missing");
+                throw wrongUsage(
+                        "these options require --export, which sets where to write the backup");
             }
         } else if (where.isBlank()) {
-            throw wrongUsage("--export: no folder and no s3://BUCKET is named");
+            throw wrongUsage("--export requires a directory or s3://BUCKET");
         } else if (!isToS3() && (plan.isYes() || plan.isNamed())) {
-            throw wrongUsage("--yes and --plan are for --export s3://..., which changes AWS");
+            throw wrongUsage(
+                    "--yes and --plan apply only to --export s3://..., which writes to AWS");
         }
     }
 
@@ -221,11 +224,11 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     private Problem newer(FoundCopy backup, ExportChoice choice) {
         FoundCopy copy = choice.newest().get(backup.etcd()).copy();
         String why =
-                "it goes on to revision "
+                "the backup is at revision "
                         + backup.copy().revision()
-                        + ", and the data of "
+                        + ", but the data in "
                         + copy.place()
-                        + " to "
+                        + " is at revision "
                         + copy.copy().revision();
         String url = backup.in().resource();
         return new Problem(
@@ -252,7 +255,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                                 isWhole -> Backup.name(copy.writtenAt(), taken, isWhole));
                 String name = exported.name();
                 move(exported.files(), store.resolve(name));
-                say("Wrote the backup " + name + " to " + store);
+                say("Wrote backup " + name + " to " + store);
                 told(exported);
                 String there =
                         stores.address(console().env(), exportedCluster(), copy.etcd())
@@ -376,12 +379,12 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
             return named + "/" + etcd;
         }
         if (own == null) {
-            String why = "no spec of the cluster was found that names its backup store";
+            String why = "no cluster spec was found that names the backup store";
             throw refuse(
                     List.of(Problem.error(ProblemCode.FOREIGN_STORE, named, why)),
                     commands().same(List.of("--state-store", "s3://BUCKET")));
         }
-        String why = "the backup store of the cluster is " + own.url();
+        String why = "the cluster's backup store is " + own.url();
         invocation().replace(where, own.url());
         throw refuse(
                 List.of(Problem.error(ProblemCode.FOREIGN_STORE, named, why)),

@@ -89,7 +89,7 @@ public final class LogEnd {
     public static void commit(Path segment, long index) throws IOException {
         LogEnd end = new LogEnd(segment);
         if (end.state == null) {
-            throw Flaw.damaged("the log does not say which term it is of");
+            throw Flaw.damaged("the WAL does not record its Raft term");
         }
         end.append(LogRecords.STATE, numbers(end.state.number(1), end.state.number(2), index));
     }

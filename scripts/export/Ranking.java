@@ -95,7 +95,7 @@ public final class Ranking {
         if (copies.size() < 2) {
             return lines;
         }
-        lines.add("Copies, the newest first");
+        lines.add("Copies, newest first");
         FoundCopy before = copies.get(0);
         for (FoundCopy found : copies) {
             lines.add("  " + found.etcd() + "  " + found.name() + "  " + written(found));
@@ -103,12 +103,12 @@ public final class Ranking {
                 lines.add("      in " + found.folder());
             }
             if (found.etcd().equals(before.etcd()) && !found.isOfSameCluster(before)) {
-                lines.add("      of another cluster than the copy above");
+                lines.add("      from a different cluster than the copy above");
             }
             long behind = found.behind(copies);
             if (behind > 0) {
                 String entries = behind == 1 ? " entry" : " entries";
-                lines.add("      lacks " + behind + entries + " of the newest log");
+                lines.add("      " + behind + entries + " behind the newest WAL");
             }
             lines.addAll(names.containsKey(found) ? names.get(found).lines() : List.of());
             before = found;
@@ -165,9 +165,9 @@ public final class Ranking {
             String place = object.namespace().isEmpty() ? "" : object.namespace() + "/";
             String name = object.kind() + " " + place + object.name();
             return switch (lost.loss()) {
-                case MISSING -> "lacks " + name;
-                case OLDER -> "has an older " + name;
-                case BACK -> "has " + name + ", which was deleted since";
+                case MISSING -> "missing " + name;
+                case OLDER -> "outdated " + name;
+                case BACK -> "still has " + name + ", which was later deleted";
             };
         }
     }
@@ -232,7 +232,7 @@ public final class Ranking {
                 String why =
                         token == null
                                 ? ProblemCode.NOTHING_LEFT.sentence()
-                                : "no volume holds data in a folder " + token;
+                                : "no volume has data in a directory named " + token;
                 return List.of(Problem.error(ProblemCode.NOTHING_LEFT, "", why));
             }
             List<Problem> problems = new ArrayList<>();
@@ -240,12 +240,12 @@ public final class Ranking {
                 Optional<String> moved =
                         copy.copy()
                                 .movedAt()
-                                .map(at -> ", moved to the trashcan at " + Report.second(at));
+                                .map(at -> ", moved to data-trashcan at " + Report.second(at));
                 String why =
                         copy.copy().folder()
-                                + " is of one of "
+                                + " belongs to one of "
                                 + unclear.size()
-                                + " clusters: written until "
+                                + " clusters: last written "
                                 + copy.copy().writtenAt().map(Report::second).orElse("?")
                                 + ", revision "
                                 + copy.copy().revision()

@@ -48,7 +48,7 @@ public final class StoreWriter {
                                         .orElse(0L);
                         if (there != size) {
                             throw SdkClientException.create(
-                                    there + " of " + size + " bytes are there");
+                                    there + " of " + size + " bytes were stored");
                         }
                         return there;
                     });

@@ -69,7 +69,7 @@ public final class Unserved {
         Optional<FoundCopy> now =
                 served.stream().filter(other -> other.etcd().equals(copy.etcd())).findFirst();
         if (now.isEmpty()) {
-            gaps.add("snapshot set " + set + " has no readable data of " + copy.etcd());
+            gaps.add("snapshot set " + set + " has no readable data for " + copy.etcd());
         } else if (!now.get().place().equals(copy.place())) {
             compared.add(new Compared(copy, now.get(), differences(copy, now.get(), copier)));
         }

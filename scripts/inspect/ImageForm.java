@@ -29,20 +29,17 @@ public enum ImageForm {
     BZIP2("425a68", "compressed with bzip2", "bunzip2 -c %s > volume.img"),
     LZ4("04224d18", "compressed with lz4", "lz4 -d %s volume.img"),
     ZIP("504b0304", "a zip archive", "unzip %s"),
-    QCOW2(
-            "514649fb",
-            "a disk of a virtual machine (qcow2)",
-            "qemu-img convert -O raw %s volume.img"),
-    VMDK("4b444d56", "a disk of a virtual machine (vmdk)", "qemu-img convert -O raw %s volume.img"),
+    QCOW2("514649fb", "a virtual machine disk (qcow2)", "qemu-img convert -O raw %s volume.img"),
+    VMDK("4b444d56", "a virtual machine disk (vmdk)", "qemu-img convert -O raw %s volume.img"),
     VHDX(
             "7668647866696c65",
-            "a disk of a virtual machine (vhdx)",
+            "a virtual machine disk (vhdx)",
             "qemu-img convert -O raw %s volume.img"),
     /** kops formats the whole volume, so a partition means another disk. */
     PARTITIONED(
             "",
-            "a disk with partitions, and an etcd volume has none; if one of them is the volume,"
-                    + " name its device",
+            "a partitioned disk, but etcd volumes have no partitions; if one partition is the"
+                    + " volume, specify its device",
             "losetup --find --show --read-only --partscan %s");
 
     private static final int HEAD = 2 * Superblock.AT;

@@ -69,9 +69,9 @@ public record Logs(String title, List<Bar> bars, long shared, String note) imple
         bars.forEach(bar -> rows.add(row(bar, axis)));
         String cut =
                 axis.isCut
-                        ? "<p class=\"said\">The bars begin at entry "
+                        ? "<p class=\"said\">The bars start at entry "
                                 + axis.first
-                                + ", shortly before the logs differ.</p>\n"
+                                + ", shortly before the WALs diverge.</p>\n"
                         : "";
         return Markup.section(
                 title,
@@ -83,11 +83,11 @@ public record Logs(String title, List<Bar> bars, long shared, String note) imple
                         + axis.last
                         + "</span></p>\n</div>\n<p class=\"key\">"
                         + key("log committed", "committed")
-                        + key("log written", "written, perhaps not committed")
-                        + key("log risk", "a wrong order could lose it")
+                        + key("log written", "written, possibly not committed")
+                        + key("log risk", "at risk in the wrong start order")
                         + (shared == 0
                                 ? ""
-                                : key("line", "every quorum has the log up to " + shared))
+                                : key("line", "every quorum has the WAL up to entry " + shared))
                         + "</p>\n"
                         + cut
                         + "<p class=\"said\">"

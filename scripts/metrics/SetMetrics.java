@@ -26,20 +26,22 @@ public final class SetMetrics {
 
     public static String of(String region, List<Freshness> all, Instant now) {
         SetMetrics metrics = new SetMetrics(region, all);
-        metrics.gauge("newest_restorable_set_start_timestamp_seconds", "Oldest moment in the newest set that could be restored",
+        metrics.gauge("newest_restorable_set_start_timestamp_seconds", "Earliest snapshot start time in the latest restorable snapshot set",
                 f -> f.counts().flatMap(SnapshotSet::oldestStartAt).orElse(Instant.EPOCH).getEpochSecond());
-        metrics.gauge("newest_restorable_set_skew_seconds", "Time between the first and the last moment of this set",
+        metrics.gauge("newest_restorable_set_skew_seconds",
+                "Time between the first and last snapshot in the latest restorable snapshot set",
                 f -> f.counts().map(s -> s.skew().toMillis() / 1000.0).orElse(0.0));
         if (all.stream().anyMatch(f -> f.proof().isRead())) {
-            metrics.gauge("newest_restorable_set_startable_members", "Members that can start from this set, as its data shows",
+            metrics.gauge("newest_restorable_set_startable_members",
+                    "Members that can start from the latest restorable snapshot set, based on its data",
                     f -> f.proof().newestFirst().size());
         }
-        metrics.head("sets", "Sets by verdict");
+        metrics.head("sets", "Number of snapshot sets by status");
         for (Freshness of : all) {
             SnapshotSets.byVerdict(of.all()).forEach((verdict, count) ->
                     metrics.sample("sets", metrics.labels(of) + ",verdict=\"" + verdict + "\"", count));
         }
-        metrics.head("verify_timestamp_seconds", "When the sets were looked at");
+        metrics.head("verify_timestamp_seconds", "Time when the snapshot sets were last checked");
         metrics.sample("verify_timestamp_seconds", "region=\"" + escaped(region) + "\"", now.getEpochSecond());
         metrics.lines.add("# EOF");
         return String.join("\n", metrics.lines);

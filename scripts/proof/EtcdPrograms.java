@@ -60,8 +60,8 @@ public final class EtcdPrograms {
     }
 
     private String inWords() {
-        String where = named.isEmpty() ? "on the PATH is " : "named is ";
-        return where + (all().isEmpty() ? "no etcd" : "etcd " + versions());
+        String where = named.isEmpty() ? "the PATH has " : "--etcd-program provides ";
+        return where + (all().isEmpty() ? "no etcd" : "only etcd " + versions());
     }
 
     private String versions() {
@@ -77,7 +77,7 @@ public final class EtcdPrograms {
         private final String version;
 
         MissingEtcd(EtcdVersion version, String others) {
-            super("the data is of etcd " + version.text() + ", and " + others);
+            super("the data was written by etcd " + version.text() + ", but " + others);
             this.version = version.text();
         }
 
@@ -103,8 +103,8 @@ public final class EtcdPrograms {
                 names = {"--etcd-program", "--replay-with"},
                 paramLabel = "FILE",
                 description =
-                        "the etcd that reads the data, once for each minor version (default: those"
-                                + " on the PATH)")
+                        "etcd binary that reads the data; repeat for each minor version (default:"
+                                + " search the PATH)")
         private List<Path> programs = new ArrayList<>();
 
         public boolean isGiven() {
@@ -115,7 +115,7 @@ public final class EtcdPrograms {
         public Optional<String> wrongUsage() {
             for (Path program : programs) {
                 if (EtcdProgram.of(program).isEmpty()) {
-                    return Optional.of("--etcd-program " + program + " is no etcd program");
+                    return Optional.of("--etcd-program " + program + " is not an etcd binary");
                 }
             }
             return Optional.empty();

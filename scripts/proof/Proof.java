@@ -1,5 +1,7 @@
 package scripts.proof;
 
+import cluster.Plural;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -103,7 +105,7 @@ public record Proof(
 
     /** The verdict, as the table begins with it. */
     public String verdict() {
-        return etcd.etcd() + "  " + (isProved() ? "PROVED" : "NOT PROVED") + "  " + because;
+        return etcd.etcd() + "  " + (isProved() ? "PASSED" : "FAILED") + "  " + because;
     }
 
     /** What else there is to say, in sentences. */
@@ -117,7 +119,11 @@ public record Proof(
             return said;
         }
         Served all = served.get();
-        said.add(all.keys.count + " keys to revision " + all.revision + objects(all.keys.objects));
+        said.add(
+                Plural.of(all.keys.count, "key")
+                        + " at revision "
+                        + all.revision
+                        + objects(all.keys.objects));
         lastWriteAt().ifPresent(at -> said.add("last write " + Report.second(at)));
         long atRisk = etcd.order().atRisk();
         if (atRisk > 0) {
@@ -125,10 +131,10 @@ public record Proof(
                     members.subList(0, etcd.order().quorum()).stream()
                             .map(member -> member.of.label())
                             .collect(Collectors.joining(" and "));
-            String lost = atRisk == 1 ? "1 entry" : atRisk + " entries";
-            said.add(first + " started first; another order could lose " + lost + " of the log");
+            String lost = atRisk == 1 ? "1 WAL entry" : atRisk + " WAL entries";
+            said.add(first + " started first; another order could lose " + lost);
         }
-        said.add("served after " + seconds(all.after) + ", " + seconds(took) + " in all");
+        said.add("up after " + seconds(all.after) + ", " + seconds(took) + " in total");
         return said;
     }
 
@@ -142,7 +148,9 @@ public record Proof(
                 .limit(SHOWN)
                 .forEach(kind -> most.add(kind.getValue() + " " + kind.getKey()));
         int more = objects.size() - most.size();
-        return ": " + String.join(", ", most) + (more == 0 ? "" : " and " + more + " more kinds");
+        return ": "
+                + String.join(", ", most)
+                + (more == 0 ? "" : " and " + Plural.of(more, "more kind"));
     }
 
     private static String seconds(Duration duration) {

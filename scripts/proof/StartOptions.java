@@ -1,5 +1,6 @@
 package scripts.proof;
 
+import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
 
@@ -30,8 +31,8 @@ public final class StartOptions {
     @Option(
             names = "--start",
             description =
-                    "start a real etcd from the data of each member, on this machine and for nobody"
-                            + " else, and read all keys")
+                    "run a restore test: start a private, local etcd from each member's data and"
+                            + " read all keys")
     private boolean isAsked;
 
     private final Map<Asked, Proof> proofs = new LinkedHashMap<>();
@@ -140,11 +141,11 @@ public final class StartOptions {
                 .ifPresent(
                         lacks ->
                                 sentences.add(
-                                        "the set before, "
+                                        "the previous snapshot set, "
                                                 + asked.before.orElseThrow().set
-                                                + ", lacks "
-                                                + lacks
-                                                + " entries of the log"));
+                                                + ", is "
+                                                + Plural.of(lacks, "WAL entry")
+                                                + " behind"));
         return sentences;
     }
 
@@ -155,7 +156,7 @@ public final class StartOptions {
                 (asked, proof) -> {
                     List<String> sentences = new ArrayList<>(List.of(proof.verdict()));
                     sentences.addAll(sentences(asked, proof));
-                    String title = "A real etcd on the data of " + asked.data.etcd();
+                    String title = "Restore test of " + asked.data.etcd();
                     blocks.add(new Rows(title, sentences.stream().map(Row::prose).toList()));
                 });
         return blocks;

@@ -1,5 +1,7 @@
 package scripts.proof;
 
+import cluster.Plural;
+
 import etcd.EtcdProgram;
 import etcd.PeerNames;
 import etcd.PrivateFolder;
@@ -93,7 +95,7 @@ public final class Trial {
         List<Inspected> able = trial.able();
         Optional<String> near = trial.near(able);
         if (near.isPresent()) {
-            return trial.notProved("a copy could reach the cluster itself, at " + near.get());
+            return trial.notProved("a test member could reach the live cluster at " + near.get());
         }
         trial.mustFit(able);
         try (PrivateFolder folder = PrivateFolder.in(here.folder())) {
@@ -142,7 +144,7 @@ public final class Trial {
         }
         long free = Files.getFileStore(here.folder()).getUsableSpace();
         if (free < bytes) {
-            String sizes = (free >> 20) + " MiB free, and " + (bytes >> 20) + " are needed";
+            String sizes = (free >> 20) + " MiB free, but " + (bytes >> 20) + " MiB are needed";
             throw new IOException(here.folder() + " has " + sizes);
         }
     }
@@ -181,17 +183,16 @@ public final class Trial {
             here.say()
                     .accept(
                             names(quorum)
-                                    + " serve "
+                                    + ": "
                                     + etcd.etcd()
-                                    + " to revision "
+                                    + " is up at revision "
                                     + revision.get());
             for (Brought member : members.subList(quorum.size(), members.size())) {
                 started.start(member);
             }
             Set<Long> hashes = hashes(started, revision.get());
             if (hashes.size() > 1) {
-                return notProved(
-                        "the members hold different data up to revision " + revision.get());
+                return notProved("the members have different data at revision " + revision.get());
             }
             for (Brought member : quorum) {
                 if (silent.containsKey(member)) {
@@ -199,7 +200,7 @@ public final class Trial {
                 }
             }
             ServedKeys keys = started.read(quorum.get(0), revision.get());
-            here.say().accept("Read " + keys.count() + " keys of " + etcd.etcd());
+            here.say().accept("Read " + Plural.of(keys.count(), "key") + " from " + etcd.etcd());
             return proved(new Served(revision.get(), hashes.iterator().next(), keys, after));
         }
     }
@@ -240,7 +241,7 @@ public final class Trial {
 
     private Proof proved(Served served) {
         int serving = members.size() - silent.size();
-        String all = serving == 1 ? "a member serves its" : serving + " members serve the same";
+        String all = serving == 1 ? "1 member serves its" : serving + " members serve the same";
         return proof(all + " data", Optional.of(served));
     }
 
@@ -384,7 +385,7 @@ public final class Trial {
         String why(Brought of) throws IOException {
             RunningEtcd etcd = started.get(of.of).etcd;
             return etcd.isRunning()
-                    ? "gave no answer within " + patience().toSeconds() + " s"
+                    ? "did not respond within " + patience().toSeconds() + " s"
                     : etcd.why();
         }
 

@@ -114,7 +114,7 @@ public record Diagnosis(
         for (EtcdCluster etcd : silent()) {
             List<String> quiet = new ArrayList<>(holders(etcd));
             quiet.removeAll(serving(etcd));
-            String where = " does not answer on " + String.join(", ", quiet);
+            String where = " does not respond on " + String.join(", ", quiet);
             parts.add(etcd.etcd() + (serving(etcd).isEmpty() ? " has no leader" : where));
         }
         return "The volumes look healthy, but etcd " + String.join(" and ", parts) + ".";

@@ -176,6 +176,6 @@ public final class Examiner {
                         Problem.Severity.WARNING,
                         store.etcd(),
                         "The S3 backup " + backup + " is newer than the snapshots.",
-                        "To restore it instead, see runbooks/quorum-lost.md, Restore the backup"));
+                        "To restore it instead, see runbooks/restore-s3-backup.md, Procedure"));
     }
 }

@@ -91,7 +91,7 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
     }
 
     private Check runtime() {
-        String hint = "See runbooks/quorum-lost.md, A node that does not stop";
+        String hint = "See runbooks/restore-troubleshooting.md, A node does not stop";
         return new Check("runtime", onNodes(now, Preflight::runtimeFailure), hint, true);
     }
 
@@ -103,7 +103,7 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
             return Optional.of("The node is still booting.");
         }
         return node.value("runtime").isEmpty()
-                ? Optional.of("The container runtime does not answer.")
+                ? Optional.of("The container runtime does not respond.")
                 : Optional.empty();
     }
 
@@ -123,9 +123,9 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
                         ProblemCode.STORE_UNREAD,
                         ProblemCode.MARKER_MISSING,
                         ProblemCode.COMMAND_WAITING);
-        String hint = "See runbooks/quorum-lost.md, First: is there a backup in S3?";
+        String hint = "See runbooks/restore-troubleshooting.md, State store problems";
         if (now.stateStore().isEmpty()) {
-            failures.add("No state store is named, so etcd-manager's files were not checked.");
+            failures.add("No state store is set, so etcd-manager's files were not checked.");
             hint = "Add --state-store s3://BUCKET, or set KOPS_STATE_STORE.";
         }
         return new Check("state store", failures, hint, true);
@@ -153,10 +153,11 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
         }
         for (Volume volume : etcdVolumes()) {
             if (now.facts().troubles().containsKey(volume.kmsKey())) {
-                failures.add(volume.id() + " cannot be attached again: its KMS key is unusable.");
+                failures.add(volume.id() + " cannot be reattached: its KMS key is unusable.");
             }
         }
-        return new Check("volumes", failures, "Follow runbooks/quorum-lost.md by hand.", true);
+        return new Check(
+                "volumes", failures, "Follow runbooks/quorum-lost.md, Manual procedure", true);
     }
 
     private Check snapshotSet() {
@@ -166,7 +167,7 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
                 failures.add(etcd.etcd() + " has no restorable snapshot set.");
             }
         }
-        return new Check("snapshot set", failures, "Take one with snapshot-all.", true);
+        return new Check("snapshot set", failures, "Create one with snapshot-all.", true);
     }
 
     /** What a restore of the newest snapshot set would send. It is never carried out. */

@@ -43,7 +43,7 @@ public record RecoverView(
             String loss =
                     isOpen
                             ? "Unknown. It depends on your decision."
-                            : "None from these steps. They restore no snapshot.";
+                            : "None. These steps do not restore snapshots.";
             blocks.add(new Rows("", List.of(Row.labelled("Data loss", loss))));
         }
         blocks.addAll(etcds());
@@ -170,7 +170,8 @@ public record RecoverView(
         long running = nodes.stream().filter(Node::runsApiServer).count();
         String servers = "Running on " + running + " of " + Plural.of(nodes.size(), "node");
         rows.add(Row.labelled("API servers", servers));
-        runner.newSet().ifPresent(set -> rows.add(Row.labelled("New snapshots", "Set " + set)));
+        runner.newSet()
+                .ifPresent(set -> rows.add(Row.labelled("New snapshots", "Snapshot set " + set)));
         rows.add(Row.labelled("Evidence", incident.folder().toString()));
         rows.add(Row.labelled(" ", "It can contain every Secret. Delete it after the incident."));
         return new Rows("", rows);

@@ -123,8 +123,8 @@ public final class StepRunner {
                 throw new Halt(
                         ProblemCode.QUORUM_ANSWERS,
                         serving.get().etcd()
-                                + " has a leader, but its volumes suggest a restore."
-                                + " Does it hold the data that you expect?");
+                                + " has a leader, but its volumes suggest that it needs a restore."
+                                + " Does it have the data that you expect?");
             }
         }
     }

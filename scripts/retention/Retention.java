@@ -156,21 +156,23 @@ public record Retention(
         for (String set : sets.keySet()) {
             List<String> ofSet = reasons.get(set);
             if (newest.contains(set)) {
-                ofSet.add("one of the newest " + ALWAYS + " that can be restored");
+                ofSet.add("one of the " + ALWAYS + " latest restorable snapshot sets");
             }
             for (Freshness of : fresh) {
                 if (of.counts().filter(counting -> counting.set().equals(set)).isPresent()) {
-                    ofSet.add("counts for " + of.etcd());
+                    ofSet.add("the latest restorable snapshot set for " + of.etcd());
                 }
             }
             if (newest.size() < ALWAYS) {
-                ofSet.add("fewer than " + ALWAYS + " sets can be restored");
+                ofSet.add("fewer than " + ALWAYS + " snapshot sets are restorable");
             } else if (!whole.containsKey(set)
                     && isInGrace(sets.get(set), whole.get(newest.get(0)))) {
-                ofSet.add("not whole, but no day older than the newest that is");
+                ofSet.add(
+                        "not fully restorable, but less than a day older than the latest"
+                                + " restorable snapshot set");
             }
             if (!ofSet.isEmpty() && sets.get(set).stream().anyMatch(SnapshotRecord::isMarked)) {
-                ofSet.add("marked for deletion all the same, so restore-volume passes it over");
+                ofSet.add("already marked for deletion, so restore-volume skips it");
             }
         }
         Set<String> needed = new TreeSet<>(newest);
@@ -180,8 +182,8 @@ public record Retention(
         refusals.addAll(stale(live, fresh));
         for (String set : policy.named()) {
             if (!sets.containsKey(set)) {
-                String why = cluster + " has no set of this name";
-                String hint = "name a set that there is: --keep-set ID";
+                String why = cluster + " has no snapshot set with this name";
+                String hint = "specify an existing snapshot set: --keep-set ID";
                 refusals.add(Problem.error(ProblemCode.NO_SNAPSHOT, set, why, hint));
             }
         }
@@ -232,7 +234,7 @@ public record Retention(
         for (String set : sets.keySet()) {
             List<String> ofSet = new ArrayList<>(byPolicy.getOrDefault(set, List.of()));
             if (policy.named().contains(set)) {
-                ofSet.add("named with --keep-set");
+                ofSet.add("listed in --keep-set");
             }
             sets.get(set).forEach(s -> ofSet.addAll(held(s, seen.facts, seen.held)));
             reasons.put(set, ofSet);
@@ -297,8 +299,10 @@ public record Retention(
             return this;
         }
         String why =
-                Plural.of(deleted.size(), "set") + " would be deleted, and --max-delete is " + sets;
-        String hint = "if the plan is right: --max-delete " + deleted.size();
+                Plural.of(deleted.size(), "snapshot set")
+                        + " would be deleted, but --max-delete is "
+                        + sets;
+        String hint = "if the plan is correct, use --max-delete " + deleted.size();
         List<Problem> all = new ArrayList<>(refusals);
         all.add(Problem.error(ProblemCode.MORE_THAN_MAX_DELETE, "", why, hint));
         return new Retention(kept, deleted, needed, all);
@@ -332,7 +336,7 @@ public record Retention(
         }
         for (Volume volume : facts.volumes()) {
             if (volume.exists() && volume.snapshot().equals(s.id())) {
-                held.add(volume.id() + " was made from it");
+                held.add(volume.id() + " was created from it");
             }
         }
         return held;
@@ -358,7 +362,7 @@ public record Retention(
                         etcd.etcd()
                                 + " is "
                                 + etcd.verdict().word()
-                                + ", so a set may be needed tonight";
+                                + ", so nothing is pruned: a restore may need any snapshot set";
                 refusals.add(
                         Problem.error(
                                 ProblemCode.QUORUM_IN_DOUBT,
@@ -474,7 +478,7 @@ public record Retention(
                 Map<String, List<String>> kept, Map<String, Instant> sets, Instant from) {
             for (Map.Entry<String, Instant> set : sets.entrySet()) {
                 if (!set.getValue().isBefore(from)) {
-                    keep(kept, set.getKey(), "within the time to keep");
+                    keep(kept, set.getKey(), "within the --keep-within period");
                 }
             }
         }

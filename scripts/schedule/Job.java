@@ -61,7 +61,7 @@ public record Job(String name, String role, int minute, String hour, List<String
                 String name = "etcd-ops-" + job.name();
                 units.put(name + ".service", """
                         [Unit]
-                        Description=%s of %s
+                        Description=%s for %s
                         Wants=network-online.target
                         After=network-online.target
 
@@ -73,7 +73,7 @@ public record Job(String name, String role, int minute, String hour, List<String
                                 + String.join(" ", job.words().subList(1, job.words().size()))));
                 units.put(name + ".timer", """
                         [Unit]
-                        Description=%s of %s on schedule
+                        Description=Scheduled %s for %s
 
                         [Timer]
                         OnCalendar=*-*-* %s:%02d:00 UTC

@@ -51,21 +51,21 @@ public final class Stack {
         resources.put("FleetRole", ofFleet);
         Job.of(CLUSTER).forEach(job -> resources.put(words(job.name()) + "Schedule", schedule(job)));
         return map("AWSTemplateFormatVersion", "2010-09-09",
-                "Description", "Snapshots of the etcd volumes of a kops cluster, judged and pruned, with an alarm",
+                "Description", "Scheduled snapshots of a kops cluster's etcd volumes, with checks, pruning and alarms",
                 "Parameters", map(
                         // It stands in the conditions of roles, where a blank would match nothing.
-                        "Cluster", map("Type", "String", "Description", "the kops cluster", "Default", named,
+                        "Cluster", map("Type", "String", "Description", "Name of the kops cluster", "Default", named,
                                 "AllowedPattern", "^$|^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"),
-                        "Bucket", map("Type", "String", "Description", "the S3 bucket that holds the zip"),
+                        "Bucket", map("Type", "String", "Description", "S3 bucket that contains the zip file"),
                         "BucketPerRegion", map("Type", "String", "Default", "no", "AllowedValues", List.of("no", "yes"),
-                                "Description", "yes where each region has a bucket of its own, named BUCKET-REGION"),
-                        "Zip", map("Type", "String", "Description", "the key of the zip in the bucket"),
-                        "Email", map("Type", "String", "Description", "who is told of an alarm"),
+                                "Description", "Set to yes if each region has its own bucket, named BUCKET-REGION"),
+                        "Zip", map("Type", "String", "Description", "S3 key of the zip file"),
+                        "Email", map("Type", "String", "Description", "Email address for alarm notifications"),
                         "Name", map("Type", "String", "Default", "", "AllowedPattern", NAME, "Description",
-                                "what the names of the functions begin with (default: the name of the stack). Needed in a stack "
-                                        + "set, whose stacks have long names"),
+                                "Prefix for the function names (default: the stack name). Required in a CloudFormation StackSet, because"
+                                        + " its stack names are too long"),
                         "Fleet", map("Type", "String", "Default", "", "Description",
-                                "the account that may start the functions as well, where there is one")),
+                                "Optional id of another account that may also invoke the functions")),
                 "Conditions", map("HasFleet", isGiven("Fleet"), "HasName", isGiven("Name"),
                         "HasRegionalBucket", map("Fn::Equals", List.of(ref("BucketPerRegion"), "yes"))),
                 "Resources", substituted(resources));
@@ -106,7 +106,7 @@ public final class Stack {
         // Lambda reports 0 errors for a good run. So no data means that nothing ran. A new alarm begins without data, and says so
         // to nobody. One run of three may come a little late.
         resources.put(role + "Alarm", resource("CloudWatch::Alarm",
-                "AlarmDescription", jobs.get(0).words().get(0) + " of " + CLUSTER + " failed, or did not run",
+                "AlarmDescription", jobs.get(0).words().get(0) + " for " + CLUSTER + " failed or did not run",
                 "Namespace", "AWS/Lambda", "MetricName", "Errors",
                 "Dimensions", List.of(map("Name", "FunctionName", "Value", ref(role + "Function"))),
                 "Statistic", "Sum", "Period", jobs.get(0).isHourly() ? 3_600 : 86_400,
@@ -209,9 +209,9 @@ public final class Stack {
 
         public static Map<String, Object> template() {
             return map("AWSTemplateFormatVersion", "2010-09-09",
-                    "Description", "Starts the functions of etcd-ops in many accounts at once",
+                    "Description", "Invokes the etcd-ops functions in multiple accounts in parallel",
                     "Parameters", map("Stack", map("Type", "String", "Default", "etcd-ops",
-                            "Description", "the parameter Name of the stacks in the accounts, else their name")),
+                            "Description", "Name parameter of the stacks in the target accounts, or their stack name if it is not set")),
                     "Resources", substituted(map(
                             "Role", role(service("states"), map("start", policy(List.of(
                                     allow("sts:AssumeRole", "arn:${AWS::Partition}:iam::*:role/${Stack}-start-${AWS::Region}"),

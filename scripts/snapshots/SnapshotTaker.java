@@ -182,7 +182,7 @@ public final class SnapshotTaker {
     /** Snapshots of volumes that were excluded: an endpoint may ignore ExcludeDataVolumeIds. No part of any member. */
     public List<Problem> strays() {
         return strays.stream().map(stray -> Problem.warning(ProblemCode.STRAY_SNAPSHOT, stray.id(),
-                "EC2 snapshotted " + stray.volume() + " although the call excluded it")).toList();
+                "EC2 snapshotted " + stray.volume() + " although the request excluded it")).toList();
     }
 
     private static SnapshotCall without(SnapshotCall call, Set<String> volumes) {
