@@ -1,7 +1,7 @@
-# Commands of the runbooks, for the machine that you work from. In bash, zsh or sh: . runbooks/commands.sh
-# A node is named by its instance id. node-access.md shows how to let ssh reach the control-plane nodes.
-# The commands are for etcd main. For another etcd cluster, say so first: ETCD=events
-# One command alone, in any shell: sh runbooks/commands.sh start_etcd i-...
+# Shell functions for the runbooks, to run on your workstation. In bash, zsh or sh: . runbooks/commands.sh
+# Nodes are identified by instance ID. node-access.md explains how to set up ssh access to the control-plane nodes.
+# The functions act on etcd main. For another etcd cluster, set ETCD first: ETCD=events
+# To run a single function from any shell: sh runbooks/commands.sh start_etcd i-...
 
 # In zsh, $NODES would be one word, a pasted comment a command, and its question mark a file. This holds for the whole shell, since
 # the blocks of the pages need it too.
@@ -15,7 +15,7 @@ export EVIDENCE
 # A pasted "> ./jbang ..." empties the launcher, and an empty file ends with success whatever it is asked.
 case $#:$0 in
     [1-9]*:*commands.sh) ;; # one command runs, from any folder, and does not use the launcher
-    *) [ -s jbang ] || echo "./jbang is missing or empty, and its answers mean nothing. Try: git checkout jbang" >&2 ;;
+    *) [ -s jbang ] || echo "./jbang is missing or empty. Do not trust its exit codes. Try: git checkout jbang" >&2 ;;
 esac
 
 # Prints the control-plane nodes, of all zones or of one. A node that somebody stopped counts too: it may start again.
@@ -37,7 +37,7 @@ ssh_targets() ( # node...
         [ "${ADDRESS:-}" != InstanceId ] || { echo "$node=$node" && continue; }
         if [ -z "${ADDRESS:-}" ] && ssh -G "$node" </dev/null 2>/dev/null | grep -q '^proxycommand '; then
             if ssh "$node" true </dev/null >&2; then echo "$node=$node" && continue; fi
-            echo "$node: the login by instance id failed. Trying the private address" >&2
+            echo "$node: login by instance ID failed. Trying the private address" >&2
         fi
         address=$(addresses "$node") || exit
         echo "$node=$address"
@@ -53,7 +53,7 @@ on_node() { # node, command...
 
 at_address() ( # [instance=]address, command...
     instance=${1%%=*} address=${1#*=} && shift
-    [ "$address" != None ] || { echo "$instance has no address. It may be terminated: list the nodes again" >&2 && exit 255; }
+    [ "$address" != None ] || { echo "$instance has no address. It may be terminated. List the nodes again" >&2 && exit 255; }
     { echo "INSTANCE=$instance" && cat runbooks/on-a-node.sh && echo "ETCD=${ETCD:-main}; $*"; } |
         ssh "$address" ${connect_seconds:+-oConnectTimeout=$connect_seconds} sudo sh
 )
@@ -75,10 +75,10 @@ check_access() ( # node...
         case $?:$answer in
             0:*logged-in) echo "${target%%=*}: ssh and sudo work" ;;
             255:*) echo "${target%%=*}: cannot log in with: ssh ${target#*=}" >&2 && failed=1 ;;
-            *) echo "${target%%=*}: logged in, but sudo sh does not run.${answer:+ The node says: $answer}" >&2 && failed=1 ;;
+            *) echo "${target%%=*}: logged in, but sudo sh failed.${answer:+ Output: $answer}" >&2 && failed=1 ;;
         esac
     done
-    [ $failed = 0 ] || echo "Nothing was changed. A failed login does not mean that the node is broken: see runbooks/node-access.md" >&2
+    [ $failed = 0 ] || echo "Nothing was changed. A failed login does not mean that the node is broken. See runbooks/node-access.md" >&2
     exit $failed
 )
 
@@ -91,13 +91,13 @@ describe_node() ( # node, etcd cluster...
 # Fails if this machine lacks a program that these commands need.
 check_tools() (
     missing=$(for tool in aws jq ssh; do command -v $tool >/dev/null || printf ' %s' $tool; done)
-    [ -z "$missing" ] || { echo "These programs are not on the PATH:$missing" >&2 && exit 1; }
+    [ -z "$missing" ] || { echo "Required tools not found on the PATH:$missing" >&2 && exit 1; }
 )
 
 # Succeeds if the AWS CLI is allowed to detach this volume. It changes nothing.
 can_detach() ( # volume
     answer=$(aws ec2 detach-volume --dry-run --volume-id "$1" 2>&1)
-    case $answer in *DryRunOperation*) ;; *) echo "dry run of DetachVolume on $1:" $answer >&2 && exit 1 ;; esac
+    case $answer in *DryRunOperation*) ;; *) echo "DetachVolume dry run failed for $1:" $answer >&2 && exit 1 ;; esac
 )
 
 # Succeeds when every running node accepts a login and has its etcd manifests.
@@ -118,14 +118,14 @@ save_members() ( # node...
     failed=0 saved=
     for node; do
         if ! process=$(on_node "$node" etcd_process); then
-            echo "$node: ${ETCD:-main} is NOT saved, because the node cannot be asked. See runbooks/node-access.md" >&2 && failed=1
+            echo "$node: ${ETCD:-main} was NOT saved because the node could not be queried. See runbooks/node-access.md" >&2 && failed=1
         elif [ -z "$process" ]; then
             echo "$node: etcd ${ETCD:-main} is not running, so there is nothing to copy"
         # A member that was started after the loss of quorum answers nobody until there is a leader. Then its files are copied.
         elif save_copy "$node" save_data db || save_copy "$node" save_files tar; then
             saved=yes
         else
-            echo "$node: ${ETCD:-main} is NOT saved" >&2 && failed=1
+            echo "$node: ${ETCD:-main} was NOT saved" >&2 && failed=1
         fi
     done
     [ -z "$saved" ] || echo "WARNING: these copies contain every Secret of the cluster. Delete them when the incident is over." >&2
@@ -143,7 +143,7 @@ save_copy() { # node, command, extension
 
 # Without a node, AWS was not asked or has none. Then a command must not look as if it had done its work.
 are_named() { # [node...]
-    [ $# -gt 0 ] || { echo "no node is named" >&2 && return 1; }
+    [ $# -gt 0 ] || { echo "No nodes specified" >&2 && return 1; }
 }
 
 # Prints the options with which a command carries out the plan of this report, and no other. "--plan none" is refused.
@@ -159,7 +159,7 @@ read_plan() { # report of verify-quorum-volumes, report with the plan
         LIVING=$(jq -r --arg lost "$LOST" '[.etcd_clusters[] | select(.etcd | IN($lost | split(" ")[])).members[]
             | select(.counted).claims[].attached_to // empty] | unique[]' "$1") &&
         found=$(nodes "$(jq -r "${made}[0].after.zone" "$2")") || return
-    NODE=$(printf '%s\n' "$found" | grep -v -x -F "$LIVING") && echo "$LOST of $NODE wait for volumes"
+    NODE=$(printf '%s\n' "$found" | grep -v -x -F "$LIVING") && echo "$NODE is waiting for volumes: $LOST"
 }
 
 # kops writes a comment before the JSON.
@@ -176,7 +176,7 @@ backup_store() {
 # but the first of each day. It leaves alone what has another name (v3.0.20260707, pkg/backupcontroller/cleanup.go).
 keep_backup() { # [backup store]
     store=${1:-$(backup_store)} && [ -n "$store" ] && newest=$(aws s3 ls --recursive "$store/" | sed -n 's|.*/\(20[^/]*\)/_etcd_backup.meta$|\1|p' | tail -n 1) || return
-    [ -n "$newest" ] || { echo "there is no backup in $store" >&2 && return 1; }
+    [ -n "$newest" ] || { echo "No backup found in $store" >&2 && return 1; }
     aws s3 cp --recursive --only-show-errors "$store/$newest" "$store/0-kept-$newest" && echo "kept as 0-kept-$newest"
 }
 
@@ -189,18 +189,18 @@ restore_backup() { # backup, [backup store]
     case $waiting in
         '') etcd-manager-ctl --backup-store="$store" restore-backup "$1" || return ;;
         *"\"$1\""*) ;; # a second command would restore the backup once more, over what was written since
-        *) echo "another restore waits in $store. Nothing was changed" >&2 && return 1 ;;
+        *) echo "Another restore command is pending in $store. Nothing was changed" >&2 && return 1 ;;
     esac
     if ! { reload_managers $all && wait_until 900 is_restored "$store" "$before" $all; }; then
         echo "The restore of ${ETCD:-main} has not finished, and its command may still be pending. Do not write to the cluster." >&2
-        echo "See runbooks/quorum-lost.md, Restore the backup" >&2
+        echo "See runbooks/restore-s3-backup.md, Procedure" >&2
         return 1
     fi
     # Once the API servers write to main, a restore of main that is still under way can no longer be rolled back.
     if [ "${ETCD:-main}" = main ] || (ETCD=main && same_data $all) >/dev/null 2>&1; then
         start_api_servers $all
     else
-        echo "The API servers were not started, because main is not complete. When it is, run: start_api_servers \$(nodes)" >&2
+        echo "The API servers were not started because the members of main are not in sync. When they are, run: start_api_servers \$(nodes)" >&2
     fi
 }
 
@@ -208,7 +208,7 @@ restore_backup() { # backup, [backup store]
 check_backup() ( # backup store, backup, node...
     store=$1 backup=$1/$2 && shift 2
     version=$(aws s3 cp "$backup/_etcd_backup.meta" - | jq -r .etcdVersion) && [ -n "$version" ] &&
-        aws s3 cp "$backup/etcd.backup.gz" - | gzip -t || { echo "$backup cannot be read" >&2 && exit 1; }
+        aws s3 cp "$backup/etcd.backup.gz" - | gzip -t || { echo "Cannot read the backup $backup" >&2 && exit 1; }
     case $version in 3.[0-5].*) ;; *) check_kops_version "$store" "$version" || exit ;; esac
     for node; do on_node "$node" can_restore "${version%.*}" || exit; done
 )
@@ -219,7 +219,7 @@ check_kops_version() { # backup store, etcd version
     kops_version=$(aws s3 cp "${1%/backups/etcd/*}/kops-version.txt" - 2>/dev/null) ||
         kops_version=$(base=$(cluster_spec | jq -er .spec.configBase) && aws s3 cp "$base/kops-version.txt" -)
     case ${kops_version%%[-+]*} in
-        '') echo "kops-version.txt cannot be read, so it is unknown whether the nodes can restore etcd $2" >&2 ;;
+        '') echo "Cannot read kops-version.txt, so it is unknown whether the nodes can restore etcd $2" >&2 ;;
         1.34.[012] | 1.35.0) echo "kops $kops_version cannot restore a backup of etcd $2. Restore from snapshots instead" >&2 ;;
         *) return 0 ;;
     esac
@@ -237,14 +237,14 @@ cancel_restore() { # backup
     store=$(backup_store) && all=$(nodes) && stop_etcd $all || return
     # Only now are the logs final: a leader can begin the restore until it is stopped.
     moved=$(for node in $all; do on_node "$node" moved_data || exit; done) ||
-        { echo "A log cannot be read, so it is unknown whether the restore has begun. Do not start etcd" >&2 && return 1; }
+        { echo "Cannot read an etcd-manager log, so it is unknown whether the restore has started. Do not start etcd" >&2 && return 1; }
     etcd-manager-ctl --backup-store="$store" delete-command "$1" || return
     # A wrong name deletes nothing, and is no error.
     waiting=$(etcd-manager-ctl --backup-store="$store" list-commands 2>&1) || { printf '%s\n' "$waiting" >&2 && return 1; }
     ! printf '%s\n' "$waiting" | grep backup: || return
-    [ -n "$moved" ] || { echo "Nothing was restored. The volumes hold what they held" && return; }
+    [ -n "$moved" ] || { echo "Nothing was restored. The data on the volumes is unchanged" && return; }
     printf '%s\n' "$moved" | tail -n 3 >&2
-    echo "Data was moved away. If that was after the command, DO NOT START ETCD: the volumes hold an empty one" >&2
+    echo "Data was moved to data-trashcan. If that happened after the restore command, DO NOT START ETCD: its data is now empty" >&2
     return 1
 }
 
@@ -263,7 +263,7 @@ wait_until() { # seconds, command...
     begin=$(date +%s) limit=$1 && shift
     until said=$("$@" 2>&1); do
         waited=$(($(date +%s) - begin))
-        [ $waited -lt "$limit" ] || { printf '%s\n' "$said" "Not done after $limit s: $*" >&2 && return 1; }
+        [ $waited -lt "$limit" ] || { printf '%s\n' "$said" "Timed out after $limit s: $*" >&2 && return 1; }
         echo "$waited s of $limit s: $(printf '%s' "$said" | tail -n 1)" >&2
         sleep 5
     done
@@ -278,7 +278,7 @@ stop_etcd() { # node...
     # etcd-manager attaches a free volume at any time until it is stopped, so the list is read again afterwards.
     for _round in 1 2 3; do
         failed=0
-        for node; do on_node "$node" stop_here $volumes || { echo "$node is NOT stopped" >&2 && failed=1; }; done
+        for node; do on_node "$node" stop_here $volumes || { echo "$node was NOT stopped" >&2 && failed=1; }; done
         [ $failed = 0 ] || return
         for volume in $volumes; do
             # EC2 refuses to detach a volume that an earlier run has detached already.
@@ -335,15 +335,15 @@ check_quorum() ( # node...
         [ -z "$volumes" ] || count=$((count + 1))
     done
     [ $count -lt $quorum ] || exit 0
-    echo "${ETCD:-main} needs $quorum of $members members for a leader, but only $count would run. Nothing was started." >&2
-    echo "Name the nodes of at least $quorum members. verify-quorum-volumes shows which ones must start first." >&2
+    echo "${ETCD:-main} needs $quorum of $members members to elect a leader, but only $count would be running. Nothing was started." >&2
+    echo "Specify the nodes of at least $quorum members. verify-quorum-volumes shows which ones must start first." >&2
     exit 1
 )
 
 wait_for_leader() { # node...
     wait_until 300 has_leader "$@" && return
-    for node; do echo "The log of $node ends with:" && on_node "$node" log_here 3; done >&2
-    echo "${ETCD:-main} has no leader. Do not issue restore-backup, even if the log asks for it. See runbooks/quorum-lost.md, step 2" >&2
+    for node; do echo "Last log lines on $node:" && on_node "$node" log_here 3; done >&2
+    echo "${ETCD:-main} has no leader. Do NOT run restore-backup, even if the log tells you to. See runbooks/restore-troubleshooting.md, No leader" >&2
     return 1
 }
 
@@ -353,11 +353,11 @@ has_leader() ( # node...
     errors=
     for target in $targets; do
         if answer=$(at_address "$target" answers_read 2>&1); then
-            echo "${ETCD:-main} has a leader: $(printf '%s\n' "$answer" | tail -n 1) answers a read" && exit
+            echo "${ETCD:-main} has a leader: $(printf '%s\n' "$answer" | tail -n 1) is serving reads" && exit
         fi
         errors=$(printf '%s\n' ${errors:+"$errors"} "$answer")
     done
-    printf '%s\n' "$errors" "${ETCD:-main}: none of these nodes answers a read, so no leader is known" >&2
+    printf '%s\n' "$errors" "${ETCD:-main}: no leader found, none of these nodes is serving reads" >&2
     exit 1
 )
 
@@ -382,7 +382,7 @@ restart_etcd() { # node...
 # Brings back the control-plane nodes of these zones. Stopped ones are started. Where there is none, the Auto Scaling groups of
 # the zone launch one: kops gives each node a group of its own.
 start_nodes() { # zone...
-    [ $# -gt 0 ] || { echo "no zone is named" >&2 && return 1; }
+    [ $# -gt 0 ] || { echo "No availability zone specified" >&2 && return 1; }
     for zone; do
         stopped=$(aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
             "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master \
@@ -399,8 +399,8 @@ launch_node() { # zone
         Tags[?Key=='KubernetesCluster' && Value=='$KOPS_CLUSTER_NAME'] && Tags[?Key=='k8s.io/role/master']].[AutoScalingGroupName, length(Instances)]") || return
     page='runbooks/volumes-not-mounted.md, No node in the zone of a volume'
     if [ -z "$groups" ]; then
-        echo "no Auto Scaling group makes control-plane nodes in $1" >&2
-        echo "# Read $page: whether the group moved or was deleted" >&2
+        echo "No control-plane Auto Scaling group found in $1" >&2
+        echo "# Check whether the group was moved or deleted. See $page" >&2
         return 1
     fi
     for group in $(printf '%s\n' "$groups" | sed -n 's/[[:space:]]0$//p'); do # those without an instance
@@ -408,7 +408,7 @@ launch_node() { # zone
         aws autoscaling update-auto-scaling-group --auto-scaling-group-name "$group" --min-size 1 --max-size 1 --desired-capacity 1 || return
     done
     [ "$(runs_node "$1" | wc -l)" -lt "$(printf '%s\n' "$groups" | wc -l)" ] ||
-        echo "Every group in $1 runs its node. If verify-quorum-volumes asks for nodes there again, read $page" >&2
+        echo "Every Auto Scaling group in $1 has a running node. If verify-quorum-volumes still asks for nodes there, see $page" >&2
 }
 
 runs_node() { # zone
@@ -464,12 +464,12 @@ same_data() { # node...
         --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'map(.[].HashKV)
         | def different(f): map(f) | unique | length > 1; def fail: "\($etcd): \(.)\n" | halt_error;
         if length < $members or ($status | length) < $members then
-            "only \([length, ($status | length)] | min) of \($members) members answer" | fail
+            "only \([length, ($status | length)] | min)/\($members) members responded" | fail
         elif $status | different(.header.cluster_id) then "the members belong to different clusters" | fail
-        elif $status | different(.leader) or any(.[]; (.leader // 0) == 0) then "the members have no common leader" | fail
-        elif different(.compact_revision) then "a compaction is going on" | fail
+        elif $status | different(.leader) or any(.[]; (.leader // 0) == 0) then "the members do not agree on a leader" | fail
+        elif different(.compact_revision) then "a compaction is in progress" | fail
         elif different(.hash) then "the members have DIFFERENT DATA at revision \($revision)" | fail
-        elif length == 1 then "\($etcd): 1 member has a leader and data at revision \($revision)"
+        elif length == 1 then "\($etcd): the member has a leader and is at revision \($revision)"
         else "\($etcd): \(length) members have the same data at revision \($revision)" end' || return
     for address in $found; do echo "  $(at_address "$address" node_name)"; done
 }

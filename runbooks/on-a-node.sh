@@ -1,6 +1,6 @@
 # Commands that run on a control-plane node, as root. `on_node` of commands.sh sends this file to the node with one command.
-# Without ssh, log in to the node in some other way, become root, paste this file, and type the commands there.
-# The commands are for etcd main. For another etcd cluster, say so first: ETCD=events
+# Without ssh, log in to the node another way, become root, paste this file, and run the functions there.
+# The functions act on etcd main. For another etcd cluster, set ETCD first: ETCD=events
 # A command succeeds only after it has checked its result on the node. Otherwise it prints the reason and fails.
 
 PATH=$PATH:/usr/local/bin:/opt/kops/bin:/home/kubernetes/bin # here nodeup puts crictl, and sudo may not look here
@@ -126,7 +126,7 @@ can_restore() ( # minor version
             if [ -e "$file" ] || [ -L "$file" ]; then exit 0; fi
         done
     done
-    fail "etcd-manager has no $program $1 to read the backup with"
+    fail "etcd-manager does not include $program $1, which is needed to restore the backup"
 )
 
 # Removes the keys and certificates that a snapshot caught before they were on the disk, always both of a pair. etcd-manager makes
@@ -147,7 +147,7 @@ find_runtime() {
         answering=${answering:-$RUNTIME}
     done
     RUNTIME=$answering
-    [ -n "$RUNTIME" ] || fail "the container runtime does not answer crictl, ctr or docker. Check: systemctl status containerd"
+    [ -n "$RUNTIME" ] || fail "the container runtime does not respond to crictl, ctr or docker. Check: systemctl status containerd"
 }
 
 # Prints the running containers of the pods whose names begin with this prefix. For crictl, a sandbox represents its pod.
@@ -255,7 +255,7 @@ stop_here() ( # volume...
     without_kubelet remove_pods || exit
     for volume; do release_volume "$volume" || exit; done
     left=$(pod_processes kube-apiserver && pod_processes "etcd-manager-$ETCD") || exit
-    [ -z "$left" ] || fail "etcd $ETCD or the API server is still running, as process" $left || exit
+    [ -z "$left" ] || fail "etcd $ETCD or the API server is still running, PID" $left || exit
     echo "$name: etcd $ETCD and the API server are stopped"
 )
 
@@ -268,7 +268,7 @@ remove_pods() {
 # of another etcd cluster is such a container, so it is restarted.
 release_volume() { # volume
     within 30 unmount_volume "$1" 2>/dev/null || unmount_volume "$1" ||
-        fail "$1 is in use, and cannot be unmounted" || return
+        fail "$1 is in use and cannot be unmounted" || return
     for other in main events cilium leases; do
         for pid in $(pod_processes "etcd-manager-$other"); do
             ! grep -qs "/master-$1 " "/proc/$pid/mounts" || end_pods "etcd-manager-$other" >/dev/null || return
