@@ -28,7 +28,7 @@ public final class PackagedCommands {
             System.out.println("Usage: java -jar etcd-ops.jar COMMAND [OPTIONS]\n\nCommands:");
             classes.keySet().forEach(command -> System.out.println("  " + command));
         } else {
-            System.err.println("Error: this jar contains all commands. Name one first.");
+            System.err.println("Error: the first argument must be the name of a command.");
             System.err.println("Try: java -jar etcd-ops.jar verify-quorum-volumes");
             System.exit(USAGE);
         }

@@ -15,8 +15,8 @@ build_commands() {
         if [ -f "$root/start" ]; then
             rmdir "$new/jars" && ln -s "$root/jars" "$new/jars" && cp "$root/start" "$root/completion.sh" "$new"
         else
-            [ -x "${java%/*}/javac" ] || { unlock && fail "$java has no compiler (javac) beside it" "$GET_JAVA"; }
-            echo 'Building the commands, once for all of them. This takes some 10 seconds, and a minute where libraries are missing.' >&2
+            [ -x "${java%/*}/javac" ] || { unlock && fail "$java is not part of a JDK: javac not found" "$GET_JAVA"; }
+            echo 'Building the commands. This takes about 10 seconds, or a minute if libraries must be downloaded.' >&2
             (compile) || { code=$? && rm -rf "$new" && unlock && exit "$code"; }
         fi
         rm -rf "$new/classes" "$new/sources" "$new/options" "$new/list" "$new/Libraries.java"

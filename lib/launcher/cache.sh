@@ -64,8 +64,8 @@ clear_caches() {
             unlock # The directory stays: another run may be waiting for the lock.
             printf 'Cleared %s: %s freed.\n' "$cache" "$size"
         else
-            printf 'Not cleared: %s is not writable by this user alone.\n' "$cache"
+            printf 'Not cleared: %s is not private to this user.\n' "$cache"
         fi
     done
-    [ -n "$found" ] || printf 'There is nothing to clear: the cache %s is empty.\n' "$CACHE"
+    [ -n "$found" ] || printf 'Nothing to clear: the cache %s is empty.\n' "$CACHE"
 }

@@ -5,15 +5,15 @@
 OF_JBANG=' alias app build cache catalog completion config deps edit export info init jdk run template trust version wrapper '
 
 list_commands() { # and the cache
-    printf 'Commands of this collection:\n'
+    printf 'etcd-ops commands:\n'
     each_command show
     printf '\nHelp for a command: %s COMMAND --help\n' "$(shown)"
-    printf 'Anything else is handed to JBang. Help for JBang: %s run --help\n\n' "$(shown)"
+    printf 'Other arguments are passed to JBang. Help for JBang: %s run --help\n\n' "$(shown)"
     found=''
     for cache in "$CACHE" "$OTHER_CACHE$(id -u)"; do
         if measure "$cache" && ours_alone "$cache"; then
             found=yes
-            printf 'The cache %s holds %s.\n' "$cache" "$size"
+            printf 'The cache %s uses %s.\n' "$cache" "$size"
         fi
     done
     [ -n "$found" ] || printf 'The cache %s is empty.\n' "$CACHE"
@@ -53,14 +53,14 @@ explain() { # a command of the launcher itself
     case $1 in
         clear-cache)
             printf 'Usage: %s clear-cache\n\n' "$(shown)"
-            echo 'Deletes what the launcher has built. The next command builds it again.'
+            echo 'Delete the cached builds. The next command rebuilds them.'
             ;;
         package)
             printf 'Usage: %s package [FILE | FOLDER/]\n\n' "$(shown)"
-            echo 'Packs all commands, for machines without a clone. Nothing is fetched there.'
-            echo '  FILE     one file to unpack, with the runbooks; - writes it to stdout'
-            echo '  FOLDER/  a catalog for JBang with one jar, to be put on a web server or into a bucket'
-            echo 'Without a name: etcd-ops.tar.gz and etcd-ops-catalog/'
+            echo 'Package all commands for machines without a clone. They download nothing there.'
+            echo '  FILE     a .tar.gz archive with runbooks and docs; - writes it to stdout'
+            echo '  FOLDER/  a JBang catalog with a single jar, for a web server or S3 bucket'
+            echo 'Default: etcd-ops.tar.gz and etcd-ops-catalog/'
             ;;
     esac
 }
@@ -102,7 +102,7 @@ suggest() { # the words that were typed. Ends the run if the first is nearly a c
         case $argument in '' | *[!A-Za-z0-9_./:=@%+,-]*) argument=$(quote "$argument") ;; esac
         line="$line $argument"
     done
-    fail "there is no command $typed_name. Did you mean $near?" "$line" 2
+    fail "unknown command $typed_name. Did you mean $near?" "$line" 2
 }
 
 add_if_meant() { # command

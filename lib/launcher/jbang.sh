@@ -33,7 +33,7 @@ call_jbang() {
 find_jbang() { # an installed JBang, or JBang's jar
     find_installed && return
     check_java
-    why='there is no Maven (mvn), and ETCD_OPS_MAVEN_REPO names no repository'
+    why='Maven (mvn) is not installed, and ETCD_OPS_MAVEN_REPO is not set'
     jar=$cache/jbang-$VERSION.jar
     if [ -n "$cache" ]; then
         [ ! -f "$jar" ] || return 0
@@ -41,8 +41,8 @@ find_jbang() { # an installed JBang, or JBang's jar
     fi
     jar=$FETCHED_BEFORE
     [ -f "$jar" ] && is_genuine "$jar" && return
-    fail "no JBang $OLDEST or newer on the PATH, and version $VERSION cannot be had: $why" \
-        'sudo apt-get install maven, or install JBang as https://www.jbang.dev/download describes'
+    fail "JBang $OLDEST or newer is not on the PATH, and version $VERSION cannot be downloaded: $why" \
+        'sudo apt-get install maven, or install JBang from https://www.jbang.dev/download'
 }
 
 find_installed() { # a JBang on the PATH that is no copy of this launcher and new enough
@@ -71,7 +71,7 @@ check_java() {
     if [ "$release" = 0 ]; then
         release=$("$java" -version 2>&1) release=${release#*version \"} release=${release%%[!0-9]*}
     fi
-    [ "${release:-0}" -ge 17 ] || fail "$java is too old, Java 17 or newer is needed" "$GET_JAVA"
+    [ "${release:-0}" -ge 17 ] || fail "$java is too old: Java 17 or newer is required" "$GET_JAVA"
 }
 
 fetch() { # Maven is asked first: Maven knows the user's mirrors, proxies and passwords.
@@ -95,7 +95,7 @@ place_jar() { # path or URL. Puts the jar into its place if the checksum is righ
     esac
     if [ -s "$part" ]; then
         if is_genuine "$part"; then mv -f "$part" "$jar" && return; fi
-        why="$1 does not have the SHA-256 $SHA256"
+        why="checksum mismatch for $1: expected SHA-256 $SHA256"
     fi
     rm -f "$part"
     return 1

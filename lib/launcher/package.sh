@@ -9,12 +9,12 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     find_better_java
     take_sum
     build_commands
-    is_built "$cache" || fail 'packing needs a cache that can be written' "$(shown) clear-cache"
+    is_built "$cache" || fail 'packaging requires a writable cache directory' "$(shown) clear-cache"
     lock # A build deletes what others have left half done.
     new=$cache/new.$$ folder=$new/etcd-ops
     mkdir -p "$folder/lib"
     cp -RL "$build/jars" "$build/start" "$build/completion.sh" "$folder" &&
-        cp -R "$root/jbang" "$root/jbang-catalog.json" "$root/README.md" "$root/REPORTS.md" "$root/runbooks" "$folder" &&
+        cp -R "$root/jbang" "$root/jbang-catalog.json" "$root/README.md" "$root/docs" "$root/runbooks" "$folder" &&
         cp -R "$root/lib/launcher" "$folder/lib" && show_version >"$folder/version" &&
         chmod -R u=rwX,go=rX "$folder" && chmod a-w "$folder/jbang" && find "$folder" -exec touch -t 198001010000 {} + &&
         { [ -z "$catalog" ] || write_catalog "$catalog"; } && { [ -z "$tarball" ] || write_archive "$tarball"; }
@@ -23,8 +23,8 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     unlock
     [ $code = 0 ] || exit $code
     [ "$tarball" != - ] || return 0
-    [ -z "$tarball" ] || printf 'Packed the commands into %s.\nTo run one: tar xzf %s && etcd-ops/verify-quorum-volumes\n' "$tarball" "$(quote "$tarball")"
-    [ -z "$catalog" ] || printf 'Wrote a catalog for a web server or a bucket: %s/\nTo use it: jbang catalog add --name ops %s\n' \
+    [ -z "$tarball" ] || printf 'Packaged the commands in %s.\nTo run one: tar xzf %s && etcd-ops/verify-quorum-volumes\n' "$tarball" "$(quote "$tarball")"
+    [ -z "$catalog" ] || printf 'Wrote a catalog for a web server or S3 bucket: %s/\nTo use it: jbang catalog add --name ops %s\n' \
         "$catalog" "$(quote "$catalog/jbang-catalog.json")"
 }
 
@@ -42,15 +42,15 @@ write_archive() { # file, or -. Each command is a link beside the launcher.
     ) && if [ "$1" = - ]; then cat "$new/package"; else mv -f "$new/package" "$1"; fi
 }
 
-write_catalog() { # folder. Printed commands name the runbooks next to the catalog.
+write_catalog() { # folder. Printed commands name the runbooks and docs next to the catalog.
     jar=${java%/*}/jar
-    [ -x "$jar" ] || fail "$java has no jar program beside it" "$GET_JAVA"
+    [ -x "$jar" ] || fail "$java is not part of a JDK: jar not found" "$GET_JAVA"
     (write_fat_jar) && {
-        printf '{\n  "description": "etcd-ops: the commands, ready to start",\n  "aliases": {'
+        printf '{\n  "description": "etcd-ops: prebuilt commands",\n  "aliases": {'
         comma=''
         each_command add_alias
         printf '\n  }\n}\n'
-    } >"$new/catalog" && mkdir -p "$1" && cp -R "$folder/runbooks" "$folder/REPORTS.md" "$1" &&
+    } >"$new/catalog" && mkdir -p "$1" && cp -R "$folder/runbooks" "$folder/docs" "$1" &&
         mv -f "$new/jar" "$1/etcd-ops.jar" && mv -f "$new/catalog" "$1/jbang-catalog.json"
 }
 

@@ -60,7 +60,7 @@ public final class LauncherFixture {
         copy(Checkout.root().resolve("lib/launcher"), clone.resolve("lib/launcher"));
         write("jbang-catalog.json", catalog("scripts/Stub.java"));
         write("README.md", "");
-        write("REPORTS.md", "");
+        write("docs/codes.md", "");
         write("runbooks/page.md", "");
         write("tests/rehearsal/disk/Disk.java", "package disk;\nclass Disk { }\n");
         write("lib/word/package-info.java", "//DEPS info.picocli:picocli:4.7.7\npackage word;\n");
