@@ -56,7 +56,7 @@ public final class BlockDisks extends LocalDisks {
     private void makePool() throws IOException {
         long free = Files.getFileStore(home.root()).getUsableSpace();
         if (free < NEEDED_BYTES) {
-            throw new IOException("only " + (free >> 20) + " MiB are free in " + home.root() + ", and the pool takes up to "
+            throw new IOException("only " + (free >> 20) + " MiB are free in " + home.root() + ", but the pool needs up to "
                     + (NEEDED_BYTES >> 20) + " MiB");
         }
         Path poolFile = home.root().resolve("pool.xfs");
@@ -64,7 +64,7 @@ public final class BlockDisks extends LocalDisks {
         Tool.MKFS_XFS.run("-q", "-m", "reflink=1", poolFile);
         Tool.Ran ran = Tool.MOUNT.tried("-t", "xfs", "-o", "loop", poolFile, pool);
         if (ran.exit() != 0) {
-            throw new IOException("mounting a loop device was refused, which needs root (and --privileged in a "
+            throw new IOException("cannot mount a loop device, which requires root (and --privileged in a "
                     + "container): " + ran.firstLines());
         }
         // The bytes need not survive this machine. Without this, each fsync on a volume would wait for the disk of the machine.
@@ -124,8 +124,7 @@ public final class BlockDisks extends LocalDisks {
                 images.delete(copy);
             }
         }
-        throw new IOException("copying " + copyByVolume.keySet() + " at one instant: a process that was not named as a writer "
-                + "goes on writing to them");
+        throw new IOException("cannot take a consistent copy of " + copyByVolume.keySet() + ": an unknown process keeps writing");
     }
 
     private static List<WriteCount> counts(List<Path> devices) throws IOException {
@@ -173,7 +172,7 @@ public final class BlockDisks extends LocalDisks {
             long end = System.nanoTime() + ENDING.toNanos();
             while (backs(file, image)) {
                 if (System.nanoTime() > end) {
-                    throw new IOException("taking " + volume + " back: " + lent.get(volume) + " is still in use");
+                    throw new IOException("cannot detach " + volume + ": " + lent.get(volume) + " is still in use");
                 }
                 Writers.pause();
             }
@@ -225,7 +224,7 @@ public final class BlockDisks extends LocalDisks {
             return MountTable.below(home.root()).stream().map(MountTable.Entry::folder).filter(folder -> !folder.equals(pool))
                     .map(Path::toString).toList();
         } catch (IOException cannot) {
-            throw new UncheckedIOException("reading the table of mounts", cannot);
+            throw new UncheckedIOException("cannot read the mount table", cannot);
         }
     }
 

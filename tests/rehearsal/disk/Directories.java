@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Volumes and snapshots as directories. A volume that was never formatted is an empty file in place of its directory. */
 final class Directories implements VolumeStore {
-    private static final String NEEDED = "directories: it takes disks of the tier image or block";
+    private static final String NEEDED = "block access requires --tier image or --tier block";
 
     private final Path folder;
     private final Map<String, Integer> gibById = new ConcurrentHashMap<>();
@@ -31,14 +31,14 @@ final class Directories implements VolumeStore {
     public int gib(String id) throws IOException {
         Integer gib = gibById.get(id);
         if (gib == null) {
-            throw new IOException(id + " is not on this disk");
+            throw new IOException(id + " does not exist on the simulated disks");
         }
         return gib;
     }
 
     private void add(String id, int gib) throws IOException {
         if (gibById.putIfAbsent(id, gib) != null) {
-            throw new IOException(id + " is on this disk already");
+            throw new IOException(id + " already exists on the simulated disks");
         }
     }
 
@@ -87,11 +87,11 @@ final class Directories implements VolumeStore {
 
     @Override
     public BitSet blocks(String snapshot) throws IOException {
-        throw new IOException("listing the blocks of " + snapshot + ": there are none on " + NEEDED);
+        throw new IOException("cannot list the blocks of " + snapshot + ": " + NEEDED);
     }
 
     @Override
     public byte[] block(String snapshot, int index) throws IOException {
-        throw new IOException("reading block " + index + " of " + snapshot + ": there is none on " + NEEDED);
+        throw new IOException("cannot read block " + index + " of " + snapshot + ": " + NEEDED);
     }
 }

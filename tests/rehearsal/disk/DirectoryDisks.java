@@ -16,7 +16,7 @@ public final class DirectoryDisks extends LocalDisks {
     /** In an empty or absent folder. */
     public static DirectoryDisks open(Path folder) throws IOException {
         if (!Tool.SH.isThere()) {
-            throw new IOException("writers cannot be stopped here: there is no sh, so no kill -s STOP");
+            throw new IOException("cannot pause processes: sh is needed to run kill -s STOP, and was not found");
         }
         WorkFolder home = WorkFolder.take(folder);
         return new DirectoryDisks(home, new Directories(home.make("volumes")));

@@ -27,7 +27,7 @@ final class Ext4 {
             throw Tool.BLKID.failed(ran, asked);
         }
         if (ran.output().lines().noneMatch(line -> line.matches("TYPE=ext[234]"))) {
-            throw new IOException(image.getFileName() + " holds something else than ext4: " + ran.firstLines());
+            throw new IOException(image.getFileName() + " is not an ext4 file system: " + ran.firstLines());
         }
         return true;
     }

@@ -41,7 +41,7 @@ final class Images implements VolumeStore {
     Path get(String id) throws IOException {
         Path image = path(id);
         if (!Files.exists(image)) {
-            throw new IOException(id + " is not on this disk");
+            throw new IOException(id + " does not exist on the simulated disks");
         }
         return image;
     }
@@ -55,7 +55,7 @@ final class Images implements VolumeStore {
     Path unused(String id) throws IOException {
         Path image = path(id);
         if (Files.exists(image)) {
-            throw new IOException(id + " is on this disk already");
+            throw new IOException(id + " already exists on the simulated disks");
         }
         return image;
     }

@@ -79,8 +79,7 @@ abstract class LocalDisks implements Disks {
             refuseMounted("copying", from);
             int least = store.gib(from);
             if (gib < least) {
-                throw new IOException("copying " + from + " to " + to + ": it has " + least + " GiB, and " + gib
-                        + " GiB is less");
+                throw new IOException("cannot copy " + from + " (" + least + " GiB) to " + to + ": " + gib + " GiB is too small");
             }
             store.copy(from, to, gib);
         });

@@ -66,7 +66,7 @@ public final class NoDisks implements Disks {
     @Override
     public BitSet blocks(String snapshot) throws IOException {
         if (!readsAsBlank) {
-            throw new IOException("without --etcd, it does not simulate volume contents");
+            throw new IOException("volume contents are not simulated without --etcd");
         }
         return new BitSet();
     }

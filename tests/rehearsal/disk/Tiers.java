@@ -58,7 +58,7 @@ public final class Tiers {
                 passedOver.add(name(tier) + ": " + doesNotWork.getMessage());
             }
         }
-        throw new IOException("no disks work in " + folder + ": " + String.join("; ", passedOver));
+        throw new IOException("no storage tier works in " + folder + ": " + String.join("; ", passedOver));
     }
 
     private static String name(Tier tier) {

@@ -71,7 +71,7 @@ public enum Tool {
     }
 
     IOException failed(Ran ran, Object... arguments) {
-        return new IOException(line(arguments) + " ended with " + ran.exit + ": " + ran.firstLines());
+        return new IOException(line(arguments) + " exited " + ran.exit + ": " + ran.firstLines());
     }
 
     /** Without a shell in between, so that a name with a space in it stays one argument. */

@@ -8,7 +8,7 @@ interface VolumeStore {
     /** Keeps an id from leading out of the folder. */
     static String checked(String id) {
         if (!id.matches("[A-Za-z0-9][A-Za-z0-9_-]*")) {
-            throw new IllegalArgumentException("not an id of a volume or snapshot: " + id);
+            throw new IllegalArgumentException("invalid volume or snapshot ID: " + id);
         }
         return id;
     }

@@ -26,7 +26,7 @@ public final class WorkFolder {
         try (Stream<Path> inside = Files.list(root)) {
             if (inside.findAny().isPresent()) {
                 List<MountTable.Entry> mounts = MountTable.below(root);
-                throw new IOException("disks need an empty folder, and " + root + " is not" + (mounts.isEmpty() ? ""
+                throw new IOException("the disk directory " + root + " is not empty" + (mounts.isEmpty() ? ""
                         : "; an earlier run left mounts there: umount " + mounts.get(0).folder()));
             }
         }
@@ -46,7 +46,7 @@ public final class WorkFolder {
             return;
         }
         if (!MountTable.below(root).isEmpty()) { // or the files on the mounted volume would be deleted
-            throw new IOException("leaving " + root + ": still mounted: " + MountTable.below(root).get(0).folder());
+            throw new IOException("cannot remove " + root + ": still mounted: " + MountTable.below(root).get(0).folder());
         }
         try (Stream<Path> inside = Files.list(root)) {
             for (Path each : inside.toList()) {

@@ -14,7 +14,7 @@ record WriteCount(Path device, String ended, int underWay) {
     static WriteCount of(Path device) throws IOException {
         Path block = Path.of("/sys/block").resolve(device.getFileName());
         if (!fields(block.resolve("queue/iostats"))[0].equals("1")) {
-            throw new IOException("the writes to " + device + " are not counted: echo 1 > " + block.resolve("queue/iostats"));
+            throw new IOException("I/O statistics are disabled for " + device + ": echo 1 > " + block.resolve("queue/iostats"));
         }
         // The writes in progress are read first: otherwise a write could end between the two reads and be in neither.
         int underWay = Integer.parseInt(fields(block.resolve("inflight"))[1]);

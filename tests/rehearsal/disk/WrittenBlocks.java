@@ -40,7 +40,7 @@ final class WrittenBlocks {
             if (line.matches(" *\\d+: .*")) {
                 Matcher extent = EXTENT.matcher(line);
                 if (!extent.matches()) {
-                    throw new IOException("filefrag -v lists a line that is no extent: " + line);
+                    throw new IOException("unexpected line in the output of filefrag -v: " + line);
                 }
                 if (!extent.group(3).contains("unwritten")) {
                     int first = (int) (Long.parseLong(extent.group(1)) * UNIT / Disks.BLOCK_BYTES);

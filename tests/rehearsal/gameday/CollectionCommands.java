@@ -7,14 +7,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import cluster.Plural;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import node.PracticeCluster;
@@ -24,8 +25,6 @@ import practice.CommandRunner;
 final class CollectionCommands {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int WIDTH = 110;
-    /** Part of a line about a set of snapshots. Lines about an etcd cluster do not have it. */
-    private static final Pattern SET = Pattern.compile(" snapshots? of \\d+ member");
 
     private final Path jbang;
     private final CommandRunner runner;
@@ -65,7 +64,7 @@ final class CollectionCommands {
             throw new Interrupted();
         }
         if (process.exitValue() != 0) {
-            throw new IOException("./jbang snapshot-all --version fails");
+            throw new IOException("./jbang snapshot-all --version failed");
         }
     }
 
@@ -86,25 +85,38 @@ final class CollectionCommands {
         return new Ran(code, json, inShort(Files.readAllLines(out), Files.readAllLines(err), json), at, took);
     }
 
-    /**
-     * The part of the output to show: the verdict, a line for each etcd cluster, the members of main, and the error. All of
-     * the output when there is no report.
-     */
+    /** The headline of the table, a summary of the JSON report, and the error. All of the output if there is no report. */
     private static List<String> inShort(List<String> out, List<String> err, JsonNode report) {
         boolean isAll = report.isMissingNode();
         List<String> lines = new ArrayList<>(isAll ? out : out.subList(0, Math.min(1, out.size())));
-        boolean isJudged = out.stream().anyMatch(line -> line.contains(" members count, quorum is "));
-        boolean isMain = false;
-        for (String line : isAll ? List.<String>of() : out.subList(lines.size(), out.size())) {
-            boolean isSet = SET.matcher(line).find();
-            isMain = isMain ? line.startsWith("  ") : line.startsWith("main  ") && !(isSet && isJudged);
-            if (isMain || line.startsWith("events  ") && !(isSet && isJudged)) {
-                lines.add(line);
+        for (JsonNode etcd : report.path("etcd_clusters")) {
+            lines.add(status(etcd) + "  " + etcd.path("counted").asInt() + "/" + etcd.path("members_expected").size()
+                    + " members have a usable volume (" + etcd.path("quorum").asInt() + " needed)");
+            if (etcd.path("etcd").asText().equals("main")) {
+                etcd.path("members").forEach(member -> lines.add(member(member)));
             }
+        }
+        if (report.path("etcd_clusters").isEmpty()) {
+            report.path("sets").forEach(set -> lines.add(status(set) + "  snapshot set " + set.path("set").asText() + ", "
+                    + Plural.of(set.path("snapshots").size(), "snapshot")));
+        }
+        for (String field : List.of("starts", "proofs")) {
+            report.path(field).forEach(result -> lines.add(result.path("etcd").asText() + "  " + result.path("because").asText()));
         }
         changes(report).ifPresent(lines::add);
         err.stream().filter(line -> isAll || line.startsWith("Error: ")).forEach(lines::add);
         return lines.stream().flatMap(CollectionCommands::wrapped).toList();
+    }
+
+    private static String status(JsonNode result) {
+        return result.path("etcd").asText() + "  " + result.path("verdict").asText().replace('_', ' ').toUpperCase(Locale.ROOT);
+    }
+
+    private static String member(JsonNode member) {
+        List<String> cells = new ArrayList<>(List.of(member.path("counted").asBoolean() ? "ok" : "--", member.path("member").asText()));
+        member.path("volumes").forEach(volume -> cells.add(volume.asText()));
+        member.path("reasons").forEach(reason -> cells.add(reason.asText()));
+        return "  " + String.join("  ", cells);
     }
 
     private static Stream<String> wrapped(String line) {

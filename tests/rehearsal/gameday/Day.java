@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
+import cluster.Plural;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import disk.Tier;
@@ -42,7 +43,7 @@ public final class Day {
     private Optional<Proof> proof = Optional.empty();
     private Optional<ScenarioRun> scenarioRun = Optional.empty();
     private Verdict verdict = Verdict.UNFINISHED;
-    private String because = "it ended before the proof";
+    private String because = "the game day ended before the final check";
     private List<VolumeOutcome> outcomes = List.of();
     private Duration took = Duration.ZERO;
     /** Whether a signal told this process to end. */
@@ -50,16 +51,23 @@ public final class Day {
 
     /** What the game day proved. */
     public enum Verdict {
-        PROVED("proved"), NOT_PROVED("not proved"), UNFINISHED("unfinished");
+        PROVED("proved", "passed"), NOT_PROVED("not proved", "failed"), UNFINISHED("unfinished", "unfinished");
 
         private final String word;
+        private final String label;
 
-        Verdict(String word) {
+        Verdict(String word, String label) {
             this.word = word;
+            this.label = label;
         }
 
         public String word() {
             return word;
+        }
+
+        /** The result as the table and the HTML page show it. The JSON report has {@link #word}. */
+        String label() {
+            return label;
         }
     }
 
@@ -80,11 +88,11 @@ public final class Day {
 
     /** What this machine lacks for this scenario. */
     public Optional<String> lacks() {
-        String showing = "showing what " + scenario.name() + " does to data: ";
+        String showing = "cannot run scenario " + scenario.name() + ": ";
         return scenario.needsEtcd() && EtcdProgram.installed().isEmpty()
                 ? Optional.of(showing + "etcd is not installed: apt-get install etcd-server")
                 : scenario.needsManager() && etcdManager.isEmpty()
-                ? Optional.of(showing + "no etcd-manager is on the PATH, and --etcd-manager names none") : Optional.empty();
+                ? Optional.of(showing + "etcd-manager is not on the PATH, and --etcd-manager is not set") : Optional.empty();
     }
 
     /**
@@ -94,7 +102,7 @@ public final class Day {
     public Verdict run(Path launcher, Optional<Tier> wished) throws IOException {
         World world = scenario.world();
         history.note("Game day " + scenario.name() + ": " + scenario.lesson());
-        history.note("Building the commands, which takes a while the first time");
+        history.note("Building the commands (slow on the first run)");
         CollectionCommands.buildCommands(launcher, stopped);
         history.start();
         try {
@@ -137,10 +145,11 @@ public final class Day {
             scenarioRun = Optional.of(running);
             running.checkStopped();
             if (real && !running.serve(ScenarioRun.MEMBERS)) {
-                throw new IOException("etcd of the practice cluster does not come up");
+                throw new IOException("etcd did not start on the simulated nodes");
             }
-            history.note((real ? setting() : "Without etcd this proves less") + ": " + scope());
-            history.add(StepHistory.Entry.since(at, real ? "three masters run etcd" : "three masters hold their volumes", true));
+            history.note((real ? setting() : "etcd is not installed") + ": " + scope());
+            history.add(StepHistory.Entry.since(at, real ? "etcd is up on three control-plane nodes"
+                    : "three control-plane nodes have their volumes attached", true));
             runSteps(running);
         } finally {
             WorkFolder.delete(reports);
@@ -158,7 +167,7 @@ public final class Day {
             proof = running.prove(scenario.losesData());
             conclude();
             if (proof.isPresent()) {
-                history.add(StepHistory.Entry.since(at, "every acknowledged key is looked for, and the members are compared",
+                history.add(StepHistory.Entry.since(at, "all acknowledged writes are checked and the members are compared",
                         verdict == Verdict.PROVED));
             }
         } catch (UnexpectedResult not) {
@@ -173,7 +182,7 @@ public final class Day {
     private void conclude() {
         if (proof.isEmpty()) {
             verdict = Verdict.PROVED;
-            because = "tags, order and volumes are right; about data nothing is proven";
+            because = "tags, start order and volumes are correct; data was not verified";
             return;
         }
         Proof found = proof.get();
@@ -181,7 +190,7 @@ public final class Day {
         verdict = holds ? Verdict.PROVED : Verdict.NOT_PROVED;
         because = scenario.losesData() ? found.summary() + (holds ? ", as expected" : ", but a loss was expected")
                 : found.lost() > 0 ? found.summary()
-                : found.discarded() > 0 ? "etcd-manager has thrown data away: " + found.discarded() + " folders in trashcans"
+                : found.discarded() > 0 ? found.discardedData()
                 : !found.areEqual() ? "the members do not have the same data"
                 : found.acked() == 0 ? "no write was acknowledged"
                 : found.summary();
@@ -227,7 +236,7 @@ public final class Day {
         return predicted().map(start -> (start.path("verdict").asText().equals("any_order") ? "any order"
                 : StreamSupport.stream(start.path("first").spliterator(), false).map(JsonNode::asText)
                         .collect(Collectors.joining(" and ")) + " first")
-                + ", else " + start.path("entries_at_risk").asLong() + " entries are at risk");
+                + ", otherwise " + Plural.of(start.path("entries_at_risk").asLong(), "WAL entry") + " at risk");
     }
 
     public Optional<Proof> proof() {
@@ -276,10 +285,10 @@ public final class Day {
 
     /** What this game day proves and what not. */
     public String claim() {
-        return verdict == Verdict.UNFINISHED ? "nothing is proven" : scope();
+        return verdict == Verdict.UNFINISHED ? "nothing was verified" : scope();
     }
 
     private String scope() {
-        return tier == Tier.NONE ? "tags, order and volumes are proven; data is not" : tier.claim();
+        return tier == Tier.NONE ? "tags, start order and volumes are verified; data is not" : tier.claim();
     }
 }

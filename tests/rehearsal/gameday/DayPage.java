@@ -35,18 +35,18 @@ public final class DayPage {
             blocks.add(writes(day, proof));
         });
         if (!day.entries().isEmpty()) {
-            blocks.add(new StepChart("What happened", day.took().toMillis(),
+            blocks.add(new StepChart("Timeline", day.took().toMillis(),
                     day.entries().stream().map(e -> bar(day, e)).toList()));
         }
         if (!day.outcomes().isEmpty()) {
             blocks.add(members(day));
         }
         if (day.proof().isEmpty()) {
-            blocks.add(new Rows("What this proves, and what not", List.of(Row.prose(sentence(day.claim())))));
+            blocks.add(new Rows("Scope of this test", List.of(Row.prose(sentence(day.claim())))));
         }
-        return new Page("Game day " + day.scenario().name(), tone, capital(day.verdict().word()), sentence(day.because()),
+        return new Page("Game day " + day.scenario().name(), tone, capital(day.verdict().label()), sentence(day.because()),
                 List.of("took " + Math.max(1, day.took().toSeconds()) + " s", day.setting(),
-                        day.began().toString().substring(0, 16).replace('T', ' ') + " UTC", "practice cloud, no AWS"), blocks);
+                        day.began().toString().substring(0, 16).replace('T', ' ') + " UTC", "local AWS simulator"), blocks);
     }
 
     private static KeyFigures figures(Day day, Proof proof) {
@@ -60,14 +60,14 @@ public final class DayPage {
         proof.recoveryPoint().ifPresent(point -> {
             facts.add(new Fact("Recovery point", point + ", the newest snapshot of "
                     + String.join(" and ", proof.recoveryMembers())));
-            facts.add(new Fact("After it", Proof.number(proof.later()) + " writes acknowledged, "
+            facts.add(new Fact("After that point", Proof.number(proof.later()) + " writes acknowledged, "
                     + Proof.number(proof.laterFound()) + " recovered"));
         });
-        day.prediction().ifPresent(text -> facts.add(new Fact("Predicted", text)));
-        facts.add(new Fact("Trashcans", proof.discarded() + " data folders, " + proof.lookedAgainAfter().toSeconds()
-                + " s after a first look"));
-        facts.add(new Fact("hash", hashes(proof) + " at revision " + proof.revision()));
-        return new KeyFigures("What is proved", figures, facts, sentence(day.claim()));
+        day.prediction().ifPresent(text -> facts.add(new Fact("Start order", text)));
+        facts.add(new Fact("Discarded", proof.discardedData() + " (observed for " + proof.lookedAgainAfter().toSeconds()
+                + " s)"));
+        facts.add(new Fact("Hash", hashes(proof) + " at revision " + proof.revision()));
+        return new KeyFigures("Results", figures, facts, sentence(day.claim()));
     }
 
     private static String hashes(Proof proof) {
@@ -88,7 +88,7 @@ public final class DayPage {
                 proof.recoveryPoint().map(point -> since(day, point)).orElse(-1L), day.took().toMillis(),
                 "the newest snapshot of " + String.join(" and ", proof.recoveryMembers()),
                 day.scenario().losesData() ? Tone.BAD : Tone.DOUBTFUL,
-                day.scenario().losesData() ? "acknowledged, and gone" : "written after the snapshots: gone");
+                day.scenario().losesData() ? "lost" : "lost (written after the snapshots)");
     }
 
     private static long since(Day day, Instant at) {
@@ -113,7 +113,7 @@ public final class DayPage {
                     Row.of(member, volumes.get(0).zone()).with(volumes.stream().map(DayPage::volume).toList())));
             long live = byMember.values().stream()
                     .filter(f -> f.stream().anyMatch(x -> x.kind() == VolumeOutcome.Kind.LIVE)).count();
-            clusters.add(Row.of("etcd " + etcd, live + " of " + members.size() + " members have a live volume").with(members));
+            clusters.add(Row.of("etcd " + etcd, live + "/" + members.size() + " members have a tagged volume").with(members));
         }
         return new Rows("Members, zones and volumes", clusters);
     }
@@ -121,8 +121,8 @@ public final class DayPage {
     private static Row volume(VolumeOutcome outcome) {
         String volume = outcome.volume();
         return switch (outcome.kind()) {
-            case LIVE -> Row.of(Tone.GOOD, "live").and(volume, outcome.snapshot().isEmpty() ? "" : "from " + outcome.snapshot());
-            case RETIRED -> Row.of(Tone.PLAIN, "retired").and(volume, "kept; its live tags are parked");
+            case LIVE -> Row.of(Tone.GOOD, "active").and(volume, outcome.snapshot().isEmpty() ? "" : "from " + outcome.snapshot());
+            case RETIRED -> Row.of(Tone.PLAIN, "retired").and(volume, "kept; its discovery tags are stashed");
             case LOST -> Row.of(Tone.BAD, "lost").and(volume, "deleted");
         };
     }

@@ -23,7 +23,7 @@ public final class DayTable {
 
     public void print(Day day) {
         boolean good = day.verdict() == Day.Verdict.PROVED;
-        out.println(painted(day.verdict().word().toUpperCase(Locale.ROOT), good ? GREEN : RED) + "  " + day.scenario().name()
+        out.println(painted(day.verdict().label().toUpperCase(Locale.ROOT), good ? GREEN : RED) + "  " + day.scenario().name()
                 + ": " + day.because());
         day.proof().ifPresent(proof -> {
             out.println();
@@ -45,8 +45,8 @@ public final class DayTable {
         proof.recoveryPoint().ifPresent(point -> row("recovery point", point + ", the newest snapshot of "
                 + String.join(" and ", proof.recoveryMembers()) + proof.before(day.lossAt()).map(d ->
                         String.format(Locale.ROOT, ", %.1f s before the loss", d.toMillis() / 1000.0)).orElse("")));
-        day.prediction().ifPresent(text -> row("predicted", text));
-        row("trashcans", proof.discarded() + " data folders, " + proof.lookedAgainAfter().toSeconds() + " s after a first look");
+        day.prediction().ifPresent(text -> row("start order", text));
+        row("discarded", proof.discardedData() + " (observed for " + proof.lookedAgainAfter().toSeconds() + " s)");
         row("hash", hashes(proof) + " at revision " + proof.revision());
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import cluster.Plural;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
@@ -52,11 +53,17 @@ public record Proof(Optional<Instant> recoveryPoint, List<String> recoveryMember
     String summary() {
         if (totalLost() == 0) {
             return "All " + number(total()) + " acknowledged writes recovered"
-                    + (later == 0 ? "" : ", " + number(later) + " of them made after the last snapshot");
+                    + (later == 0 ? "" : ", " + number(later) + " of them written after the last snapshot");
         }
         String earlier = lost() == 0 ? "none" : number(lost());
         return number(totalLost()) + " of " + number(total()) + " acknowledged writes lost"
-                + (later == 0 ? "" : ", " + earlier + " of them made before the last snapshot");
+                + (later == 0 ? "" : ", " + earlier + " of them written before the last snapshot");
+    }
+
+    /** What etcd-manager has moved to data-trashcan, in one sentence. */
+    String discardedData() {
+        return discarded == 0 ? "etcd-manager discarded no data"
+                : "etcd-manager moved " + Plural.of(discarded, "data directory") + " to data-trashcan";
     }
 
     static String number(int count) {

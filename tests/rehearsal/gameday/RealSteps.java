@@ -35,7 +35,7 @@ final class RealSteps {
 
     /** Every acknowledged key is on a's volume before the loss, so no key may be missing afterwards. */
     static Step loseAllButOne() {
-        return run -> run.step("all three nodes are terminated, the main volumes of b and c are deleted; a has every key", s -> {
+        return run -> run.step("all three nodes are terminated, the main volumes of b and c are deleted; a has all writes", s -> {
             s.stopWriter();
             s.awaitLatest("a");
             s.markLoss();
@@ -49,18 +49,18 @@ final class RealSteps {
     static Step replaceNodes() {
         return run -> run.step("new nodes are launched; a has no quorum, and b and c wait for volumes", s -> {
             s.launch(ScenarioRun.MEMBERS);
-            s.await("etcd events serves", () -> s.cluster.serve(Worlds.CLUSTER,
+            s.await("etcd events is up", () -> s.cluster.serve(Worlds.CLUSTER,
                     List.of("etcd-events-a", "etcd-events-b", "etcd-events-c"), Duration.ZERO));
         });
     }
 
     static Step startSurvivor() {
         return run -> {
-            run.step("by hand: b's volume from its snapshot, and an empty one for c", s -> {
+            run.step("manual step: b's volume is restored from its snapshot, and c gets an empty volume", s -> {
                 s.ec2.restore(Steps.snapshot(s, "b"), Worlds.REGION + "b");
                 s.ec2.blank(s.world.volume(ScenarioRun.main("c")));
             });
-            run.step("nodes a, b, c up, etcd main serves on a, b", s -> {
+            run.step("nodes a, b, c started, etcd main is up on a, b", s -> {
                 s.launch(ScenarioRun.MEMBERS);
                 s.awaitService(List.of("a", "b"));
             });
@@ -73,12 +73,12 @@ final class RealSteps {
         return run -> {
             List<String> quorum = run.restoredSoFar();
             String third = ScenarioRun.MEMBERS.stream().filter(m -> !quorum.contains(m)).findFirst().orElseThrow();
-            run.step("somebody runs kops update cluster, which makes empty volumes for " + third, s -> {
+            run.step("kops update cluster creates empty volumes for " + third, s -> {
                 for (String etcd : List.of("main", "events")) {
                     s.ec2.blank(s.world.volume(Worlds.volumeId(Worlds.CLUSTER, etcd, third)));
                 }
             });
-            run.step("nodes a, b, c up, etcd main serves on " + String.join(", ", quorum), s -> {
+            run.step("nodes a, b, c started, etcd main is up on " + String.join(", ", quorum), s -> {
                 s.launch(ScenarioRun.MEMBERS);
                 s.awaitService(quorum);
             });
@@ -89,7 +89,7 @@ final class RealSteps {
     /** etcd-manager attaches and mounts one volume of an etcd cluster, however many it finds (pkg/volumes/mounter.go). */
     static Step giveAllToOneNode() {
         return run -> {
-            run.step("all three nodes are terminated; one node comes back, and takes one of the three volumes", s -> {
+            run.step("all three nodes are terminated; one new node attaches one of the three volumes", s -> {
                 s.markLoss();
                 s.ec2.terminate(s.ec2.running().stream().map(World.Instance::id).toList());
                 s.stopWriter();
@@ -99,7 +99,7 @@ final class RealSteps {
                 s.await("a volume is mounted", () -> !s.members().isEmpty());
                 mustRunOne(s, 1);
             });
-            run.step("somebody attaches the others to it, and restarts it; it runs one member, and etcd main is down", s -> {
+            run.step("the other volumes are attached to that node; after a restart it runs one member, and etcd main is down", s -> {
                 String node = s.members().get(0).instance();
                 for (String volume : MAIN) {
                     if (s.ec2.volume(volume).state().equals("available")) {
@@ -120,14 +120,14 @@ final class RealSteps {
         long held = MAIN.stream().filter(v -> !run.ec2.volume(v).attachedTo().isEmpty()).count();
         int mounted = run.members().size();
         if (held != attached || mounted != 1 || ScenarioRun.MEMBERS.stream().anyMatch(m -> run.serve(List.of(m)))) {
-            throw new UnexpectedResult("a node with " + attached + " volumes must run one member alone; it holds " + held
-                    + ", mounts " + mounted + ", or etcd main serves");
+            throw new UnexpectedResult("expected one node with " + attached + " attached, 1 mounted and etcd main down; found "
+                    + held + " attached and " + mounted + " mounted" + (held == attached && mounted == 1 ? ", but etcd main is up" : ""));
         }
     }
 
     /** What the reason TWO_MEMBERS_ONE_NODE says. */
     static Step giveBackWhatIsNotMounted() {
-        return run -> run.step("what is not mounted is detached, two more nodes take it, and etcd main serves on a, b, c", s -> {
+        return run -> run.step("the unmounted volumes are moved to two new nodes, and etcd main is up on a, b, c", s -> {
             String mounted = s.members().get(0).volume();
             for (String volume : MAIN) {
                 if (!volume.equals(mounted)) {
@@ -142,14 +142,14 @@ final class RealSteps {
     }
 
     static Step loseMarker() {
-        return run -> run.step("the file etcd-cluster-created is gone from the backup store",
+        return run -> run.step("the etcd-cluster-created file is deleted from the backup store",
                 s -> store(s).delete("control/etcd-cluster-created"));
     }
 
     static Step seeDataThrownAway() {
-        return run -> run.step("etcd-manager moves the restored data to the trashcan, and a new cluster serves", s -> {
-            s.await("data lies in a trashcan", () -> s.discarded() > 0);
-            s.await("etcd main serves", () -> s.serve(s.restoredSoFar()));
+        return run -> run.step("etcd-manager moves the restored data to data-trashcan and starts a new cluster", s -> {
+            s.await("data is moved to data-trashcan", () -> s.discarded() > 0);
+            s.await("etcd main is up", () -> s.serve(s.restoredSoFar()));
         });
     }
 
@@ -164,12 +164,12 @@ final class RealSteps {
     }
 
     static Step awaitBackup() {
-        return run -> run.step("etcd-manager has taken a backup", s -> s.await("a backup", () -> backup(s).isPresent()));
+        return run -> run.step("etcd-manager has taken a backup", s -> s.await("a backup exists", () -> backup(s).isPresent()));
     }
 
     /** The file that {@code etcd-manager-ctl restore-backup} writes (etcd-manager pkg/commands/vfs.go). */
     static Step leaveRestoreCommand() {
-        return run -> run.step("an old restore command waits in the backup store", s -> {
+        return run -> run.step("an old restore command is pending in the backup store", s -> {
             Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
             store(s).write("control/" + now + "-000000/_command.json", "{\"timestamp\":\"" + now.getEpochSecond()
                     + "000000000\",\"restoreBackup\":{\"clusterSpec\":" + store(s).read("control/etcd-cluster-spec").strip()
@@ -182,13 +182,13 @@ final class RealSteps {
      * faster; then there are new keys once more.
      */
     static Step snapshotTooEarly() {
-        return run -> run.step("all members get new keys, and are snapshotted at once", s -> {
+        return run -> run.step("all members get new TLS keys and are snapshotted immediately", s -> {
             s.stopWriter();
             for (String member : ScenarioRun.MEMBERS) {
                 s.awaitLatest(member);
             }
             for (Nodes.Member member : s.members()) {
-                s.await("a snapshot of " + member.name() + " with unwritten keys", () -> snapshotsUnwritten(s, member));
+                s.await("a snapshot of " + member.name() + " has zero-length TLS key files", () -> snapshotsUnwritten(s, member));
             }
             s.await("all snapshots are completed",
                     () -> s.ec2.snapshots().stream().allMatch(each -> each.state().equals("completed")));
@@ -198,7 +198,7 @@ final class RealSteps {
     private static boolean snapshotsUnwritten(ScenarioRun run, Nodes.Member member) {
         try {
             run.onNode(member.instance(), "rm -rf /mnt/master-" + member.volume() + "/pki && pkill -KILL -x 'etcd|etcd-manager'");
-            run.await("new keys of " + member.name(), () -> key(member).filter(file -> file.toFile().length() > 0).isPresent());
+            run.await(member.name() + " has new TLS keys", () -> key(member).filter(file -> file.toFile().length() > 0).isPresent());
             // Syncing the folder commits ext4's journal, as every write of etcd does. The file is there then, without its bytes.
             Tool.SYNC.run(key(member).orElseThrow().getParent());
             run.ec2.snapshot(run.ec2.volume(member.volume()));
@@ -232,16 +232,16 @@ final class RealSteps {
 
     static Step startWithoutKeys() {
         return run -> {
-            run.step("by hand: all main volumes from these snapshots; etcd does not start on any node", s -> {
+            run.step("manual step: all main volumes are restored from these snapshots; etcd fails to start on every node", s -> {
                 for (String member : ScenarioRun.MEMBERS) {
                     s.ec2.restore(Steps.snapshot(s, member), Worlds.REGION + member);
                 }
                 for (String node : s.launch(ScenarioRun.MEMBERS).values()) {
-                    s.await("etcd-manager complains about a key",
+                    s.await("etcd-manager reports an invalid TLS key",
                             () -> s.isLogged(node, "does not contain a valid RSA or ECDSA"));
                 }
             });
-            run.step("rm -rf /mnt/master-VOLUME/pki, the newest quorum first, and etcd main serves", s -> {
+            run.step("rm -rf /mnt/master-VOLUME/pki, on the two newest members first; etcd main is up", s -> {
                 List<String> newest = ScenarioRun.MEMBERS.stream().sorted(Comparator.comparing(
                         (String member) -> Steps.snapshot(s, member).startAt()).reversed()).toList();
                 deleteKeys(s, newest.subList(0, 2));

@@ -138,7 +138,7 @@ final class ScenarioRun {
         }
     }
 
-    /** What {@code inspect-snapshot} said of the start; see REPORTS.md, {@code starts}. */
+    /** What {@code inspect-snapshot} said of the start; see docs/report.md, {@code starts}. */
     Optional<JsonNode> predicted() {
         return predicted;
     }
@@ -167,7 +167,7 @@ final class ScenarioRun {
                 return;
             }
             if (!again) {
-                throw new UnexpectedResult("./jbang " + line + " ended with " + ran.code() + ", not "
+                throw new UnexpectedResult("./jbang " + line + " exited " + ran.code() + ", expected "
                         + wanted.stream().map(String::valueOf).collect(Collectors.joining(" or ")));
             }
         }
@@ -241,7 +241,7 @@ final class ScenarioRun {
         boolean came = PracticeCluster.until(TIMEOUT, () -> stopped.getAsBoolean() || condition.getAsBoolean());
         checkStopped();
         if (!came) {
-            throw new UnexpectedResult(what + ": not within " + TIMEOUT.toSeconds() + " s");
+            throw new UnexpectedResult("timed out after " + TIMEOUT.toSeconds() + " s waiting until " + what);
         }
     }
 
@@ -252,7 +252,7 @@ final class ScenarioRun {
 
     /** Waits until these members serve; without etcd, until their volumes are attached. */
     void awaitService(List<String> members) {
-        await("etcd main of " + String.join(", ", members) + " serves", () -> cluster.hasNodes() ? serve(members)
+        await("etcd main is up on " + String.join(", ", members), () -> cluster.hasNodes() ? serve(members)
                 : members.stream().allMatch(m -> ec2.volumes().stream().anyMatch(v -> v.state().equals("in-use")
                         && v.tags().getOrDefault(ETCD_TAG + "main", "").startsWith(m + "/"))));
     }
@@ -285,7 +285,7 @@ final class ScenarioRun {
         }
         if (!cluster.hasNodes()) {
             for (String instance : launched.values()) {
-                await(instance + " runs", () -> ec2.stateOf(instance).equals("running"));
+                await(instance + " is running", () -> ec2.stateOf(instance).equals("running"));
             }
             attach();
         }
@@ -321,7 +321,7 @@ final class ScenarioRun {
         Instant first = Instant.now();
         awaitAny(losesData);
         Instant again = cluster.nodes().areReal() ? first.plus(THROWN_AWAY) : first;
-        await("time passes", () -> Instant.now().isAfter(again));
+        await("the observation period is over", () -> Instant.now().isAfter(again));
         List<String> answering = awaitAny(losesData);
         List<Writer.Ack> acks = acks();
         found = Set.copyOf(etcd(answering.get(0)).keys(PREFIX));
@@ -342,7 +342,7 @@ final class ScenarioRun {
     /** The members that answer: all of them, or at least one where some may not answer. */
     private List<String> awaitAny(boolean losesData) {
         List<String> answering = new ArrayList<>();
-        await("etcd main answers", () -> {
+        await("etcd main responds", () -> {
             answering.clear();
             MEMBERS.stream().filter(m -> serve(List.of(m))).forEach(answering::add);
             return losesData ? !answering.isEmpty() : answering.size() == MEMBERS.size();

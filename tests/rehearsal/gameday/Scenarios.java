@@ -54,58 +54,58 @@ public final class Scenarios {
 
     public static List<Scenario> all() {
         return List.of(
-                Scenario.of(QUORUM_LOST, "all nodes and the volumes of two of three members are lost, and a set of snapshots "
-                        + "brings etcd back",
+                Scenario.of(QUORUM_LOST, "all nodes and the volumes of two of three members are lost; etcd is restored from "
+                        + "a snapshot set",
                         writeForSeconds(2), TAKE_SET, startSet(), writeForSeconds(2), loseQuorum(), VERIFY_LOST,
                         RESTORE_QUORUM, startRestoredNodes(), RESTORE_REST, startRestoredNodes(), VERIFY_HEALTHY),
-                Scenario.of("tags-wrong", "a tag that a new kops looks for is missing, so new nodes do not find their volumes",
+                Scenario.of("tags-wrong", "a tag that newer kops versions require is missing, so new nodes cannot find their volumes",
                         writeForSeconds(1), loseTags(), VERIFY_LOST, planAndApply("fix-tags"), waitForVolumes(), VERIFY_HEALTHY),
-                Scenario.of("one-member", "the snapshot of one lost volume is refused while there is quorum; its member comes "
-                        + "back with an empty volume",
+                Scenario.of("one-member", "one volume is lost but quorum holds, so a snapshot restore is refused; the member "
+                        + "rejoins with an empty volume",
                         writeForSeconds(1), TAKE_SET, loseOneMember(), command(21, "verify-quorum-volumes"),
                         command(20, "restore-volume --set " + SET),
                         planAndApply("restore-volume --etcd main --member a --empty"), startNode("a"), VERIFY_HEALTHY),
-                Scenario.of("skewed-set", "the snapshots of a set are seconds apart; in the right order no key of the newest one "
-                        + "is lost",
+                Scenario.of("skewed-set", "the snapshots were taken seconds apart; the right start order preserves every write "
+                        + "in the newest one",
                         writeForSeconds(1), takeSkewedSet(), predict(), writeForSeconds(1), loseQuorum(), VERIFY_LOST,
                         command(20, "restore-volume --set " + SET + " --stage all"),
                         RESTORE_QUORUM, startRestoredNodes(), RESTORE_REST, startRestoredNodes(), VERIFY_HEALTHY),
-                Scenario.of("duplicate-volume", "two volumes claim one member, and a node may mount either, so the commands "
-                        + "do not guess",
+                Scenario.of("duplicate-volume", "two volumes are tagged for one member and a node may mount either; the commands "
+                        + "refuse to guess",
                         writeForSeconds(1), TAKE_SET, makeDuplicate(), VERIFY_LOST, command(20, "fix-tags"), deleteDuplicate(),
                         VERIFY_HEALTHY),
-                Scenario.of("throttled", "quorum-lost while EC2 refuses three calls of ten, so the same commands are run again",
+                Scenario.of("throttled", "quorum-lost while EC2 throttles 30% of calls; failed commands are re-run",
                         writeForSeconds(1), TAKE_SET, writeForSeconds(1), loseQuorum(), VERIFY_LOST,
                         RESTORE_QUORUM, startRestoredNodes(), RESTORE_REST, startRestoredNodes(), VERIFY_HEALTHY)
                         .withFaults("chance=30% seed=7 * THROTTLED"),
-                Scenario.of("wrong-order", "the two older snapshots are started first, so acknowledged keys are lost; the "
+                Scenario.of("wrong-order", "the members with older snapshots start first, so acknowledged writes are lost; the "
                         + "commands refuse this order",
                         writeForSeconds(1), takeSkewedSet(), predict(), writeForSeconds(1), loseQuorum(),
                         command(20, "restore-volume --set " + SET + " --stage all --yes"),
                         command(20, "restore-volume --set " + SET + " --stage rest --yes"), startOlderFirst()).losingData(),
-                Scenario.of("survivor", "one volume survives with the newest data, one comes from a snapshot, one is empty; "
-                        + "no key is lost",
+                Scenario.of("survivor", "one volume survives with the newest data, one is restored, one is empty; "
+                        + "no writes are lost",
                         writeForSeconds(1), TAKE_SET, writeForSeconds(2), loseAllButOne(), startSurvivor(), VERIFY_HEALTHY)
                         .onRealNodes(),
-                Scenario.of("recover", "the main volumes of two members are lost, and recover brings etcd back with every key",
+                Scenario.of("recover", "the main volumes of two members are lost; recover restores etcd with no data loss",
                         writeForSeconds(1), TAKE_SET, writeForSeconds(2), loseAllButOne(), replaceNodes(),
                         planAndApply("recover"), VERIFY_HEALTHY).onRealNodes(),
-                Scenario.of("blank-third", "the third member has an empty volume while quorum is restored; etcd-manager lets it "
-                        + "in by itself",
+                Scenario.of("blank-third", "the third member has an empty volume while quorum is restored; etcd-manager adds it "
+                        + "automatically",
                         writeForSeconds(1), TAKE_SET, writeForSeconds(1), loseQuorum(), VERIFY_LOST, RESTORE_QUORUM,
                         startWithBlankThird(), VERIFY_HEALTHY).onRealNodes(),
-                Scenario.of("marker-missing", "the backup store does not say that the cluster exists, so etcd-manager throws "
-                        + "restored data away, after it has served",
+                Scenario.of("marker-missing", "the etcd-cluster-created file is missing, so etcd-manager discards the "
+                        + "restored data after etcd has come up",
                         writeForSeconds(1), TAKE_SET, writeForSeconds(1), loseQuorum(), loseMarker(), RESTORE_QUORUM,
                         startRestoredNodes(), seeDataThrownAway()).onRealNodes().losingData(),
-                Scenario.of("restore-waiting", "an old restore command waits in the backup store, and replaces the restored data",
+                Scenario.of("restore-waiting", "an old restore command is pending in the backup store and overwrites the restored data",
                         awaitBackup(), writeForSeconds(2), TAKE_SET, loseQuorum(), leaveRestoreCommand(), RESTORE_QUORUM,
                         startRestoredNodes(), seeDataThrownAway()).onRealNodes().losingData(),
-                Scenario.of("too-early", "snapshots are taken seconds after the members got new keys; etcd starts once the "
-                        + "half-written keys are deleted",
+                Scenario.of("too-early", "snapshots are taken seconds after the members get new TLS keys; etcd starts once the "
+                        + "zero-length key files are deleted",
                         writeForSeconds(1), snapshotTooEarly(), loseAll(), startWithoutKeys(), VERIFY_HEALTHY).onRealNodes(),
-                Scenario.of("three-on-one", "one node holds the volumes of all three members and runs one; once other nodes have "
-                        + "the rest, no key is lost",
+                Scenario.of("three-on-one", "one node has all three members' volumes but runs only one; two are moved to other "
+                        + "nodes with no data loss",
                         writeForSeconds(1), TAKE_SET, giveAllToOneNode(), VERIFY_LOST, command(20, "restore-volume --set " + SET),
                         giveBackWhatIsNotMounted(), VERIFY_HEALTHY).onRealNodes().inOneZone());
     }

@@ -62,7 +62,7 @@ public final class StepHistory {
         }
         entry.said.forEach(line -> say.accept("  " + line));
         say.accept(seconds(entry.took) + "  " + (entry.isCommand() ? "exit " + entry.exitCode.orElse(0)
-                + (entry.asWanted ? "" : ", which is unexpected") : entry.name));
+                + (entry.asWanted ? "" : " (unexpected)") : entry.name));
     }
 
     void note(String line) {

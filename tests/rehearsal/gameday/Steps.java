@@ -36,8 +36,8 @@ final class Steps {
     }
 
     static Step writeForSeconds(int seconds) {
-        return run -> run.step(run.cluster.hasNodes() ? "clients go on writing" : "time passes",
-                s -> s.await("time passes", after(seconds)));
+        return run -> run.step(run.cluster.hasNodes() ? "clients keep writing" : "time passes",
+                s -> s.await("the pause is over", after(seconds)));
     }
 
     private static BooleanSupplier after(int seconds) {
@@ -72,7 +72,7 @@ final class Steps {
         return run -> {
             List<String> members = run.restoredMembers();
             List<String> serving = run.restoredSoFar();
-            run.step(nodes(members) + " up, " + served(run, serving), s -> {
+            run.step(nodes(members) + " started, " + served(run, serving), s -> {
                 s.launch(members);
                 s.awaitService(serving);
             });
@@ -88,7 +88,7 @@ final class Steps {
     }
 
     static Step loseOneMember() {
-        return run -> run.step("node a is terminated, its main volume deleted; b and c go on", s -> {
+        return run -> run.step("node a is terminated and its main volume deleted; b and c keep running", s -> {
             s.markLoss();
             s.ec2.terminate(List.of(Worlds.instanceId(Worlds.CLUSTER, "a")));
             delete(s, ScenarioRun.main("a"));
@@ -96,7 +96,7 @@ final class Steps {
     }
 
     static Step startNode(String member) {
-        return run -> run.step("node " + member + " up, " + served(run, ScenarioRun.MEMBERS), s -> {
+        return run -> run.step("node " + member + " started, " + served(run, ScenarioRun.MEMBERS), s -> {
             s.launch(List.of(member));
             s.attach();
             s.awaitService(ScenarioRun.MEMBERS);
@@ -106,15 +106,15 @@ final class Steps {
     /** Somebody deletes a tag, and nothing happens before the nodes are replaced. */
     static Step loseTags() {
         return run -> {
-            run.step("somebody deletes a tag of the main volumes of b and c; nobody notices", s -> {
+            run.step("a tag is deleted from the main volumes of b and c, with no immediate effect", s -> {
                 for (String member : List.of("b", "c")) {
                     s.ec2.untag(ScenarioRun.main(member), "k8s.io/role/control-plane");
                 }
             });
-            run.step("nodes b, c are replaced, and find no volume: quorum is lost", s -> {
+            run.step("nodes b, c are replaced and cannot find their volumes: quorum is lost", s -> {
                 s.markLoss();
                 replace(s, List.of("b", "c"));
-                s.await("etcd main of a alone answers nobody", () -> !s.cluster.hasNodes() || !s.serve(List.of("a")));
+                s.await("etcd main on a stops serving requests", () -> !s.cluster.hasNodes() || !s.serve(List.of("a")));
             });
         };
     }
@@ -124,7 +124,7 @@ final class Steps {
         List<String> zones = members.stream().map(m -> Worlds.REGION + m).toList();
         List<String> old = run.ec2.running().stream().filter(i -> zones.contains(i.zone())).map(World.Instance::id).toList();
         run.ec2.terminate(old);
-        run.await("the old nodes are gone", () -> old.stream().allMatch(i -> run.ec2.stateOf(i).equals("terminated")));
+        run.await("the old nodes are terminated", () -> old.stream().allMatch(i -> run.ec2.stateOf(i).equals("terminated")));
         run.launch(members);
     }
 
@@ -136,7 +136,7 @@ final class Steps {
     }
 
     static Step makeDuplicate() {
-        return run -> run.step("somebody makes a volume of a's snapshot by hand, with all tags, beside the live volume", s -> {
+        return run -> run.step("a second, fully tagged volume for member a is created manually from its snapshot", s -> {
             s.markLoss();
             String made = s.ec2.restore(snapshot(s, "a"), Worlds.REGION + "a");
             s.await(made + " is available", () -> s.ec2.volume(made).state().equals("available"));
@@ -144,7 +144,7 @@ final class Steps {
     }
 
     static Step deleteDuplicate() {
-        return run -> run.step("the duplicate is deleted by hand, node a is replaced, " + served(run, ScenarioRun.MEMBERS), s -> {
+        return run -> run.step("the duplicate is deleted manually, node a is replaced, " + served(run, ScenarioRun.MEMBERS), s -> {
             for (World.Volume volume : s.ec2.volumes()) {
                 if (!volume.snapshotId().isEmpty() && volume.tags().containsKey("k8s.io/etcd/main")) {
                     s.ec2.delete(volume.id());
@@ -165,17 +165,17 @@ final class Steps {
             String newest = newestFirst.get(0);
             List<String> older = newestFirst.subList(1, 3).stream().sorted().toList();
             run.setRecoveryPoint(List.of(newest), set.get(newest).startAt());
-            run.step("by hand: the two older snapshots, " + String.join(" and ", older) + ", are started first and serve",
+            run.step("manual step: " + String.join(" and ", older) + " start first, from the two older snapshots",
                     s -> {
                         discardOld(s);
                         restore(s, set, older);
                         s.awaitService(older);
                     });
-            run.step("by hand: " + newest + ", the newest, is started third and never joins", s -> {
+            run.step("manual step: " + newest + " starts last, from the newest snapshot, and fails to join", s -> {
                 String node = restore(s, set, List.of(newest)).get(newest);
-                s.await("etcd of " + newest + " gives up", () -> s.isLogged(node, "failed to publish"));
+                s.await("etcd on " + newest + " fails to join", () -> s.isLogged(node, "failed to publish"));
                 if (s.serve(List.of(newest))) {
-                    throw new UnexpectedResult(newest + " serves, though it should not");
+                    throw new UnexpectedResult(newest + " is serving requests, but was expected to fail");
                 }
             });
         };
@@ -201,7 +201,7 @@ final class Steps {
     }
 
     private static String served(ScenarioRun run, List<String> members) {
-        return (run.cluster.hasNodes() ? "etcd main serves on " : "volumes of main attached for ") + String.join(", ", members);
+        return (run.cluster.hasNodes() ? "etcd main is up on " : "main volumes attached for ") + String.join(", ", members);
     }
 
     private static String nodes(List<String> members) {

@@ -72,7 +72,7 @@ public record WriteChart(String title, List<Long> keptMs, List<Long> goneMs, lon
             svg.append("<line class=\"mark\" x1=\"" + at + "\" x2=\"" + at + "\" y1=\"0\" y2=\"" + HEIGHT + "\" />\n");
         }
         svg.append("</svg>\n<p class=\"axis\"><span>0 s</span><span>" + StepChart.seconds(whole()) + "</span></p>\n");
-        return Markup.section(title, svg + "<ul class=\"legend\">\n" + entry("kept", "acknowledged, and there")
+        return Markup.section(title, svg + "<ul class=\"legend\">\n" + entry("kept", "recovered")
                 + (goneMs.isEmpty() ? "" : entry("gone " + tone.cssClass(), gone)) + (markMs < 0 ? "" : entry("mark", mark))
                 + "</ul>\n");
     }
@@ -97,8 +97,7 @@ public record WriteChart(String title, List<Long> keptMs, List<Long> goneMs, lon
     }
 
     private String words() {
-        return "Of " + (keptMs.size() + goneMs.size()) + " acknowledged writes " + keptMs.size() + " are there and "
-                + goneMs.size() + " are not";
+        return "Acknowledged writes: " + keptMs.size() + " recovered, " + goneMs.size() + " lost";
     }
 
     private static String entry(String swatch, String words) {

@@ -20,7 +20,7 @@ final class Json {
         Json json = new Json(text);
         Object value = json.value();
         if (json.peek() != 0) {
-            throw json.wrong("the end");
+            throw json.wrong("the end of the input");
         }
         return value;
     }
@@ -41,7 +41,7 @@ final class Json {
             String key = string();
             take(':');
             if (object.put(key, value()) != null) {
-                throw wrong("another key than " + key);
+                throw wrong("a key other than " + key);
             }
             more('}');
         }
@@ -74,7 +74,7 @@ final class Json {
         StringBuilder string = new StringBuilder();
         for (; at < text.length() && text.charAt(at) != '"'; at++) {
             if (text.charAt(at) == '\\') {
-                throw wrong("a text without a backslash"); // nothing in a policy needs one
+                throw wrong("a string without a backslash"); // nothing in a policy needs one
             }
             string.append(text.charAt(at));
         }
@@ -110,6 +110,6 @@ final class Json {
     }
 
     private IllegalArgumentException wrong(String wanted) {
-        return new IllegalArgumentException("the policy is no JSON: " + wanted + " is missing at character " + at);
+        return new IllegalArgumentException("the policy is not valid JSON: expected " + wanted + " at character " + at);
     }
 }

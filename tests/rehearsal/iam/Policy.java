@@ -99,13 +99,13 @@ public final class Policy {
 
     private static void require(boolean modelled, String what) {
         if (!modelled) {
-            throw new IllegalArgumentException("the practice cloud's IAM does not know " + what);
+            throw new IllegalArgumentException("the simulator's IAM does not support " + what);
         }
     }
 
     @SuppressWarnings("unchecked")
     private static Map<String, Object> map(Object value) {
-        require(value instanceof Map, "this in the place of an object: " + value);
+        require(value instanceof Map, "this value instead of an object: " + value);
         return (Map<String, Object>) value;
     }
 
@@ -117,7 +117,7 @@ public final class Policy {
     private static List<String> texts(Object value) {
         require(value != null, "a statement without an action or a resource");
         return list(value).stream().map(text -> {
-            require(text instanceof String, "this in the place of a text: " + text);
+            require(text instanceof String, "this value instead of a string: " + text);
             return (String) text;
         }).toList();
     }

@@ -56,7 +56,7 @@ final class Addresses implements Closeable {
                 ports.put(host, peer);
                 return new Address("https://" + host, "https://127.0.0.1:" + peer, "http://127.0.0.1:" + Ports.reserve());
             } catch (IOException cannot) {
-                throw new UncheckedIOException("finding free ports on loopback", cannot);
+                throw new UncheckedIOException("cannot find free ports on the loopback interface", cannot);
             }
         });
     }

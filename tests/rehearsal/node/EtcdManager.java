@@ -31,7 +31,7 @@ final class EtcdManager extends NodeProgram {
         }
         EtcdState known = state.get();
         if (!shared.etcd().minor().equals(line(known.etcdVersion()))) {
-            throw new IOException("unknown etcd version " + known.etcdVersion() + ": here is only "
+            throw new IOException("unknown etcd version " + known.etcdVersion() + "; the installed version is "
                     + shared.etcd().version());
         }
         return Optional.of(new EtcdLaunch(volume.etcdName(), known.dataDir(volume.folder()), known));

@@ -63,7 +63,7 @@ public record EtcdState(boolean newCluster, String token, List<Member> members, 
             return Optional.of(new EtcdState(state.containsKey(1), text(cluster, 5), members, text(state, 3)))
                     .filter(known -> !known.token.isEmpty());
         } catch (BufferUnderflowException half) {
-            throw new IOException("the file state ends in the middle of a field", half);
+            throw new IOException("the state file is truncated", half);
         }
     }
 

@@ -104,7 +104,7 @@ public final class Gateway {
         int port = Integer.parseInt(word(from));
         ByteBuffer first = ByteBuffer.allocate(16_384);
         if (from.read(first) < 0) {
-            throw new IOException("the client has gone");
+            throw new IOException("the client disconnected");
         }
         first.flip();
         boolean isHttp2 = StandardCharsets.US_ASCII.decode(first.duplicate()).toString().startsWith("PRI");

@@ -14,7 +14,7 @@ import etcd.EtcdProgram;
 import practice.World;
 
 /**
- * Nodes on which an imitation of etcd-manager runs, or of protokube; the version of kops decides. A node runs one program for
+ * Nodes on which a simulated etcd-manager runs, or of protokube; the version of kops decides. A node runs one program for
  * each etcd cluster. Nodes reach EC2 only through its endpoint, and the bytes of a volume only by mounting it.
  */
 final class ImitatedNodes extends Nodes {
@@ -89,7 +89,7 @@ final class ImitatedNodes extends Nodes {
 
     @Override
     public String manager() {
-        return "an imitation of etcd-manager";
+        return "a simulated etcd-manager";
     }
 
     @Override

@@ -188,7 +188,7 @@ final class KopsNode {
             process.children().forEach(ProcessHandle::destroyForcibly);
             return !process.isAlive();
         })) {
-            throw new IOException(instance.id() + " does not end");
+            throw new IOException(instance.id() + " did not shut down");
         }
         for (String volume : List.copyOf(devices.keySet())) {
             giveBack(volume);

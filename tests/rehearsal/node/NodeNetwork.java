@@ -61,7 +61,7 @@ final class NodeNetwork {
         String line = said.readLine();
         if (!"ready".equals(line)) {
             close();
-            throw new IOException("making a network for the nodes: " + Files.readString(log).strip());
+            throw new IOException("cannot create the node network: " + Files.readString(log).strip());
         }
     }
 
@@ -101,14 +101,14 @@ final class NodeNetwork {
                 Relay.start(opened, from -> connect(name));
                 return opened;
             } catch (IOException cannot) {
-                throw new UncheckedIOException("opening a port for " + name, cannot);
+                throw new UncheckedIOException("cannot open a port for " + name, cannot);
             }
         });
         return "http://127.0.0.1:" + port.socket().getLocalPort();
     }
 
     private SocketChannel connect(String member) throws IOException {
-        String address = addresses.apply(member).orElseThrow(() -> new IOException(member + " runs nowhere"));
+        String address = addresses.apply(member).orElseThrow(() -> new IOException(member + " is not running on any node"));
         SocketChannel to = SocketChannel.open(Gateway.members(folder));
         to.write(ByteBuffer.wrap((address + " ").getBytes(StandardCharsets.UTF_8)));
         return to;
@@ -122,7 +122,7 @@ final class NodeNetwork {
             cloud.close();
             gateway.destroyForcibly().waitFor(1, TimeUnit.MINUTES);
         } catch (IOException cannot) {
-            throw new UncheckedIOException("closing the network of the nodes", cannot);
+            throw new UncheckedIOException("cannot close the node network", cannot);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -12,16 +12,16 @@ import picocli.CommandLine.TypeConversionException;
 public final class NodeOptions {
 
     @Option(names = "--tier", paramLabel = "block|image|directory", converter = TierName.class,
-            description = "how volumes keep their bytes (default: the first of them that works here)")
+            description = "how volume contents are stored (default: the first tier that works on this machine)")
     private Optional<Tier> tier = Optional.empty();
 
     @Option(names = "--etcd-version", paramLabel = "X.Y", defaultValue = "",
-            description = "the etcd of the PATH that runs on the nodes, such as 3.5 (default: with etcd-manager the newest, "
-            + "else the first)")
+            description = "etcd version from the PATH to run on the nodes, such as 3.5 (default: the newest if etcd-manager "
+            + "is used, otherwise the first found)")
     private String etcdVersion;
 
-    @Option(names = "--etcd-manager", paramLabel = "FILE", description = "the program that runs on the nodes (default: "
-            + "etcd-manager on the PATH, else an imitation)")
+    @Option(names = "--etcd-manager", paramLabel = "FILE", description = "etcd-manager binary to run on the nodes (default: "
+            + "the one on the PATH, otherwise a simulated one)")
     private Optional<Path> etcdManager = Optional.empty();
 
     public Optional<Tier> tier() {
@@ -45,7 +45,7 @@ public final class NodeOptions {
                     return tier;
                 }
             }
-            throw new TypeConversionException("'" + value + "' is none of block, image, directory");
+            throw new TypeConversionException("'" + value + "' is not one of block, image, directory");
         }
     }
 }

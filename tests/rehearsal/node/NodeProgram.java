@@ -100,7 +100,7 @@ abstract class NodeProgram {
 
     /** @throws IOException when the instance was stopped meanwhile */
     protected Held holding() throws IOException {
-        return held.orElseThrow(() -> new IOException(assignment.instance + " holds no volume any more"));
+        return held.orElseThrow(() -> new IOException(assignment.instance + " no longer has a volume attached"));
     }
 
     synchronized void killEtcd() {

@@ -133,7 +133,7 @@ final class NodeScripts {
                         PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin sh -c 'cd && eval "$*"' sh "$@"
                 fi
             done
-            echo "ssh: no practice node is named '$node', or it is off. These are on:" >&2
+            echo "ssh: simulated node '$node' does not exist or is not running. Running nodes:" >&2
             for each in "$all"/i-*/on; do
                 [ ! -e "$each" ] || paste -s -d ' ' "${each%/on}/names" >&2
             done

@@ -121,7 +121,7 @@ public final class PracticeCluster implements AutoCloseable {
             return first;
         }
         first.close();
-        say.accept("The cluster is made anew");
+        say.accept("Recreating the cluster");
         return formed(world, settings, tier, manager, version, new SimulatedServices(), say);
     }
 
@@ -153,12 +153,12 @@ public final class PracticeCluster implements AutoCloseable {
             Tiers.Choice choice = tier.isEmpty() ? Tiers.best(ownFolder.resolve("disks"))
                     : new Tiers.Choice(Tiers.open(tier.get(), ownFolder.resolve("disks")), List.of());
             Disks disks = choice.disks();
-            String lacks = manager.isEmpty() ? "no etcd-manager is on the PATH, and --etcd-manager names none"
-                    : !(disks instanceof BlockDisks) ? "etcd-manager needs volumes of the tier block"
-                    : KopsGeneration.in(world).contains(KopsGeneration.PROTOKUBE) ? "the kops of this world runs protokube"
+            String lacks = manager.isEmpty() ? "etcd-manager is not on the PATH, and --etcd-manager is not set"
+                    : !(disks instanceof BlockDisks) ? "etcd-manager requires --tier block"
+                    : KopsGeneration.in(world).contains(KopsGeneration.PROTOKUBE) ? "the kops version in this scenario uses protokube"
                     : Programs.lacks();
-            say.accept(lacks.isEmpty() ? "Nodes run " + manager.get() : "Nodes run an imitation of etcd-manager: " + lacks);
-            choice.passedOver().forEach(better -> say.accept("Not " + better));
+            say.accept(lacks.isEmpty() ? "Nodes run " + manager.get() : "Nodes run a simulated etcd-manager: " + lacks);
+            choice.passedOver().forEach(better -> say.accept("Skipped tier " + better));
             say.accept("Tier " + disks.tier().name().toLowerCase(Locale.ROOT) + ": " + disks.tier().claim());
             World first = lacks.isEmpty() ? StateStore.unformed(world, etcd.version()) : world;
             PracticeCluster cluster = open(first, settings, disks, cloud -> lacks.isEmpty()
@@ -169,7 +169,7 @@ public final class PracticeCluster implements AutoCloseable {
             cluster.hasFormed = until(lacks.isEmpty() ? FIRST_REAL_START : FIRST_START,
                     () -> cluster.nodes().specified().stream().allMatch(PracticeCluster::answers));
             cluster.sync();
-            say.accept("etcd " + etcd.version() + (cluster.hasFormed ? " serves" : " does not serve; its logs") + " in " + folder);
+            say.accept("etcd " + etcd.version() + (cluster.hasFormed ? " is up" : " did not start") + "; logs are in " + folder);
             if (!cluster.hasFormed) {
                 lastWords(folder).forEach(say);
             }
@@ -230,7 +230,7 @@ public final class PracticeCluster implements AutoCloseable {
 
     /** @throws IllegalStateException for a cloud alone */
     public Nodes nodes() {
-        return nodes.orElseThrow(() -> new IllegalStateException("this cloud has no nodes"));
+        return nodes.orElseThrow(() -> new IllegalStateException("the simulator has no nodes"));
     }
 
     /** The environment variables by which a command finds etcd; none for a cloud alone. */

@@ -34,7 +34,7 @@ public record Programs(Path manager, EtcdProgram etcd) {
             }
         }
         Tool.Ran ran = Tool.UNSHARE.tried("--net", "--mount", "--pid", "--uts", "--fork", "true");
-        return ran.exit() == 0 ? "" : "namespaces need root on Linux: " + ran.firstLines();
+        return ran.exit() == 0 ? "" : "namespaces require root on Linux: " + ran.firstLines();
     }
 
     String managerName() {

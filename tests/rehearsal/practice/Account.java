@@ -108,7 +108,7 @@ final class Account {
         try {
             return new Account(World.empty(where, "nothing", where), settings, number, accounts, beside, rules);
         } catch (IOException failed) {
-            throw new UncheckedIOException("making the region " + where, failed);
+            throw new UncheckedIOException("cannot create the region " + where, failed);
         }
     }
 
@@ -155,7 +155,7 @@ final class Account {
         try {
             change.apply(settings.disks());
         } catch (IOException failed) {
-            throw Ec2Error.of(500, "InternalError", "The practice cloud's disks failed: " + failed.getMessage());
+            throw Ec2Error.of(500, "InternalError", "Simulator disk error: " + failed.getMessage());
         }
     }
 
@@ -172,7 +172,7 @@ final class Account {
             snapshots.find(id).map(taken -> taken.at(now).state()).filter(state -> !state.equals("completed"))
                     .ifPresent(state -> left.add("snapshot " + id + " is " + state));
             volumes.find(id).filter(v -> v.attachedTo().isEmpty() && !v.state().equals("deleting"))
-                    .ifPresent(v -> left.add("volume " + id + " is " + v.state() + " and attached nowhere"));
+                    .ifPresent(v -> left.add("volume " + id + " is " + v.state() + " and not attached"));
         }
         return left;
     }

@@ -90,7 +90,7 @@ public final class Cloud implements AutoCloseable {
             this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), settings.port()), 0);
         } catch (IOException taken) {
             journal.close();
-            throw new IOException("opening port " + settings.port() + " on loopback: " + taken.getMessage(), taken);
+            throw new IOException("cannot listen on loopback port " + settings.port() + ": " + taken.getMessage(), taken);
         }
         server.setExecutor(workers);
         server.createContext("/", this::handle);
@@ -106,7 +106,7 @@ public final class Cloud implements AutoCloseable {
         try {
             return new Cloud(world, settings);
         } catch (IOException cannot) {
-            throw new UncheckedIOException("starting the practice cloud", cannot);
+            throw new UncheckedIOException("cannot start the local AWS simulator", cannot);
         }
     }
 
@@ -121,7 +121,7 @@ public final class Cloud implements AutoCloseable {
     public synchronized void fault(Fault fault) {
         if (!fault.action().equals(Fault.ANY) && !actions.has(fault.action()) && !READS.contains(fault.action())
                 && !fault.action().equals(KeyService.ACTION) && !S3.has(fault.action())) {
-            throw new IllegalArgumentException("no such action: " + fault.action());
+            throw new IllegalArgumentException("unknown action: " + fault.action());
         }
         faults.add(fault);
     }
@@ -202,7 +202,7 @@ public final class Cloud implements AutoCloseable {
         try {
             journal.close();
         } catch (IOException failed) {
-            throw new UncheckedIOException("closing the practice cloud's journal", failed);
+            throw new UncheckedIOException("cannot close the simulator's journal", failed);
         }
     }
 
@@ -348,7 +348,7 @@ public final class Cloud implements AutoCloseable {
         } catch (Ec2Error error) {
             reply = errorReply(error, read.isPresent(), parameters, requestId);
         } catch (RuntimeException bug) {
-            reply = errorReply(Ec2Error.of(500, "InternalError", "A bug of the practice cloud: " + bug), read.isPresent(),
+            reply = errorReply(Ec2Error.of(500, "InternalError", "Bug in the local AWS simulator: " + bug), read.isPresent(),
                     parameters, requestId);
         }
         Map<String, String> recorded = Journal.withoutSecrets(parameters);

@@ -202,7 +202,7 @@ final class EbsDirect {
 
     /** 400, because clients retry server errors, and a retry would not help. */
     private static Ec2Error unreadable(IOException cannot) {
-        return invalid("INVALID_SNAPSHOT_ID", "The practice cloud's disks: " + cannot.getMessage());
+        return invalid("INVALID_SNAPSHOT_ID", "Simulator disk error: " + cannot.getMessage());
     }
 
     private static String blockToken(String snapshot, int index, Instant now) {
@@ -275,7 +275,7 @@ final class EbsDirect {
 
     private static int index(String text, String name) {
         if (!text.matches("[0-9]{1,9}")) {
-            throw invalid("INVALID_PARAMETER_VALUE", name + " is no number from 0 on: " + text);
+            throw invalid("INVALID_PARAMETER_VALUE", name + " must be a non-negative integer: " + text);
         }
         return Integer.parseInt(text);
     }
@@ -283,7 +283,7 @@ final class EbsDirect {
     private static void refuseUnknown(Map<String, String> query, Set<String> known) {
         // Path is no parameter of the caller: the journal records the path of the request under this name
         query.keySet().stream().filter(name -> !known.contains(name) && !name.equals("Path")).findFirst().ifPresent(name -> {
-            throw invalid("INVALID_PARAMETER_VALUE", "The practice cloud does not know the parameter " + name + ".");
+            throw invalid("INVALID_PARAMETER_VALUE", "The simulator does not support the parameter " + name + ".");
         });
     }
 

@@ -73,7 +73,7 @@ public record Fault(String action, int first, int count, int percent, long seed,
         };
         if (!possible || first < 1 || count < 1 || percent < 0 || percent > 100
                 || lasting.isZero() == (kind == Kind.STALE_READS) || lasting.isNegative()) {
-            throw new IllegalArgumentException(kind + " cannot happen like this to " + action);
+            throw new IllegalArgumentException("invalid " + kind + " fault for " + action);
         }
     }
 
@@ -98,7 +98,7 @@ public record Fault(String action, int first, int count, int percent, long seed,
     /** So many calls of a hundred, by chance. The same seed and the same calls give the same faults. */
     public static Fault chance(int percent, long seed, String action, Kind kind) {
         if (percent < 1) {
-            throw new IllegalArgumentException("a chance is 1 to 100 of a hundred, not " + percent);
+            throw new IllegalArgumentException("chance must be between 1% and 100%, not " + percent);
         }
         return new Fault(action, 1, Integer.MAX_VALUE, percent, seed, kind, Duration.ZERO);
     }

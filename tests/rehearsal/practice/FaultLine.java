@@ -22,17 +22,17 @@ final class FaultLine {
     static Fault parse(String line) {
         Matcher form = FORM.matcher(line.strip());
         if (!form.matches()) {
-            throw new IllegalArgumentException("'" + line.strip() + "' is not like: next=3 CreateTags THROTTLED, nth=2 "
+            throw new IllegalArgumentException("invalid fault '" + line.strip() + "'. Examples: next=3 CreateTags THROTTLED, nth=2 "
                     + "AttachVolume SERVER_ERROR, stale=5s CreateVolume, chance=5% seed=7 * THROTTLED");
         }
         String action = form.group("action");
         boolean isChance = form.group("when").equals("chance");
         if (isChance != (form.group("seed") != null)) {
-            throw new IllegalArgumentException("a chance, and nothing else, has a seed=");
+            throw new IllegalArgumentException("seed= is required with chance=, and not allowed otherwise");
         }
         if (form.group("when").equals("stale")) {
             if (form.group("kind") != null && !form.group("kind").equals(Fault.Kind.STALE_READS.name())) {
-                throw new IllegalArgumentException("stale= is of the kind STALE_READS only");
+                throw new IllegalArgumentException("stale= only supports the fault kind STALE_READS");
             }
             return Fault.stale(action, time(form.group("value")));
         }
@@ -43,7 +43,7 @@ final class FaultLine {
             case "nth" -> Fault.nth(number(value), action, kind);
             default -> {
                 if (!value.endsWith("%")) {
-                    throw new IllegalArgumentException("a chance is like 5%, not " + value);
+                    throw new IllegalArgumentException("chance must be a percentage such as 5%, not " + value);
                 }
                 yield Fault.chance(number(value.substring(0, value.length() - 1)), Long.parseLong(form.group("seed")),
                         action, kind);
@@ -54,8 +54,8 @@ final class FaultLine {
     private static Fault.Kind kind(String name) {
         List<String> kinds = Stream.of(Fault.Kind.values()).map(Enum::name).toList();
         if (name == null || !kinds.contains(name)) {
-            throw new IllegalArgumentException((name == null ? "the kind is missing" : "no kind is named " + name)
-                    + "; the kinds are " + String.join(", ", kinds));
+            throw new IllegalArgumentException((name == null ? "the fault kind is missing" : "unknown fault kind " + name)
+                    + "; valid kinds: " + String.join(", ", kinds));
         }
         return Fault.Kind.valueOf(name);
     }
@@ -70,7 +70,7 @@ final class FaultLine {
     private static Duration time(String text) {
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {
-            throw new IllegalArgumentException("a time is like 5s, 250ms or 2m, not " + text);
+            throw new IllegalArgumentException("expected a duration such as 5s, 250ms or 2m, not " + text);
         }
         long number = Long.parseLong(time.group(1));
         return switch (time.group(2)) {

@@ -19,7 +19,8 @@ final class Images {
         call.required("Name");
         List<Call> devices = call.structures("BlockDeviceMapping");
         if (devices.size() != 1) {
-            throw Ec2Error.of("InvalidParameterValue", "An image has one device here");
+            throw Ec2Error.of(
+                    "InvalidParameterValue", "The simulator supports only one device per image");
         }
         Call ebs = devices.get(0).structure("Ebs");
         String id = String.format("ami-0%016x", snapshots.size() + 1);

@@ -50,7 +50,7 @@ final class InstanceLifecycle {
         }
         String type = call.text("InstanceType").orElse("m1.small"); // API reference, RunInstances: its default
         if (call.structure("Placement").text("AvailabilityZone").isEmpty()) {
-            throw Ec2Error.of("VPCIdNotSpecified", "The practice cloud has no default VPC to choose a zone by: give "
+            throw Ec2Error.of("VPCIdNotSpecified", "The simulator has no default VPC. Specify "
                     + "Placement.AvailabilityZone");
         }
         String zone = Zones.asked(call.structure("Placement"), account.region);

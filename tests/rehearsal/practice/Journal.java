@@ -54,7 +54,7 @@ final class Journal implements AutoCloseable {
 
     /** Said once. */
     private void end(IOException failed) {
-        String what = "The journal " + path.orElseThrow() + " ends here, since it cannot be written: " + failed.getMessage();
+        String what = "Cannot write the journal " + path.orElseThrow() + ", so it is incomplete: " + failed.getMessage();
         System.err.println(what.replaceAll("\\p{Cc}", "?"));
         file = Optional.empty();
     }

@@ -31,7 +31,7 @@ public final class PracticeClock {
 
     public void advance(Duration by) {
         if (by.isNegative()) {
-            throw new IllegalArgumentException("time does not run backwards: " + by);
+            throw new IllegalArgumentException("cannot move the clock backwards: " + by);
         }
         ahead.updateAndGet(by::plus);
     }

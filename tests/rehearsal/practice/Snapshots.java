@@ -100,7 +100,7 @@ final class Snapshots {
     void share(Call call, Xml out) {
         World.Snapshot snapshot = account.snapshots.get(call.required("SnapshotId")).first();
         if (!call.required("Attribute").equals("createVolumePermission") || !call.required("OperationType").equals("add")) {
-            throw Ec2Error.of("InvalidParameterValue", "Only createVolumePermission can be added here");
+            throw Ec2Error.of("InvalidParameterValue", "The simulator only supports adding createVolumePermission");
         }
         if (snapshot.kmsKeyId().equals(Keys.ofAccount(account))) { // the words of EC2: hashicorp/packer#7499
             throw Ec2Error.of("OperationNotPermitted", "Encrypted snapshots with EBS default key cannot be shared");

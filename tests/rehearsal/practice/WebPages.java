@@ -20,21 +20,21 @@ final class WebPages {
     static void refuse(Headers headers) {
         String host = headers.getFirst("Host");
         if (host == null || !ADDRESS.matcher(host).matches()) {
-            throw Ec2Error.of(403, "UnauthorizedOperation", "A practice cloud answers to 127.0.0.1 and localhost, and not to "
+            throw Ec2Error.of(403, "UnauthorizedOperation", "The simulator only accepts the hosts 127.0.0.1 and localhost, not "
                     + host + ".");
         }
         if (headers.containsKey("Origin")) {
-            throw Ec2Error.of(403, "UnauthorizedOperation", "A practice cloud answers no web page.");
+            throw Ec2Error.of(403, "UnauthorizedOperation", "The simulator does not accept requests from web pages.");
         }
     }
 
     /** A link can make a browser send a GET. Nobody but a client of AWS names an access key. */
     static void refuseChange(String action, String method, String caller) {
         if (!method.equals("POST")) {
-            throw Ec2Error.of(405, "UnsupportedOperation", "A practice cloud takes " + action + " by POST only.");
+            throw Ec2Error.of(405, "UnsupportedOperation", "The simulator requires POST for " + action + ".");
         }
         if (caller.isEmpty()) {
-            throw Ec2Error.of(401, "AuthFailure", "A practice cloud takes " + action + " only with an access key, whichever.");
+            throw Ec2Error.of(401, "AuthFailure", "The simulator requires an access key for " + action + ". Any value works.");
         }
     }
 }

@@ -72,7 +72,7 @@ public record World(String name, String description, String region, List<Instanc
     public World withoutObjects(String url) {
         List<StoredObject> kept = objects.stream().filter(o -> !o.url().startsWith(url)).toList();
         if (kept.size() == objects.size()) {
-            throw new IllegalArgumentException(url + ": no object in this world");
+            throw new IllegalArgumentException(url + ": no such object in this scenario");
         }
         return new World(name, description, region, instances, volumes, snapshots, kept);
     }
@@ -136,7 +136,7 @@ public record World(String name, String description, String region, List<Instanc
     private static <T> T one(List<T> all, Predicate<T> wanted, String what) {
         List<T> found = all.stream().filter(wanted).toList();
         if (found.size() != 1) {
-            throw new IllegalArgumentException(what + ": " + found.size() + " in this world");
+            throw new IllegalArgumentException(what + ": " + found.size() + " found in this scenario");
         }
         return found.get(0);
     }

@@ -52,17 +52,17 @@ public final class Worlds {
         String mainC = volumeId(CLUSTER, "main", "c");
         return List.of(
                 three,
-                three.without(mainC).called("one-volume-gone", "the main volume of c is gone"),
+                three.without(mainC).called("one-volume-gone", "the main volume of c is deleted"),
                 three.without(mainB).without(mainC)
-                        .called("two-volumes-gone", "the main volumes of b and c are gone: quorum is lost"),
+                        .called("two-volumes-gone", "the main volumes of b and c are deleted: quorum is lost"),
                 three.withVolume(mainB, v -> v.untag(CONTROL_PLANE))
                         .withVolume(mainC, v -> v.untag("KubernetesCluster"))
-                        .called("tags-wrong", "main of b lacks " + CONTROL_PLANE
-                                + ", main of c lacks KubernetesCluster"),
+                        .called("tags-wrong", "missing tags: " + CONTROL_PLANE
+                                + " on main/b, KubernetesCluster on main/c"),
                 three.plus(three.volume(mainA).id(DUPLICATE).detached().createdAt(BUILT.minusSeconds(90 * 86_400)))
-                        .called("duplicate-volume", "an older, detached main volume of a still carries every tag"),
+                        .called("duplicate-volume", "an older, detached volume for main/a still has all its tags"),
                 kops(CLUSTER, REGION, TagSet.KOPS_1_26, ETCD, members("a"))
-                        .called("single-master", "a cluster of one member"),
+                        .called("single-master", "a single-member cluster"),
                 kops(CLUSTER, REGION, TagSet.KOPS_1_26, ETCD, members("a-1", "b-1", "c-1", "a-2", "b-2"))
                         .called("five-masters", "five members in three zones"),
                 kops(CLUSTER, REGION, TagSet.KOPS_1_8, ETCD, members("a", "b", "c"))
@@ -106,7 +106,7 @@ public final class Worlds {
         }
         String current = name.equals("old-twin") ? "duplicate-volume" : name;
         return all().stream().filter(w -> w.name().equals(current)).findFirst().orElseThrow(() ->
-                new IllegalArgumentException("no world is named " + name + "; the worlds are "
+                new IllegalArgumentException("unknown scenario " + name + "; valid scenarios: "
                         + String.join(", ", all().stream().map(World::name).toList())));
     }
 
@@ -215,7 +215,7 @@ public final class Worlds {
                         Map.of("KubernetesCluster", CLUSTER, "kubernetes.io/cluster/" + CLUSTER, "owned",
                                 "k8s.io/role/node", "1", "Name", "nodes-" + REGION + "a." + CLUSTER), BUILT))
                 .plus(noise.toArray(World.Volume[]::new))
-                .called("with-noise", "three-masters among CSI volumes, untagged volumes, a worker and a second "
+                .called("with-noise", "three-masters plus CSI volumes, untagged volumes, a worker and a second "
                         + "cluster, staging.mycompany.tld");
     }
 
@@ -223,7 +223,7 @@ public final class Worlds {
     private static World quorumLost(World cluster) {
         return nodesGone(cluster).plus(set("night-1", cluster, BUILT.plusSeconds(86_400)))
                 .without(volumeId(CLUSTER, "main", "b")).without(volumeId(CLUSTER, "main", "c"))
-                .called("quorum-lost", "nodes-gone without the main volumes of b and c; the set night-1 has all six");
+                .called("quorum-lost", "all instances terminated; main volumes of b and c deleted; full snapshot set night-1 exists");
     }
 
     /** Completed snapshots of every etcd volume, with the tags that snapshot-all puts on them; 100 ms between members. */
@@ -262,6 +262,6 @@ public final class Worlds {
             world = volume.device().equals("/dev/xvda") ? world.without(volume.id())
                     : world.withVolume(volume.id(), World.Volume::detached);
         }
-        return world.called("nodes-gone", "every instance is terminated, the etcd volumes are left, detached");
+        return world.called("nodes-gone", "all instances terminated; the etcd volumes remain, detached");
     }
 }

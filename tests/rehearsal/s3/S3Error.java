@@ -27,7 +27,7 @@ public final class S3Error extends RuntimeException {
     }
 
     static S3Error notImplemented(String what) {
-        return new S3Error(501, "NotImplemented", "The S3 of the practice cloud does not model " + what + ".");
+        return new S3Error(501, "NotImplemented", "The simulator's S3 does not support " + what + ".");
     }
 
     public String code() {
