@@ -150,7 +150,7 @@ public record ReportView(Report report, boolean isVerbose) {
         etcd.members().forEach(member -> members.addAll(member(member)));
         List<Row> nearMisses = etcd.nearMisses().stream().map(ReportView::claim).toList();
         if (!nearMisses.isEmpty()) {
-            members.add(Row.of("mis-tagged volumes").with(nearMisses));
+            members.add(Row.of("other volumes").with(nearMisses));
         }
         return head.with(members);
     }

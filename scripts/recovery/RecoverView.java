@@ -120,9 +120,9 @@ public record RecoverView(
         steps.forEach(step -> texts.add(step.does()));
         long seconds = steps.stream().mapToLong(Step::seconds).sum();
         if (!steps.isEmpty() && steps.get(steps.size() - 1).isQuestion()) {
-            texts.add("stops for your decision: " + texts.remove(texts.size() - 1));
+            texts.add("stop for your decision: " + texts.remove(texts.size() - 1));
         } else {
-            texts.add("checks the result, takes a snapshot set");
+            texts.add("check the result, take a snapshot set");
             seconds += FINISHING.toSeconds();
         }
         List<Row> rows = new ArrayList<>();

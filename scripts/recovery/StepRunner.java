@@ -184,7 +184,7 @@ public final class StepRunner {
     }
 
     static String copying(EtcdCluster etcd) {
-        return "copies data and S3 backup of " + etcd.etcd();
+        return "copy data and S3 backup of " + etcd.etcd();
     }
 
     /** These copies are in addition to the snapshots of the first step, so they may fail. */
@@ -220,7 +220,7 @@ public final class StepRunner {
     private boolean awaitLeaders(Step step) throws Halt {
         List<EtcdCluster> awaited = new EtcdGuard(now).awaitedBy(step);
         for (EtcdCluster etcd : awaited) {
-            String does = "waits for a leader of " + etcd.etcd();
+            String does = "wait for a leader of " + etcd.etcd();
             if (taken.stream().filter(each -> each.does.equals(does)).count() >= MOST_REPEATS) {
                 throw new Halt(ProblemCode.STEP_REPEATS, etcd.etcd() + " keeps losing its leader.");
             }
@@ -286,8 +286,8 @@ public final class StepRunner {
     /** The volumes are healthy now, but only etcd can say whether the cluster is. */
     private void finish() throws Halt {
         checkAgain();
-        take("checks etcd and starts the API servers", this::startServing);
-        take("takes a new snapshot set", this::takeSet);
+        take("check etcd and start the API servers", this::startServing);
+        take("take a new snapshot set", this::takeSet);
         now = examiner.examine(List.of());
         if (!now.hasLeaders()) {
             throw new Halt(ProblemCode.ETCD_SILENT, "etcd has lost its leader again.");
