@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Print a completion script for bash or zsh, which completes ./jbang with commands and options.
+//DESCRIPTION Print a bash or zsh completion script for the commands and their options.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES CopySnapshots.java
@@ -36,6 +36,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import report.Console;
 import report.Report;
+import command.HelpLayout;
 import command.Typed;
 
 /**
@@ -43,12 +44,15 @@ import command.Typed;
  * the text when it builds the commands, so that a new shell does not wait for a JVM.
  */
 @Command(name = "completion", mixinStandardHelpOptions = true, version = "etcd-ops " + Report.TOOL_VERSION,
-        description = {"Print a completion script for bash or zsh, which completes ./jbang with commands and options.",
-            "Load it in the running shell: eval \"$(./jbang completion bash)\"."},
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:the script is printed", "1:a bug, or JBang could not build the script", "2:wrong usage",
+        description = {
+            "Print a bash or zsh completion script for the commands and their options.",
+            "To load it in the current shell, run: eval \"$(./jbang completion bash)\""},
+        exitCodeList = {
+            "0:the script was printed",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
             "130:interrupted"},
-        footer = {"", "Examples:",
+        footer = {
             "  ./jbang completion bash >> ~/.bashrc",
             "  ./jbang completion zsh >> ~/.zshrc"})
 public final class Completion implements Callable<Integer> {
@@ -83,7 +87,7 @@ public final class Completion implements Callable<Integer> {
 
     public static int run(String[] args, Console console) {
         CommandLine line = new CommandLine(new Completion(console));
-        return console.run(line, Typed.Words.meant(line.getCommandSpec(), args));
+        return console.run(HelpLayout.installIn(line), Typed.Words.meant(line.getCommandSpec(), args));
     }
 
     public static void main(String[] args) {

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Copy a set of snapshots into another region or account, to be restored there. Shows a plan; changes only with --yes.
+//DESCRIPTION Copy a snapshot set to another region or account. Shows a plan first.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
@@ -46,50 +46,50 @@ import sets.SnapshotSets;
 
 /** Reads the set here, looks for copies there, and has EC2 copy what is missing. */
 @Command(name = "copy-snapshots",
-        description = "Copy a set of snapshots into another region or account, to be restored there. Shows a plan; changes only "
-                + "with --yes.",
+        description = {
+            "Copy a snapshot set to another region or account. Shows a plan first.",
+            "The copies can be restored there. Nothing is changed without --yes."},
         exitCodeList = {
-            "0:the plan is shown, or every copy is completed, or with --no-wait begun",
-            "1:a bug, or JBang could not build the script",
-            "2:wrong usage",
-            "20:refused, since the set cannot be restored, or the plan differs from --plan; nothing was changed",
-            "21:some snapshots are copied and some are not; the same command copies the rest",
-            "22:AWS could not be asked, or refused the first copy; nothing was changed",
-            "130:interrupted; the same command goes on"},
-        footer = {"", "Examples:",
+            "0:the plan was shown, or all copies completed (with --no-wait: started)",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
+            "20:refused: the snapshot set is not restorable, or the plan differs from --plan; nothing was changed",
+            "21:only some snapshots were copied; re-run the command to copy the rest",
+            "22:AWS API error before any change was made",
+            "130:interrupted; re-run the command to continue"},
+        footer = {
             "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1",
-            "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1 --to-profile backups --set nightly --yes",
-            "", "REPORTS.md describes the report and every code in it."})
+            "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1 --to-profile backups --set nightly --yes"})
 public final class CopySnapshots extends PlannedCommand {
     @Option(names = "--to-region", paramLabel = "REGION", required = true, converter = TextForm.Region.class,
-            description = "the region that gets the copies")
+            description = "the destination region (required)")
     private String to;
 
     @Option(names = "--to-profile", paramLabel = "NAME", converter = TextForm.Name.class,
-            description = "a profile of the account that gets the copies (default: this account)")
+            description = "the AWS profile of the destination account (default: the source account)")
     private String profile;
 
     @Option(names = "--set", paramLabel = "ID", converter = TextForm.SetName.class,
-            description = "the set to copy (default: the newest that can be restored)")
+            description = "the snapshot set to copy (default: the latest restorable one)")
     private String set;
 
     @Option(names = "--kms-key", paramLabel = "ARN", converter = TextForm.Name.class,
-            description = "a key of the other region, which encrypts the copies (default: the key that EBS uses there)")
+            description = "encrypt the copies with this KMS key in the destination region (default: the key that EBS uses there)")
     private String key;
 
     @Option(names = "--within", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "0s",
-            description = "have EC2 complete each copy in this time, in steps of 15m up to 48h; costs more")
+            description = "have EC2 complete each copy within this time, a multiple of 15m up to 48h; costs extra")
     private Duration within;
 
     @Option(names = "--lock", paramLabel = "DAYS", converter = TextForm.LockDays.class,
-            description = "lock the copies against deletion for so many days (governance mode)")
+            description = "lock the copies against deletion for this many days (governance mode)")
     private Integer lockDays;
 
-    @Option(names = "--no-wait", description = "do not wait until the copies are completed")
+    @Option(names = "--no-wait", description = "do not wait for the copies to complete")
     private boolean noWait;
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "12h",
-            description = "end with 21 when a copy is not completed by then (default: ${DEFAULT-VALUE})")
+            description = "exit 21 if a copy does not complete within this time (default: ${DEFAULT-VALUE})")
     private Duration timeout;
 
     @Override
@@ -97,16 +97,16 @@ public final class CopySnapshots extends PlannedCommand {
         namedCluster();
         // EC2 API reference, CopySnapshot, CompletionDurationMinutes
         if (within.toMinutes() % 15 != 0 || within.toSecondsPart() != 0 || within.toHours() > 48) {
-            throw wrongUsage("--within takes steps of 15m up to 48h");
+            throw wrongUsage("--within must be a multiple of 15m, up to 48h");
         }
         if (key != null && key.matches("arn:[^:]+:kms:.*") && !key.split(":")[3].equals(to)) {
-            throw wrongUsage("--kms-key is a key of " + key.split(":")[3] + ", and EC2 takes one of " + to);
+            throw wrongUsage("--kms-key is in " + key.split(":")[3] + ", but must be in " + to);
         }
         if (!scope().etcds().isEmpty()) {
-            throw wrongUsage("--etcd: a set is copied as a whole, with the snapshots of all its etcd clusters");
+            throw wrongUsage("--etcd is not supported: a snapshot set is always copied with all of its etcd clusters");
         }
         if (noWait && lockDays != null) {
-            throw wrongUsage("--lock waits until a copy is completed, so it does not go with --no-wait");
+            throw wrongUsage("--lock cannot be used with --no-wait, because it waits for the copies to complete");
         }
     }
 
@@ -157,14 +157,14 @@ public final class CopySnapshots extends PlannedCommand {
         List<SnapshotSet> all = SnapshotSets.of(cluster, ofCluster);
         Optional<String> source = set == null ? newest(all) : Optional.of(set);
         if (source.isEmpty()) {
-            String why = "no set of " + cluster + " in " + region + " can be restored as a whole";
+            String why = "no fully restorable snapshot set found for " + cluster + " in " + region;
             throw refuse(List.of(Problem.error(ProblemCode.NO_SET, cluster, why)),
                     commands().of("snapshot-all", "--cluster", cluster));
         }
         String name = source.get();
         List<SnapshotSet> sets = all.stream().filter(s -> s.set().equals(name)).toList();
         if (sets.isEmpty()) {
-            String why = region + " has no set " + name + " of " + cluster;
+            String why = "snapshot set " + name + " of " + cluster + " was not found in " + region;
             throw refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, name, why)),
                     commands().of("verify-snapshots", "--cluster", cluster));
         }
@@ -209,8 +209,8 @@ public final class CopySnapshots extends PlannedCommand {
                     + ") && for snapshot in " + String.join(" ", unshared) + "; do aws ec2 modify-snapshot-attribute"
                     + " --snapshot-id $snapshot --attribute createVolumePermission --operation-type add --user-ids $account"
                     + commands().awsOptions(from, Optional.empty()) + "; done";
-            throw refuse(List.of(Problem.error(ProblemCode.NOT_SHARED, source, "the account of " + profile + " may not copy "
-                    + String.join(", ", unshared), ProblemCode.NOT_SHARED.remedy())), share);
+            throw refuse(List.of(Problem.error(ProblemCode.NOT_SHARED, source, "the account of profile " + profile
+                    + " is not allowed to copy " + String.join(", ", unshared), ProblemCode.NOT_SHARED.remedy())), share);
         }
     }
 

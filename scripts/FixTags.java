@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Bring the tags of etcd volumes back to what their readers look for. Shows a plan; changes only with --yes.
+//DESCRIPTION Repair the EBS tags that identify etcd volumes. Shows a plan first.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
@@ -51,32 +51,31 @@ import cluster.Clusters;
 
 /** Sets live tags where they are missing or wrong, removes wrong etcd keys, touches no other tag. All or nothing. */
 @Command(name = "fix-tags",
-        description = "Bring the tags of etcd volumes back to what their readers look for. Shows a plan; changes only with "
-                + "--yes.",
+        description = {
+            "Repair the EBS tags that identify etcd volumes. Shows a plan first.",
+            "kops and etcd-manager use these discovery tags to find the volumes. Nothing is changed without --yes."},
         exitCodeList = {
-            "0:the plan is shown, every tag is fixed, or tags can fix nothing",
-            "1:a bug, or JBang could not build the script",
-            "2:wrong usage",
-            "20:refused, since a fix would rest on a guess or make things worse, or the plan differs from --plan; nothing was "
-                + "changed",
-            "21:some tags are fixed and some are not; the same command fixes the rest",
-            "22:AWS could not be asked, or refused the first change; nothing was changed",
+            "0:the plan was shown, all tags were repaired, or there is nothing that tags can fix",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
+            "20:refused: a fix would be a guess or make things worse, or the plan differs from --plan; nothing was changed",
+            "21:only some tags were repaired; re-run the command to repair the rest",
+            "22:AWS API error before any change was made",
             "130:interrupted; the report lists the changes that were made"},
-        footer = {"", "Examples:",
+        footer = {
             "  ./jbang fix-tags --cluster k8s.mycompany.tld",
-            "  ./jbang fix-tags --cluster k8s.mycompany.tld --yes --plan 3f9a1c2b77aa",
-            "", "REPORTS.md describes the report and every code in it."})
+            "  ./jbang fix-tags --cluster k8s.mycompany.tld --yes --plan 3f9a1c2b77aa"})
 public final class FixTags extends PlannedCommand {
     @Option(names = "--volume", paramLabel = "ID", converter = TextForm.VolumeId.class,
-            description = "only this volume, which on your word holds --member of the one --etcd that is named")
+            description = "repair only this volume, and treat it as belonging to --member (not verified); requires one --etcd")
     private String volume;
 
     @Option(names = "--member", paramLabel = "NAME", converter = TextForm.MemberName.class,
-            description = "the member that --volume holds")
+            description = "the member that --volume belongs to")
     private String member;
 
-    @Option(names = "--retire", description = "take the live tags off --volume, which no member needs; restore-volume --rollback gives "
-            + "them back")
+    @Option(names = "--retire",
+            description = "remove the discovery tags from --volume, which no member needs; undo with restore-volume --rollback")
     private boolean retire;
 
     @Mixin
@@ -89,13 +88,13 @@ public final class FixTags extends PlannedCommand {
     protected void checkUsage() {
         namedCluster();
         if (retire && (volume == null || member != null)) {
-            throw wrongUsage("--retire takes the tags off one --volume, and no --member gets any");
+            throw wrongUsage("--retire requires --volume and cannot be used with --member");
         }
         if (retire) {
             return;
         }
         if ((volume == null) != (member == null) || volume != null && scope().etcds().size() != 1) {
-            throw wrongUsage("a volume is named by hand with --volume, --member and one --etcd together");
+            throw wrongUsage("--volume and --member must be used together, with exactly one --etcd");
         }
     }
 
@@ -144,8 +143,8 @@ public final class FixTags extends PlannedCommand {
 
     private RuntimeException refuseUnseen(Facts facts, String cluster) {
         Names volumes = new Names(new Clusters(facts).volumes(cluster).stream().map(Volume::id).toList());
-        return refuse(List.of(Problem.error(ProblemCode.VOLUME_UNSEEN, volume, "the region shows no such volume",
-                "the etcd volumes of " + cluster + ": " + volumes.nearestInWords(volume))),
+        return refuse(List.of(Problem.error(ProblemCode.VOLUME_UNSEEN, volume, "the volume was not found in this region",
+                "etcd volumes of " + cluster + ": " + volumes.nearestInWords(volume))),
                 commands().of("verify-quorum-volumes", "--cluster", cluster));
     }
 
@@ -175,8 +174,8 @@ public final class FixTags extends PlannedCommand {
             String id = fix.volume().id();
             report().add(new Problem(ProblemCode.EVIDENCE.word(), Problem.Severity.NOTE, id, fix.evidence(), ""));
             facts.holderOf(fix.volume()).ifPresent(node -> report().add(new Problem(ProblemCode.IN_USE_UNTIL_RESTART.word(),
-                    Problem.Severity.NOTE, id, node.id() + " holds the volume; the node reads the new tags when its etcd-manager "
-                    + "starts next", "")));
+                    Problem.Severity.NOTE, id, "the volume is attached to " + node.id()
+                    + ", which reads the new tags when its etcd-manager next starts", "")));
         }
     }
 

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Rehearse an incident on this machine: lose quorum, verify, restore, prove what came back. No AWS at all.
+//DESCRIPTION Run a local recovery drill: lose quorum, restore, verify the data. Needs no AWS.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
@@ -48,24 +48,24 @@ import command.ReportingCommand;
 
 /** Hurts a practice cluster, types the commands an operator would type, and proves what they brought back. */
 @Command(name = "game-day",
-        description = "Rehearse an incident on this machine: lose quorum, verify, restore, prove what came back. No AWS at all.",
+        description = {
+            "Run a local recovery drill: lose quorum, restore, verify the data. Needs no AWS."},
         exitCodeList = {
-            "0:the proof holds, and every step came to what it must",
-            "1:a bug, or JBang could not build a script",
-            "2:wrong usage",
-            "20:not proved: data is lost, members differ, or a step came to something else",
-            "22:this machine cannot run the game day",
-            "130:interrupted; nothing is proved"},
-        footer = {"", "Examples:",
+            "0:the drill passed",
+            "1:internal error, or JBang could not build a script",
+            "2:usage error",
+            "20:the drill failed: data was lost, members differ, or a step had an unexpected result",
+            "22:this machine cannot run the drill",
+            "130:interrupted; the drill has no result"},
+        footer = {
             "  ./jbang game-day",
-            "  ./jbang game-day --scenario wrong-order --page game-day.html",
-            "", "REPORTS.md describes the report and every code in it."})
+            "  ./jbang game-day --scenario wrong-order --page game-day.html"})
 public final class GameDay extends ReportingCommand {
     @Option(names = "--scenario", paramLabel = "NAME", converter = ScenarioName.class, defaultValue = Scenarios.QUORUM_LOST,
-            description = "what goes wrong (default: ${DEFAULT-VALUE})")
+            description = "the failure to simulate (default: ${DEFAULT-VALUE})")
     private Scenario scenario;
 
-    @Option(names = "--list-scenarios", description = "list the scenarios and end")
+    @Option(names = "--list-scenarios", description = "list the scenarios and exit")
     private boolean listScenarios;
 
     @Mixin
@@ -89,7 +89,8 @@ public final class GameDay extends ReportingCommand {
         report().where("", Worlds.REGION, Worlds.CLUSTER);
         day = new Day(scenario, nodes.etcdManager(), nodes.etcdVersion(), this::say, stop()::isAsked);
         Path launcher = Day.launcher(console().env()).orElseThrow(() -> new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_CLONE,
-                "finding the commands to rehearse with: no ./jbang in this folder or above it", "cd CLONE && ./jbang game-day"));
+                "game-day needs a clone of etcd-ops, but ./jbang was not found in this directory or its parents",
+                "cd CLONE && ./jbang game-day"));
         day.lacks().ifPresent(what -> {
             throw new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_ETCD, what, launcher().command("game-day"));
         });
@@ -99,7 +100,7 @@ public final class GameDay extends ReportingCommand {
             return Outcome.INTERRUPTED;
         } catch (IOException cannot) {
             throw new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_REHEARSAL,
-                    "rehearsing " + scenario.name() + ": " + cannot.getMessage(),
+                    "cannot run scenario " + scenario.name() + ": " + cannot.getMessage(),
                     launcher().command("game-day") + (nodes.tier().isEmpty() ? " --tier directory" : ""));
         }
         count();
@@ -140,8 +141,8 @@ public final class GameDay extends ReportingCommand {
     static final class ScenarioName implements ITypeConverter<Scenario> {
         @Override
         public Scenario convert(String value) {
-            return Scenarios.named(value).orElseThrow(() -> new TypeConversionException("no scenario is named " + value
-                    + ": --list-scenarios"));
+            return Scenarios.named(value).orElseThrow(() -> new TypeConversionException("unknown scenario " + value
+                    + "; see --list-scenarios"));
         }
     }
 

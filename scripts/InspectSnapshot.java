@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Prove from the blocks of snapshots that they bring an etcd quorum back, and make a backup of what is left.
+//DESCRIPTION Check that the data in snapshots can restore etcd quorum, or export a backup.
 //JAVA 17+
 //RUNTIME_OPTIONS -Xmx512m
 //SOURCES ../lib/aws/package-info.java
@@ -74,53 +74,54 @@ import sets.SnapshotSets;
 
 /** Reads what a member of etcd would start with from each snapshot, and judges what the members can do together. */
 @Command(name = "inspect-snapshot",
-        description = "Prove from the blocks of snapshots that they bring an etcd quorum back, and make a backup of what is "
-                + "left.",
+        description = {
+            "Check that the data in snapshots can restore etcd quorum, or export a backup.",
+            "etcd values are never shown. Key names are shown only with --names or --not-in."},
         exitCodeList = {
-            "0:every member can start, in any order; with --start, real etcds serve the data of every snapshot; with --export, a "
-                    + "backup is written or planned",
-            "1:a bug, or JBang could not build the script",
-            "2:wrong usage",
-            "20:the snapshots bring no quorum back, or the one that was named holds no member that can start",
-            "21:a quorum can start, but not in any order, or not with every member; with --export, the backup lacks entries",
-            "22:the snapshots could not be read: AWS unreachable, denied, throttled, or a form that is not known",
+            "0:all members can start, in any order; with --start, etcd served the data of every snapshot; with --export, a backup was "
+                    + "written or planned",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
+            "20:the snapshots cannot restore quorum, or the single snapshot given has no member that can start",
+            "21:a quorum can start, but only in a specific order or without some members; with --export, the backup is missing entries",
+            "22:the snapshots could not be read: AWS unreachable, access denied, throttled, or unknown format",
             "130:interrupted"},
-        footer = {"", "Examples:",
+        footer = {
             "  ./jbang inspect-snapshot --cluster k8s.mycompany.tld --set night-1",
-            "  ./jbang inspect-snapshot --cluster k8s.mycompany.tld --set night-1 --etcd main --export backups",
-            "", "No value of etcd is ever shown, and no key but with --names. REPORTS.md describes the report and every code in it."})
+            "  ./jbang inspect-snapshot --cluster k8s.mycompany.tld --set night-1 --etcd main --export backups"})
 public final class InspectSnapshot extends ExportingCommand {
     private static final List<Outcome> FROM_BEST =
             List.of(Outcome.HEALTHY, Outcome.DEGRADED, Outcome.AT_RISK, Outcome.UNKNOWN, Outcome.LOST);
 
     @Parameters(paramLabel = "SNAP", arity = "0..*", converter = TextForm.SnapshotId.class,
-            description = "snapshots of the members of an etcd cluster")
+            description = "snapshot IDs of the members of an etcd cluster")
     private List<String> snapshots = new ArrayList<>();
 
     @Option(names = "--set", paramLabel = "ID", converter = TextForm.SetName.class,
-            description = "the snapshots of one run of snapshot-all")
+            description = "inspect this snapshot set, as created by snapshot-all")
     private String set;
 
     @Option(names = "--file", paramLabel = "IMAGE", arity = "1..*",
-            description = "images of volumes in files, or block devices; AWS is not asked")
+            description = "inspect volume image files or block devices, without calling AWS")
     private List<Path> files = new ArrayList<>();
 
-    @Option(names = "--deep", description = "read the whole log and every page of the database, not only what a look needs; "
-            + "always so with --file")
+    @Option(names = "--deep",
+            description = "read the entire WAL and every database page, not only what a quick check needs; implied by --file")
     private boolean deep;
 
     @Option(names = "--budget", paramLabel = "BLOCKS", converter = TextForm.Amount.class, defaultValue = "999999999",
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
-            description = "fetch at most this many blocks of 512 KiB from each snapshot (default: what is needed)")
+            description = "fetch at most this many blocks of 512 KiB from each snapshot (default: no limit)")
     private int budget;
 
-    @Option(names = "--names", description = "say which objects of Kubernetes each copy lacks beside the newest, by kind, namespace "
-            + "and name; reads every key, and no value")
+    @Option(names = "--names",
+            description = "list the Kubernetes objects (kind, namespace, name) that each copy is missing compared with the newest; reads "
+                    + "all keys but no values")
     private boolean hasNames;
 
     @Option(names = "--not-in", paramLabel = "SET", converter = TextForm.SetName.class,
-            description = "say which objects of Kubernetes this data has and another set has not, by kind, namespace and name: after "
-                    + "a restore, what was lost")
+            description = "list the Kubernetes objects (kind, namespace, name) that are in this data but not in snapshot set SET; shows "
+                    + "what a restore lost")
     private String notIn;
 
     @Mixin
@@ -152,26 +153,26 @@ public final class InspectSnapshot extends ExportingCommand {
     @Override
     protected void checkUsage() {
         if (Stream.of(!snapshots.isEmpty(), set != null, !files.isEmpty()).filter(given -> given).count() != 1) {
-            throw wrongUsage("name snapshots, or a set with --set, or images with --file");
+            throw wrongUsage("specify exactly one of: snapshot IDs, --set or --file");
         }
         if (set != null || notIn != null) {
             namedCluster();
         }
         if (notIn != null && !files.isEmpty()) {
-            throw wrongUsage("--not-in compares snapshots, and --file reads images");
+            throw wrongUsage("--not-in compares snapshots and cannot be used with --file");
         }
         checkExport(hasNames || notIn != null || start.isAsked());
         if ((isExporting() || start.isAsked()) && invocation().given().containsKey("--budget")) {
-            throw wrongUsage("--budget bounds a look, and --export and --start read whole files");
+            throw wrongUsage("--budget cannot be used with --export or --start, which read entire files");
         }
         if (isExporting() && start.isAsked()) {
-            throw wrongUsage("--start proves a set, and --export writes a backup: one after the other");
+            throw wrongUsage("--start and --export cannot be used together; run them separately");
         }
         if (!files.isEmpty() && !scope().etcds().isEmpty()) {
-            throw wrongUsage("--etcd chooses among the snapshots of a set; --file reads every image that is named");
+            throw wrongUsage("--etcd cannot be used with --file, which reads every image given");
         }
         files.stream().filter(file -> !Files.isReadable(file) || Files.isDirectory(file)).findFirst().ifPresent(file -> {
-            throw wrongUsage("--file " + file + ": no such file can be read");
+            throw wrongUsage("--file " + file + ": not a readable file");
         });
     }
 
@@ -240,7 +241,7 @@ public final class InspectSnapshot extends ExportingCommand {
         try {
             copying.run();
         } catch (IOException cannot) {
-            throw new Foreseen(Outcome.UNKNOWN, ProblemCode.EXPORT_FAILED, "copying data to this machine: " + cannot.getMessage(),
+            throw new Foreseen(Outcome.UNKNOWN, ProblemCode.EXPORT_FAILED, "cannot copy data locally: " + cannot.getMessage(),
                     "df -h " + CommandWords.quoted(here().folder().toString()));
         }
     }
@@ -289,7 +290,7 @@ public final class InspectSnapshot extends ExportingCommand {
     }
 
     private static Foreseen unreadable(Path file, String why, String tryCommand) {
-        return new Foreseen(Outcome.UNKNOWN, ProblemCode.VOLUME_UNREADABLE, "reading " + file + ": " + why, tryCommand);
+        return new Foreseen(Outcome.UNKNOWN, ProblemCode.VOLUME_UNREADABLE, "cannot read " + file + ": " + why, tryCommand);
     }
 
     private void openPacked(Path file, String byHand, Consumer<Image> reading) {
@@ -298,7 +299,7 @@ public final class InspectSnapshot extends ExportingCommand {
             ImageForm.unpack(file, image);
             open(image, file, reading);
         } catch (IOException cannot) {
-            throw unreadable(file, "it is compressed, and cannot be unpacked: " + cannot.getMessage(), byHand);
+            throw unreadable(file, "it is compressed, and decompression failed: " + cannot.getMessage(), byHand);
         }
     }
 
@@ -307,7 +308,7 @@ public final class InspectSnapshot extends ExportingCommand {
         try (ImageFile source = new ImageFile(file)) {
             long missing = ImageForm.missing(file);
             if (missing > 0 && MemberReader.find(new Image(source), true).member().health() != Health.OK) {
-                throw unreadable(named, "it is cut short: " + missing + " bytes of its file system are missing. Copy it again",
+                throw unreadable(named, "it is truncated: its file system is missing " + Plural.of(missing, "byte") + ". Copy it again",
                         "ls -lL " + CommandWords.quoted(named.toString()));
             }
             reading.accept(new Image(source));
@@ -354,7 +355,7 @@ public final class InspectSnapshot extends ExportingCommand {
     }
 
     private void missing(String what) {
-        throw refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, what, "the region shows no such snapshot or set")),
+        throw refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, what, "no such snapshot or snapshot set in this region")),
                 "aws ec2 describe-snapshots --owner-ids self" + commands().awsOptions());
     }
 
@@ -427,9 +428,9 @@ public final class InspectSnapshot extends ExportingCommand {
                 i.data().health() == Health.OK ? Tone.GOOD : i.data().canStart() ? Tone.DOUBTFUL : Tone.BAD,
                 i.data().snapshot(), i.data().commit(), i.data().lastIndex())).toList();
         String first = String.join(", ", etcd.order().first());
-        return new Logs("Logs of " + etcd.etcd(), bars, etcd.order().shared(), (first.isEmpty() || etcd.order().atRisk() == 0 ? ""
-                : "Start " + first + " first. Another order could lose up to " + etcd.order().atRisk() + " entries. ")
-                + "Why: " + etcd.order().because() + ".");
+        return new Logs("WAL of " + etcd.etcd(), bars, etcd.order().shared(), (first.isEmpty() || etcd.order().atRisk() == 0 ? ""
+                : "Start " + first + " first. Another order could lose up to " + Plural.of(etcd.order().atRisk(), "entry") + ". ")
+                + "Reason: " + etcd.order().because() + ".");
     }
 
     public static void main(String[] args) {

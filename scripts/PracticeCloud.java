@@ -1,12 +1,17 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION An EC2 endpoint on loopback to try everything against; runs until stopped, or for one command.
+//DESCRIPTION Run a local AWS simulator, for one command or until stopped.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
+//SOURCES ../lib/command/package-info.java
+//SOURCES ../lib/ec2/package-info.java
 //SOURCES ../lib/etcd/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
 //SOURCES ../tests/rehearsal/disk/package-info.java
 //SOURCES ../tests/rehearsal/iam/package-info.java
 //SOURCES ../tests/rehearsal/node/package-info.java
@@ -24,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
+import command.HelpLayout;
 import disk.NoDisks;
 import iam.Policy;
 import node.NodeOptions;
@@ -52,57 +58,63 @@ import report.Report;
         customSynopsis = {"practice-cloud [OPTION...] [-- COMMAND ARG...]", "       practice-cloud --list-worlds",
             "       practice-cloud ssh NODE [COMMAND...]"},
         mixinStandardHelpOptions = true, version = "etcd-ops " + Report.TOOL_VERSION,
-        sortOptions = false, description = {"An EC2 endpoint on loopback to try everything against.",
-            "Without COMMAND it prints the lines that point a shell at it, and runs until stopped (Ctrl-C).",
-            "With COMMAND it runs that against itself and ends with its exit code.",
-            "'ssh' runs a command or a shell on a node of a running practice cloud whose nodes run etcd-manager. NODE is an "
-            + "instance id, a private address or a private DNS name."},
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:the list is printed, or COMMAND ended with 0", "2:wrong usage, no such world",
-            "22:the port is taken, etcd is missing, COMMAND cannot be started", "130:stopped by Ctrl-C",
-            "otherwise:the exit code of COMMAND"},
-        footer = {"", "Examples:",
+        sortOptions = false,
+        description = {
+            "Run a local AWS simulator, for one command or until stopped.",
+            "It listens on the loopback interface. Without COMMAND, it prints the variables that point a shell at it, and runs until "
+                    + "Ctrl-C. With COMMAND, it runs the command against the simulator and returns its exit code.",
+            "",
+            "'ssh' runs a command or a shell on a node of a running simulator whose nodes run etcd-manager. NODE is an instance ID, "
+                    + "private IP address or private DNS name."},
+        exitCodeList = {
+            "0:the list was printed, or COMMAND exited 0",
+            "2:usage error or unknown scenario",
+            "22:the port is in use, etcd is missing, or COMMAND could not be started",
+            "130:stopped by Ctrl-C",
+            "other:the exit code of COMMAND"},
+        footer = {
             "  ./jbang practice-cloud -- ./jbang verify-quorum-volumes",
             "  ./jbang practice-cloud --etcd -- bash"})
 public final class PracticeCloud implements Callable<Integer> {
 
     @Option(names = "--world", paramLabel = "NAME", defaultValue = "three-masters",
-            description = "what the account holds at the start (default: ${DEFAULT-VALUE})")
+            description = "the scenario that the account starts in (default: ${DEFAULT-VALUE})")
     private String worldName;
 
-    @Option(names = "--list-worlds", description = "list the worlds and end")
+    @Option(names = "--list-worlds", description = "list the scenarios and exit")
     private boolean listWorlds;
 
-    @Option(names = "--etcd", description = "real etcd on the nodes, real bytes on the volumes; etcdctl finds etcd main")
+    @Option(names = "--etcd",
+            description = "run real etcd on the nodes, with real data on the volumes; etcdctl connects to the main etcd cluster")
     private boolean etcd;
 
     @Mixin
     private NodeOptions nodes;
 
-    @Option(names = "--port", paramLabel = "N", defaultValue = "0", description = "the port (default: a free one)")
+    @Option(names = "--port", paramLabel = "N", defaultValue = "0", description = "the port to listen on (default: any free port)")
     private int port;
 
     @Option(names = "--snapshot-seconds", paramLabel = "S", defaultValue = "8",
-            description = "how long a snapshot is pending (default: ${DEFAULT-VALUE})")
+            description = "how many seconds a snapshot stays pending (default: ${DEFAULT-VALUE})")
     private int snapshotSeconds;
 
-    @Option(names = "--faults", paramLabel = "FILE", description = "a file with a fault on each line, e.g. nth=2 CreateTags "
+    @Option(names = "--faults", paramLabel = "FILE", description = "inject the faults in this file, one per line, such as nth=2 CreateTags "
             + "REPLY_LOST, or chance=5%% seed=7 * THROTTLED")
     private Optional<Path> faults = Optional.empty();
 
     @Option(names = "--journal", paramLabel = "FILE",
-            description = "write every request and reply to this file, as a JSON object on each line")
+            description = "log every request and response to this file, one JSON object per line")
     private Optional<Path> journal = Optional.empty();
 
-    @Option(names = "--policy", paramLabel = "FILE", description = "allow only what this IAM policy allows, such as one that "
-            + "--iam-policy printed")
+    @Option(names = "--policy", paramLabel = "FILE",
+            description = "allow only what this IAM policy allows, such as the output of --iam-policy")
     private Optional<Path> policy = Optional.empty();
 
-    @Option(names = "--refuse", paramLabel = "RULE", description = "refuse what a company account refuses; repeatable: "
+    @Option(names = "--refuse", paramLabel = "RULE", description = "simulate a restriction of a corporate account; repeatable. Rules: "
             + Refusal.FORMS)
     private List<String> rules = new ArrayList<>();
 
-    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "a command with its arguments, after --")
+    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "the command to run and its arguments, after --")
     private List<String> command = List.of();
 
     @Spec
@@ -123,13 +135,13 @@ public final class PracticeCloud implements Callable<Integer> {
         if (args.length > 0 && args[0].equals("ssh")) {
             return cloud.ssh(List.of(args).subList(1, args.length));
         }
-        return console.run(new CommandLine(cloud).setStopAtPositional(true), args);
+        return console.run(HelpLayout.installIn(new CommandLine(cloud)).setStopAtPositional(true), args);
     }
 
     private int ssh(List<String> words) {
         try {
             List<String> line = new ArrayList<>(List.of(PracticeCluster.ssh(console.env()).orElseThrow(() -> new IOException(
-                    "finding the node: no practice cloud, or more than one, runs nodes with etcd-manager")).toString()));
+                    "cannot find the node: exactly one local AWS simulator must be running nodes with etcd-manager")).toString()));
             line.addAll(words);
             return new ProcessBuilder(line).inheritIO().start().waitFor();
         } catch (IOException cannot) {
@@ -146,7 +158,7 @@ public final class PracticeCloud implements Callable<Integer> {
             return 0;
         }
         if (port < 0 || port > 65_535 || snapshotSeconds < 0) {
-            throw new ParameterException(spec.commandLine(), "--port is 0 to 65535, --snapshot-seconds 0 or more");
+            throw new ParameterException(spec.commandLine(), "--port must be 0 to 65535, and --snapshot-seconds must be 0 or more");
         }
         World world;
         List<Fault> given;
@@ -171,7 +183,7 @@ public final class PracticeCloud implements Callable<Integer> {
             given.forEach(cluster.cloud()::fault);
             refusals.forEach(cluster.cloud()::refuse);
             cluster.cloud().policy(allowed);
-            console.err().println("Practice cloud at " + cluster.cloud().endpoint() + ", world " + world.name() + ": "
+            console.err().println("Local AWS simulator at " + cluster.cloud().endpoint() + ", scenario " + world.name() + ": "
                     + world.description());
             if (!etcd) {
                 explainLimits();

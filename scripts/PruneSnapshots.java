@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Delete sets of snapshots that a policy does not keep, each as a whole. Shows a plan; changes only with --yes.
+//DESCRIPTION Delete snapshot sets according to a retention policy. Shows a plan first.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
@@ -59,66 +59,67 @@ import cluster.Clusters;
 
 /** Reads every snapshot with a record of the cluster, and decides which sets are kept. */
 @Command(name = "prune-snapshots",
-        description = "Delete sets of snapshots that a policy does not keep, each as a whole. Shows a plan; changes only with "
-                + "--yes.",
+        description = {
+            "Delete snapshot sets according to a retention policy. Shows a plan first.",
+            "Each snapshot set is deleted as a whole. Nothing is changed without --yes.",
+            "Deletion is permanent, unless a Recycle Bin retention rule covers the snapshots."},
         exitCodeList = {
-            "0:the plan is shown, every set of the plan is deleted, or every set is kept",
-            "1:a bug, or JBang could not build the script",
-            "2:wrong usage, or no --keep option says what to keep",
-            "20:refused, since a set may be needed tonight, no set is fresh, --max-delete is too small, or the plan differs "
-                + "from --plan; nothing was changed",
-            "21:some snapshots are deleted and some are not; the same command deletes the rest",
-            "22:AWS could not be asked, or refused the first change; nothing was changed",
+            "0:the plan was shown, all planned snapshot sets were deleted, or there is nothing to delete",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error, or no --keep option was given",
+            "20:refused: the cluster is unhealthy, no snapshot set is recent enough, --max-delete is exceeded, or the plan differs from "
+                    + "--plan; nothing was changed",
+            "21:only some snapshots were deleted; re-run the command to delete the rest",
+            "22:AWS API error before any change was made",
             "130:interrupted; the report lists the changes that were made"},
-        footer = {"", "A deleted snapshot is gone, unless a rule of the Recycle Bin keeps it.", "", "Examples:",
+        footer = {
             "  ./jbang prune-snapshots --cluster k8s.mycompany.tld --keep-hourly 24 --keep-daily 7 --keep-weekly 5",
-            "  ./jbang prune-snapshots --cluster k8s.mycompany.tld --keep-within 7d --yes --plan 3f9a1c2b77aa",
-            "", "REPORTS.md describes the report and every code in it."})
+            "  ./jbang prune-snapshots --cluster k8s.mycompany.tld --keep-within 7d --yes --plan 3f9a1c2b77aa"})
 public final class PruneSnapshots extends PlannedCommand {
     @Mixin
     private BackupStores stores;
 
-    @Option(names = "--keep-last", paramLabel = "N", converter = TextForm.Amount.class, description = "keep the newest N sets")
+    @Option(names = "--keep-last", paramLabel = "N", converter = TextForm.Amount.class, description = "keep the latest N snapshot sets")
     private int last;
 
     @Option(names = "--keep-hourly", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "keep the newest set of each of the last N hours that have one")
+            description = "keep the latest snapshot set for each of the last N hours that have one")
     private int hourly;
 
     @Option(names = "--keep-daily", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "the same for days, which begin at 00:00 UTC")
+            description = "like --keep-hourly, for days (from 00:00 UTC)")
     private int daily;
 
     @Option(names = "--keep-weekly", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "the same for weeks, which begin on Monday")
+            description = "like --keep-hourly, for weeks (from Monday)")
     private int weekly;
 
     @Option(names = "--keep-monthly", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "the same for months")
+            description = "like --keep-hourly, for months")
     private int monthly;
 
     @Option(names = "--keep-within", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "0s",
-            description = "keep every set that is no older than this, counted from the newest set, e.g. 7d")
+            description = "keep all snapshot sets taken within this duration of the latest one, such as 7d")
     private Duration within;
 
     @Option(names = "--keep-set", paramLabel = "ID", converter = TextForm.SetName.class,
-            description = "keep this set; may be given several times")
+            description = "keep this snapshot set; repeatable")
     private Set<String> named = Set.of();
 
     @Option(names = "--max-delete", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "delete nothing when the plan has more sets than this (default: any number)")
+            description = "refuse if the plan deletes more than N snapshot sets (default: no limit)")
     private int most = Integer.MAX_VALUE;
 
     @Option(names = "--max-age", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "26h",
-            description = "delete nothing when the newest set that counts is older (default: ${DEFAULT-VALUE})")
+            description = "refuse if the latest restorable snapshot set is older than this (default: ${DEFAULT-VALUE})")
     private Duration maxAge;
 
-    @Option(names = "--deleted-cluster", description = "the cluster was deleted on purpose: delete all its sets, except those that "
-            + "a --keep option keeps")
+    @Option(names = "--deleted-cluster",
+            description = "delete all snapshot sets of an intentionally deleted cluster, except those kept by a --keep option")
     private boolean isDeletedCluster;
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
-            description = "begin with no set that would not be deleted within this time (default: no limit)")
+            description = "do not start deleting a snapshot set unless it can be finished within this time (default: no limit)")
     private Duration timeout;
 
     /** Whether the region holds copies of a cluster that runs elsewhere. */
@@ -128,10 +129,10 @@ public final class PruneSnapshots extends PlannedCommand {
     protected void checkUsage() {
         namedCluster();
         if (!scope().etcds().isEmpty()) {
-            throw wrongUsage("--etcd: a set is deleted as a whole, with the snapshots of all its etcd clusters");
+            throw wrongUsage("--etcd is not supported: a snapshot set is always deleted with all of its etcd clusters");
         }
         if (policy().isEmpty() && !isDeletedCluster) {
-            throw wrongUsage("no option says what to keep, such as --keep-daily 7");
+            throw wrongUsage("specify a retention policy, such as --keep-daily 7");
         }
     }
 
@@ -193,8 +194,9 @@ public final class PruneSnapshots extends PlannedCommand {
         String all = commands().of(List.of("prune-snapshots", "--cluster", cluster, "--deleted-cluster"),
                 SafetyOptions.of(invocation()));
         report().next(all);
-        return refuse(List.of(Problem.error(ProblemCode.CLUSTER_GONE, cluster, "sets are left of " + cluster
-                + ", and no volume is. They may be all that is left of its data", "if it was deleted on purpose: " + all)), all);
+        return refuse(List.of(Problem.error(ProblemCode.CLUSTER_GONE, cluster, cluster
+                + " has snapshot sets but no volumes. They may be the only copy of its data", "if it was deleted intentionally: " + all)),
+                all);
     }
 
     /** Every instance that holds a volume is looked at, since the cluster lives on while any node of it does. */
@@ -215,11 +217,12 @@ public final class PruneSnapshots extends PlannedCommand {
     private List<Problem> againstDeletion(Facts look, String cluster) {
         List<Problem> refusals = new ArrayList<>();
         Clusters.traces(look, cluster).stream().findFirst().ifPresent(trace -> refusals.add(Problem.error(
-                ProblemCode.QUORUM_IN_DOUBT, trace, "the cluster is not deleted: " + trace + " is of " + cluster,
-                "to delete what is left of it: kops delete cluster " + cluster)));
+                ProblemCode.QUORUM_IN_DOUBT, trace, "the cluster still exists: " + trace + " belongs to " + cluster,
+                "to delete its remaining resources: kops delete cluster " + cluster)));
         if (isYes() && !isPlanNamed()) {
-            refusals.add(Problem.error(ProblemCode.SET_NOT_NAMED, cluster, "all sets of a cluster are deleted only by a plan that "
-                    + "somebody has read", "look at the plan without --yes, then give its id: --plan ID"));
+            refusals.add(Problem.error(ProblemCode.SET_NOT_NAMED, cluster,
+                    "deleting all snapshot sets of a cluster requires a reviewed plan",
+                    "run without --yes to review the plan, then add --plan ID"));
         }
         return refusals;
     }
@@ -294,18 +297,18 @@ public final class PruneSnapshots extends PlannedCommand {
             }
             begun = now;
             if (timeout != null && now.plus(longest.multipliedBy(2)).isAfter(report().startedAt().plus(timeout))) {
-                throw AwsFailure.outOfTime("deleting the set " + set, "--timeout leaves no time for it, so it is left whole");
+                throw AwsFailure.outOfTime("deleting snapshot set " + set, "not enough time before --timeout, so it was left intact");
             }
         }
 
         private void mustStillBeDeleted() {
-            String doing = "looking again before deleting the set " + set;
+            String doing = "rechecking before deleting snapshot set " + set;
             if (!decided.refusals().isEmpty()) {
                 throw AwsFailure.changedMeanwhile(doing, decided.refusals().get(0).summary());
             }
             Set<String> ids = decided.deleted().getOrDefault(set, List.of()).stream().map(Snapshot::id).collect(Collectors.toSet());
             if (!ids.equals(planned(set))) {
-                List<String> reasons = decided.kept().getOrDefault(set, List.of("it has other snapshots by now"));
+                List<String> reasons = decided.kept().getOrDefault(set, List.of("its snapshots have changed"));
                 throw AwsFailure.changedMeanwhile(doing, String.join("; ", reasons));
             }
         }
@@ -313,7 +316,7 @@ public final class PruneSnapshots extends PlannedCommand {
 
     private void explain(Retention retention) {
         retention.kept().forEach((set, reasons) -> report().add(new Problem(ProblemCode.SET_KEPT.word(), Problem.Severity.NOTE, set,
-                "the set " + set + " is kept: " + String.join("; ", reasons), "")));
+                "snapshot set " + set + " is kept: " + String.join("; ", reasons), "")));
         if (!retention.deleted().isEmpty()) {
             report().add(new Problem(ProblemCode.GONE_FOR_GOOD.word(), Problem.Severity.NOTE, "",
                     ProblemCode.GONE_FOR_GOOD.sentence(), ProblemCode.GONE_FOR_GOOD.remedy()));

@@ -67,25 +67,22 @@ import java.util.Optional;
         name = "recover",
         description = {
             "Recover etcd, from lost quorum to running API servers. Shows a plan first.",
-            "It changes nothing without --yes or a confirmation on a terminal.",
+            "Nothing is changed without --yes or a confirmation on a terminal.",
             "On a healthy cluster, it checks whether a recovery from this machine would work."
         },
         exitCodeList = {
-            "0:the plan is shown, the cluster is recovered, or it is healthy and all checks passed",
-            "1:a bug, or JBang could not build the script",
-            "2:wrong usage",
+            "0:the plan was shown, the cluster was recovered, or it is healthy and all checks "
+                    + "passed",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
             "20:a check failed, a decision is needed, or etcd has no leader; nothing was changed",
-            "21:the recovery stopped partway, or a member does not answer",
-            "22:an AWS call failed",
-            "130:interrupted; the same command continues"
+            "21:the recovery stopped partway, or a member does not respond",
+            "22:AWS API error",
+            "130:interrupted; re-run the command to continue"
         },
         footer = {
-            "",
-            "Examples:",
             "  ./jbang recover --cluster k8s.mycompany.tld",
-            "  ./jbang recover --cluster k8s.mycompany.tld --yes --plan 3f9a1c2b77aa",
-            "",
-            "REPORTS.md describes the report and every code in it."
+            "  ./jbang recover --cluster k8s.mycompany.tld --yes --plan 3f9a1c2b77aa"
         })
 public final class Recover extends OpsCommand {
     @Mixin private ClusterOptions.WholeCluster clusterOptions;
@@ -138,7 +135,8 @@ public final class Recover extends OpsCommand {
             throw halted(halt);
         } catch (IOException | UncheckedIOException e) {
             String cause = "Cannot write to " + incident.folder() + ": " + e.getMessage();
-            throw halted(new Halt(ProblemCode.CHECK_FAILED, cause + ". Set EVIDENCE to a folder."));
+            throw halted(
+                    new Halt(ProblemCode.CHECK_FAILED, cause + ". Set EVIDENCE to a directory."));
         } finally {
             describe(report());
         }
@@ -185,7 +183,7 @@ public final class Recover extends OpsCommand {
         runner.check();
         boolean isCurrent = plan.named().filter(now.planId()::equals).isPresent();
         if (plan.isNamed() && !isCurrent && !incident.hasConfirmed(plan.named().get())) {
-            throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Read it again.");
+            throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
         }
         if (!plan.isYes() && !isConfirmedOnTerminal()) {
             report().next(confirmation());
@@ -210,7 +208,7 @@ public final class Recover extends OpsCommand {
     private Outcome apply(boolean isNewConfirmation) throws Halt, IOException {
         try (Incident open = incident) {
             if (!open.open()) {
-                throw new Halt(ProblemCode.CHECK_FAILED, "Another recover is still running.");
+                throw new Halt(ProblemCode.CHECK_FAILED, "Another recovery is in progress.");
             }
             if (isNewConfirmation) {
                 open.confirm(runner.now(), console().time().instant());
@@ -231,8 +229,10 @@ public final class Recover extends OpsCommand {
                 incident.recoveryPoints(runner.now()).stream().anyMatch(p -> p.revisionGoesBack());
         String page = Launcher.pathOf("runbooks/after-a-restore.md", console().env());
         return wentBack
-                ? "# Read " + page + ", Steps: restart the API servers, controllers and kubelets"
-                : "# Read " + page + ", Afterwards";
+                ? "# Read "
+                        + page
+                        + ", Procedure: restart the API servers, controllers and kubelets"
+                : "# Read " + page + ", Follow-up";
     }
 
     private boolean isConfirmedOnTerminal() {

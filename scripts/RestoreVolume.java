@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Make etcd volumes from a set of snapshots, retire the old, tag the new. Shows a plan; changes only with --yes.
+//DESCRIPTION Restore etcd volumes from a snapshot set. Shows a plan first.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
@@ -63,65 +63,67 @@ import store.BackupStores;
 
 /** Makes inert volumes first, then retires the old ones, then gives the new ones their live tags. Deletes nothing. */
 @Command(name = "restore-volume",
-        description = "Make etcd volumes from a set of snapshots, retire the old, tag the new. Shows a plan; changes only with "
-                + "--yes.",
+        description = {
+            "Restore etcd volumes from a snapshot set. Shows a plan first.",
+            "It creates new volumes, retires the old ones, then tags the new ones.",
+            "Nothing is changed without --yes."},
         exitCodeList = {
-            "0:the plan is shown, every change is made, or nothing is left to do",
-            "1:a bug, or JBang could not build the script",
-            "2:wrong usage",
-            "20:a guard refused, the plan differs from --plan, or no set can be restored; nothing was changed",
-            "21:some changes are made and some are not; the same command makes the rest",
-            "22:AWS could not be asked, or refused the first change; nothing was changed",
+            "0:the plan was shown, all changes were made, or there is nothing to do",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
+            "20:refused: a safety check failed, the plan differs from --plan, or no snapshot set is restorable; nothing was changed",
+            "21:only some changes were made; re-run the command to make the rest",
+            "22:AWS API error before any change was made",
             "130:interrupted; the report lists the changes that were made"},
-        footer = {"", "Examples:",
+        footer = {
             "  ./jbang restore-volume --cluster k8s.mycompany.tld",
-            "  ./jbang restore-volume --cluster k8s.mycompany.tld --set night-1 --yes",
-            "", "REPORTS.md describes the report and every code in it."})
+            "  ./jbang restore-volume --cluster k8s.mycompany.tld --set night-1 --yes"})
 public final class RestoreVolume extends PlannedCommand {
     @Option(names = "--set", paramLabel = "ID", converter = TextForm.SetName.class,
-            description = "the set of snapshots (default: the newest restorable set is proposed, and nothing is changed)")
+            description = "the snapshot set to restore (default: propose the latest restorable one and change nothing)")
     private String set;
 
     @Option(names = "--snapshot", paramLabel = "SNAP", converter = TextForm.SnapshotId.class,
-            description = "one snapshot, whoever took it, for --member of the one --etcd; for an etcd cluster of one member, or to "
-                    + "bring a survivor to the zone of its node")
+            description = "restore --member of one --etcd from this snapshot, taken by any tool; use it for a single-member etcd cluster, "
+                    + "or to move a surviving member to its node's zone")
     private String snapshot;
 
-    @Option(names = "--empty", description = "an empty volume for --member, which a living quorum fills (default: in each etcd cluster that "
-            + "lacks the member)")
+    @Option(names = "--empty",
+            description = "create an empty volume for --member, which resyncs from a healthy quorum (default: in every etcd cluster that "
+                    + "is missing the member)")
     private boolean empty;
 
     @Option(names = "--member", paramLabel = "NAME", converter = TextForm.MemberName.class,
-            description = "the member that --snapshot or --empty is for")
+            description = "the member to restore with --snapshot or --empty")
     private String member;
 
     @Option(names = "--stage", paramLabel = "quorum|rest|all", defaultValue = "quorum", converter = TextForm.StageWord.class,
-            description = "quorum: the members of the newest snapshots; rest: the others, once the quorum has a leader; all: "
-                    + "every member at once (default: ${DEFAULT-VALUE})")
+            description = "the members to restore. quorum: those with the newest snapshots; rest: the others, once the quorum has a "
+                    + "leader; all: every member at once (default: ${DEFAULT-VALUE})")
     private Stage stage;
 
     @Option(names = "--init-rate", paramLabel = "MIBPS", converter = Rate.class,
-            description = "load the data beforehand at 100 to 300 MiB/s, which AWS bills (default: load what is read)")
+            description = "initialize the volumes at this rate, 100 to 300 MiB/s; costs extra (default: load blocks on first read)")
     private int rate;
 
     @Option(names = "--zone", paramLabel = "ZONE", converter = Zone.class,
-            description = "where the node of --member is, if nothing tells or more than one zone is possible")
+            description = "the availability zone of the node of --member, if it is unknown or ambiguous")
     private Optional<String> zone = Optional.empty();
 
     @Option(names = "--volume-type", paramLabel = "TYPE", converter = TextForm.VolumeType.class,
-            description = "another volume type than the lost volumes had")
+            description = "the volume type (default: same as the lost volumes)")
     private Optional<String> volumeType = Optional.empty();
 
     @Option(names = "--iops", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "other I/O operations per second than the lost volumes had")
+            description = "the IOPS (default: same as the lost volumes)")
     private Optional<Integer> iops = Optional.empty();
 
     @Option(names = "--throughput", paramLabel = "MIBPS", converter = TextForm.Amount.class,
-            description = "another throughput than the lost volumes had")
+            description = "the throughput (default: same as the lost volumes)")
     private Optional<Integer> throughput = Optional.empty();
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "5m",
-            description = "give up on a volume that is not available by then (default: ${DEFAULT-VALUE})")
+            description = "how long to wait for a volume to become available (default: ${DEFAULT-VALUE})")
     private Duration timeout;
 
     @Mixin
@@ -134,26 +136,25 @@ public final class RestoreVolume extends PlannedCommand {
     private PageOptions page;
 
     @Option(names = "--rollback", paramLabel = "RESTORE", converter = TextForm.RestoreName.class,
-            description = "roll a restore back: its new volumes become inert, the old ones get back every tag")
+            description = "roll back this restore: remove the discovery tags from its new volumes, and restore all tags of the old ones")
     private String rollback;
 
     // The names of these three are ugly on purpose.
 
     @Option(
             names = "--accept-skew",
-            description = "allow --stage all, where an election may lose the newest writes")
+            description = "allow --stage all even if a leader election could lose the latest writes")
     private boolean acceptsSkew;
 
     @Option(
             names = "--into-live-quorum",
-            description = "allow data from a snapshot beside members that run")
+            description = "allow restoring snapshot data alongside running members")
     private boolean entersLiveQuorum;
 
     @Option(
             names = "--discard-survivors",
             description =
-                    "go back in time: the volumes that are left are retired too, and their "
-                            + "newest writes are given up")
+                    "go back to an earlier point in time: also retire the surviving volumes, losing their later writes")
     private boolean discardsSurvivors;
 
     private String cluster;
@@ -162,19 +163,19 @@ public final class RestoreVolume extends PlannedCommand {
     protected void checkUsage() {
         cluster = namedCluster();
         if (Stream.of(set != null, snapshot != null, empty, rollback != null).filter(given -> given).count() > 1) {
-            throw wrongUsage("--set, --snapshot, --empty and --rollback exclude one another");
+            throw wrongUsage("--set, --snapshot, --empty and --rollback are mutually exclusive");
         }
         if (isOfOneMember() != (member != null) || snapshot != null && scope().etcds().size() != 1) {
-            throw wrongUsage("one member is named with --member, together with --empty, or with --snapshot and one --etcd");
+            throw wrongUsage("--member must be used together with --empty, or with --snapshot and exactly one --etcd");
         }
         if (wish().zone().isPresent() && member == null) {
-            throw wrongUsage("--zone says where the node of the one --member is");
+            throw wrongUsage("--zone requires --member");
         }
         if (empty && rate > 0) { // EC2 API reference, CreateVolume, VolumeInitializationRate
-            throw wrongUsage("--init-rate loads the data of a snapshot, and --empty has none");
+            throw wrongUsage("--init-rate cannot be used with --empty, which has no snapshot data to load");
         }
         wish().refusal().ifPresent(why -> {
-            throw wrongUsage("EC2 would refuse the volume: " + why);
+            throw wrongUsage("EC2 would reject the volume: " + why);
         });
     }
 
@@ -282,17 +283,17 @@ public final class RestoreVolume extends PlannedCommand {
             Optional<String> why = volume.spec().refusal(wish());
             if (why.isPresent() && wish().equals(Wish.NONE)) {
                 throw refused(Problem.error(ProblemCode.VOLUME_IMPOSSIBLE, source,
-                        "what is recorded of a volume makes none: " + why.get()));
+                        "EC2 does not accept the recorded volume settings: " + why.get()));
             }
             if (why.isPresent()) {
-                throw wrongUsage("EC2 would refuse a volume: " + why.get());
+                throw wrongUsage("EC2 would reject a volume: " + why.get());
             }
         }
     }
 
     private void warn(Restore restore) {
         overrides().forEach(o -> report().add(Problem.warning(ProblemCode.OVERRIDDEN, "",
-                o.option() + " switched a guard off; acknowledged writes may be lost")));
+                o.option() + " disabled a safety check; acknowledged writes may be lost")));
         restore.givenUp(report().startedAt()).forEach(report()::add);
         restore.maybeEmpty().forEach(report()::add);
     }
@@ -331,7 +332,7 @@ public final class RestoreVolume extends PlannedCommand {
 
     private Snapshot namedSnapshot() {
         return session().queries().snapshots(List.of(snapshot)).stream().findFirst().orElseThrow(() -> refused(Problem.error(
-                ProblemCode.NO_SNAPSHOT, snapshot, "the region shows no such snapshot", "check the account and the region")));
+                ProblemCode.NO_SNAPSHOT, snapshot, "the snapshot was not found in this region", "check the account and the region")));
     }
 
     private RuntimeException nothingToRestore(Problem refusal, Proposals proposals) {
@@ -390,7 +391,7 @@ public final class RestoreVolume extends PlannedCommand {
     /** Which zones there are is left to EC2. */
     static final class Zone extends TextForm {
         Zone() {
-            super("[a-z]{2,5}(-[a-z0-9]+)+[a-z0-9]", "is no zone like eu-central-1a");
+            super("[a-z]{2,5}(-[a-z0-9]+)+[a-z0-9]", "is not an availability zone such as eu-central-1a");
         }
     }
 
@@ -401,7 +402,7 @@ public final class RestoreVolume extends PlannedCommand {
             if (value.matches("[12]\\d\\d|300")) {
                 return Integer.valueOf(value);
             }
-            throw new TypeConversionException("'" + value + "' is no rate from 100 to 300 MiB/s");
+            throw new TypeConversionException("'" + value + "' is not a rate from 100 to 300 MiB/s");
         }
     }
 

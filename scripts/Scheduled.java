@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Pack and print what takes, judges and prunes sets on a schedule, in AWS Lambda or elsewhere. Restores nothing.
+//DESCRIPTION Generate a Lambda, systemd or CronJob deployment for scheduled snapshots.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //JAVAC_OPTIONS --release 17
@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import aws.AwsSettings;
+import command.HelpLayout;
 import command.TextForm;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -67,12 +68,17 @@ import store.BackupStores;
 
 /** Prints what an engine needs to run the commands on a schedule. In AWS Lambda, the same class runs them. */
 @Command(name = "scheduled", mixinStandardHelpOptions = true, version = "etcd-ops " + Report.TOOL_VERSION, sortOptions = false,
-        description = {"Pack and print what takes, judges and prunes sets on a schedule, in AWS Lambda or elsewhere. Restores "
-            + "nothing.", "runbooks/scheduled-backups.md goes from nothing to an alarm."},
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:the files are written, or the text is printed", "1:a bug, or JBang could not build the script",
-            "2:wrong usage", "22:a file cannot be written", "130:interrupted"},
-        footer = {"", "Examples:",
+        description = {
+            "Generate a Lambda, systemd or CronJob deployment for scheduled snapshots.",
+            "The jobs take, verify and prune snapshot sets. They never restore anything.",
+            "For setup and alerting, see runbooks/scheduled-backups.md."},
+        exitCodeList = {
+            "0:the files were written, or the output was printed",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
+            "22:a file could not be written",
+            "130:interrupted"},
+        footer = {
             "  ./jbang scheduled --zip etcd-ops.zip",
             "  ./jbang scheduled --template --cluster k8s.mycompany.tld > etcd-ops.json"})
 public final class Scheduled implements Callable<Integer> {
@@ -84,25 +90,27 @@ public final class Scheduled implements Callable<Integer> {
     /** Lambda would end these without a report. */
     private static final Set<String> LONG = Set.of("snapshot-all", "prune-snapshots");
 
-    @Option(names = "--zip", paramLabel = "FILE", description = "write the code for AWS Lambda: the same bytes each time")
+    @Option(names = "--zip", paramLabel = "FILE", description = "write the AWS Lambda deployment package (reproducible)")
     private Path zip;
 
     @Option(names = "--template", description = "print the CloudFormation template: schedules, functions, roles, alarms")
     private boolean template;
 
-    @Option(names = "--fleet", description = "print the CloudFormation template of an account that starts the functions of many "
-            + "accounts at once, with AWS Step Functions")
+    @Option(names = "--fleet",
+            description = "print the CloudFormation template for a central account that invokes the functions of many accounts in "
+                    + "parallel, using AWS Step Functions")
     private boolean fleet;
 
-    @Option(names = "--systemd", paramLabel = "FOLDER", description = "write services and timers of systemd into this folder")
+    @Option(names = "--systemd", paramLabel = "FOLDER", description = "write systemd services and timers to this directory")
     private Path systemd;
 
     @Option(names = "--cronjob", paramLabel = "IMAGE", description = "print CronJobs and their ServiceAccounts, for a "
-            + "Kubernetes cluster other than the one that is backed up. Build IMAGE with --dockerfile")
+            + "Kubernetes cluster other than the one being backed up. Build IMAGE with --dockerfile")
     private String image;
 
-    @Option(names = "--start", description = "with --cronjob: the image has an etcd too, and proves the newest set once a day with "
-            + "verify-snapshots --start")
+    @Option(names = "--start",
+            description = "with --cronjob: run a daily restore test of the latest snapshot set (verify-snapshots --start); the image must "
+                    + "include etcd")
     private boolean starts;
 
     @Option(names = "--dockerfile", description = "print the Dockerfile of the image for --cronjob")
@@ -144,10 +152,10 @@ public final class Scheduled implements Callable<Integer> {
     public Integer call() throws IOException {
         if (Stream.of(zip != null, template, fleet, systemd != null, image != null, dockerfile).filter(given -> given).count() != 1) {
             throw new ParameterException(spec.commandLine(),
-                    "name one of --zip, --template, --fleet, --systemd, --cronjob and --dockerfile");
+                    "specify exactly one of --zip, --template, --fleet, --systemd, --cronjob or --dockerfile");
         }
         if (starts && image == null) {
-            throw new ParameterException(spec.commandLine(), "--start is for --cronjob: a Lambda has no etcd");
+            throw new ParameterException(spec.commandLine(), "--start requires --cronjob, because the Lambda function has no etcd binary");
         }
         if (dockerfile) {
             console.out().print(Dockerfile.text());
@@ -164,8 +172,8 @@ public final class Scheduled implements Callable<Integer> {
         String named = Objects.requireNonNullElse(cluster, console.env().getOrDefault("KOPS_CLUSTER_NAME", ""));
         if (!TextForm.ClusterName.isPossible(named)) {
             throw new ParameterException(spec.commandLine(), named.isEmpty()
-                    ? "no cluster is named: neither --cluster nor KOPS_CLUSTER_NAME is set"
-                    : "no kops cluster can have this name");
+                    ? "no cluster specified: use --cluster or set KOPS_CLUSTER_NAME"
+                    : "the cluster name is not valid for kops");
         }
         if (systemd != null) {
             for (Map.Entry<String, String> unit : Job.Units.of(target(named), launcher()).entrySet()) {
@@ -188,7 +196,7 @@ public final class Scheduled implements Callable<Integer> {
         if (AwsSettings.isRegion(name)) {
             return name;
         }
-        console.err().println("Warning: no AWS region is set, so the jobs must find one where they run. Add --region REGION.");
+        console.err().println("Warning: no AWS region is set, so the jobs must get it from their environment. Add --region REGION.");
         return "";
     }
 
@@ -220,7 +228,7 @@ public final class Scheduled implements Callable<Integer> {
         String command = asked.path("command").asText();
         Supplier<ReportingCommand> entry = ALLOWED.get(command);
         if (entry == null) {
-            throw new IllegalArgumentException("'" + command + "' never runs on a schedule, only "
+            throw new IllegalArgumentException("'" + command + "' cannot run on a schedule. Allowed commands: "
                     + String.join(", ", ALLOWED.keySet()));
         }
         List<String> args = new ArrayList<>();
@@ -237,10 +245,10 @@ public final class Scheduled implements Callable<Integer> {
         for (Map<String, Object> metric : AgeMetric.lines(report, console.time().instant())) {
             console.out().println(json.writeValueAsString(metric));
         }
-        String outcome = report.path("outcome").asText("wrong usage");
+        String outcome = report.path("outcome").asText("usage error");
         // A cluster that is not healthy was still snapshotted as a whole. The other commands are there to tell of it.
         if (code != 0 && !(command.equals("snapshot-all") && outcome.equals("degraded"))) {
-            throw new IllegalStateException(command + " ended with " + code + ": " + outcome + problems(report));
+            throw new IllegalStateException(command + " exited " + code + ": " + outcome + problems(report));
         }
         reply.write(report.toString().getBytes(StandardCharsets.UTF_8));
     }
@@ -255,10 +263,10 @@ public final class Scheduled implements Callable<Integer> {
     public static int run(String[] typed, Console around) {
         Console console = around.with(TextForm.TypedVariables.meant(around.env()));
         CommandLine line = new CommandLine(new Scheduled(console)).setExecutionExceptionHandler((failure, of, given) -> {
-            console.error("writing the files: " + failure, "df -h .");
+            console.error("cannot write the files: " + failure, "df -h .");
             return Outcome.UNKNOWN.exitCode();
         });
-        return console.run(line, Typed.Words.meant(line.getCommandSpec(), typed));
+        return console.run(HelpLayout.installIn(line), Typed.Words.meant(line.getCommandSpec(), typed));
     }
 
     public static void main(String[] args) {

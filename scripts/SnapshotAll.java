@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Snapshot every etcd volume of one or all kops clusters as one labelled set. Only adds, never deletes.
+//DESCRIPTION Snapshot all etcd volumes of one or all kops clusters. Never deletes anything.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
@@ -57,19 +57,20 @@ import cluster.Clusters;
  * calls are made at once. A cluster that is already wrong is snapshotted as well, since that is when the set is needed.
  */
 @Command(name = "snapshot-all",
-        description = "Snapshot every etcd volume of one or all kops clusters as one labelled set. Only adds, never deletes.",
+        description = {
+            "Snapshot all etcd volumes of one or all kops clusters. Never deletes anything.",
+            "The snapshots are tagged as one snapshot set."},
         exitCodeList = {
-            "0:the set is restorable, or with --no-wait every snapshot is begun; or --dry-run has listed the volumes",
-            "1:a bug, or JBang could not build the script",
-            "2:wrong usage",
-            "20:refused, since the region shows no etcd volume to snapshot",
-            "21:a snapshot or tag is missing, the moments are further apart than --max-skew, or the cluster is not healthy",
-            "22:AWS could not be asked, or refused every snapshot",
-            "130:interrupted; the same command with --set continues the set"},
-        footer = {"", "Examples:",
+            "0:the snapshot set is restorable, all snapshots were started (--no-wait), or the volumes were listed (--dry-run)",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
+            "20:refused: no etcd volumes were found in the region",
+            "21:a snapshot or tag is missing, snapshot start times differ by more than --max-skew, or the cluster is unhealthy",
+            "22:AWS API error, or AWS rejected every snapshot",
+            "130:interrupted; re-run the command with --set to complete the snapshot set"},
+        footer = {
             "  ./jbang snapshot-all --cluster k8s.mycompany.tld --set before-maintenance",
-            "  ./jbang snapshot-all --dry-run",
-            "", "REPORTS.md describes the report and every code in it."})
+            "  ./jbang snapshot-all --dry-run"})
 public final class SnapshotAll extends OpsCommand {
     @Mixin
     private ClusterOptions.AnyCluster cluster;
@@ -77,26 +78,27 @@ public final class SnapshotAll extends OpsCommand {
     @Mixin
     private BackupStores stores;
 
-    @Option(names = "--dry-run", description = "list what would be snapshotted, and do nothing")
+    @Option(names = "--dry-run", description = "list the volumes without taking snapshots")
     private boolean dryRun;
 
-    @Option(names = "--no-wait", description = "do not wait until the snapshots are completed")
+    @Option(names = "--no-wait", description = "do not wait for the snapshots to complete")
     private boolean noWait;
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "1h",
-            description = "end with 21 when EC2 has not taken or completed every snapshot by then (default: ${DEFAULT-VALUE})")
+            description = "exit 21 if EC2 has not started or completed every snapshot within this time (default: ${DEFAULT-VALUE})")
     private Duration timeout;
 
     @Option(names = "--set", paramLabel = "ID", converter = TextForm.SetName.class,
-            description = "name the set, or add what the set lacks; also a time: 2026-11-21T02:00:00Z (default: the run's id)")
+            description = "the name of a new snapshot set, or of an existing one to complete; also accepts a time such as "
+                    + "2026-11-21T02:00:00Z (default: the run ID)")
     private String set;
 
     @Option(names = "--max-skew", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
-            description = "exit 21 when the members' moments are further apart, e.g. 2s (default: warn beyond 10s)")
+            description = "exit 21 if snapshot start times differ by more than this, such as 2s (default: warn above 10s)")
     private Duration maxSkew;
 
     @Option(names = "--lock", paramLabel = "DAYS", converter = TextForm.LockDays.class,
-            description = "lock the snapshots against deletion for so many days (governance mode)")
+            description = "lock the snapshots against deletion for this many days (governance mode)")
     private Integer lockDays;
 
     /** One cluster's part of the run. The snapshots are renewed as they complete. */

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Judge, per etcd cluster, whether its EBS volumes can form a quorum, and why not. Changes nothing.
+//DESCRIPTION Check whether the EBS volumes of each etcd cluster can form a quorum. Read-only.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
@@ -59,19 +59,19 @@ import cluster.SnapshotRecord;
 
 /** Reads EC2 (volumes, the instances that hold them, the snapshots they came from), judges, and changes nothing. */
 @Command(name = "verify-quorum-volumes",
-        description = "Judge, per etcd cluster, whether its EBS volumes can form a quorum, and why not. Changes nothing.",
+        description = {
+            "Check whether the EBS volumes of each etcd cluster can form a quorum. Read-only."},
         exitCodeList = {
-            "0:every member of every etcd cluster counts",
-            "1:a bug, or JBang could not build the script",
-            "2:wrong usage",
-            "20:an etcd cluster has lost its quorum, or nobody can know since two volumes claim one member",
-            "21:every etcd cluster has a quorum now, but not all members count, or too few would be found at the next restart",
-            "22:AWS could not be asked: unreachable, denied, throttled",
+            "0:every member of every etcd cluster has a usable volume",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
+            "20:an etcd cluster has lost quorum, or its status is unknown because two volumes are tagged for the same member",
+            "21:every etcd cluster has quorum, but a member has no usable volume, or too few volumes would be found after a restart",
+            "22:AWS API error: unreachable, access denied or throttled",
             "130:interrupted"},
-        footer = {"", "Examples:",
+        footer = {
             "  ./jbang verify-quorum-volumes --cluster k8s.mycompany.tld",
-            "  ./jbang verify-quorum-volumes | jq -r '.etcd_clusters[].verdict'",
-            "", "REPORTS.md describes the report and every code in it."})
+            "  ./jbang verify-quorum-volumes | jq -r '.etcd_clusters[].verdict'"})
 public final class VerifyQuorumVolumes extends OpsCommand {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(15);
 
@@ -88,7 +88,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
     private PageOptions page;
 
     @Option(names = "--wait", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "0s",
-            description = "look again until every etcd cluster is healthy, for this long at most")
+            description = "wait up to this long for every etcd cluster to become healthy")
     private Duration wait;
 
     @Override
@@ -146,7 +146,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
     private void awaitHealth() {
         long until = stop().nanos() + wait.toNanos();
         while (!stop().isAsked() && stop().nanos() < until && !isHealthy()) {
-            say("Not healthy yet. The next look is in " + BETWEEN_LOOKS.toSeconds() + " s");
+            say("Not healthy yet. Checking again in " + BETWEEN_LOOKS.toSeconds() + " s");
             stop().pause(BETWEEN_LOOKS);
         }
     }
@@ -195,8 +195,8 @@ public final class VerifyQuorumVolumes extends OpsCommand {
         }
         session().queries().loaded(restored).stream().min(Comparator.naturalOrder()).ifPresent(percent -> report().add(new Problem(
                 ProblemCode.LAZY_LOAD.word(), Problem.Severity.NOTE, etcd.etcd(), etcd.etcd() + " of " + etcd.cluster()
-                + (percent < 100 ? ": restored volumes are slow until EC2 has loaded their data. " + percent + " % are loaded"
-                : ": all data of the restored volumes is loaded"), "")));
+                + (percent < 100 ? ": restored volumes are slow until EC2 has loaded their data (" + percent + "% loaded)"
+                : ": the restored volumes are fully loaded"), "")));
     }
 
     private static boolean isRestored(Volume volume, Instant since) {

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Judge, per etcd cluster, whether a fresh set of snapshots could bring its quorum back. Changes nothing.
+//DESCRIPTION Check that each etcd cluster has a recent, restorable snapshot set. Read-only.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
@@ -74,34 +74,34 @@ import cluster.Clusters;
 
 /** Reads the volumes, which show today's members, and all snapshots that belong to sets. Tells when backups have stopped. */
 @Command(name = "verify-snapshots",
-        description = "Judge, per etcd cluster, whether a fresh set of snapshots could bring its quorum back. Changes nothing.",
+        description = {
+            "Check that each etcd cluster has a recent, restorable snapshot set. Read-only."},
         exitCodeList = {
-            "0:every etcd cluster has a set of today's members that is not older than --max-age",
-            "1:a bug, or JBang could not build the script",
-            "2:wrong usage",
-            "20:an etcd cluster has no such set",
-            "21:every etcd cluster has one, but the members' moments are further apart than --max-skew, or a member could not "
-                    + "start",
-            "22:AWS could not be asked, or the metrics could not be written",
+            "0:every etcd cluster has a restorable snapshot set of its current members that is no older than --max-age",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
+            "20:an etcd cluster has no such snapshot set",
+            "21:every etcd cluster has one, but snapshot start times differ by more than --max-skew, or a member could not start",
+            "22:AWS API error, or the metrics could not be written",
             "130:interrupted"},
-        footer = {"", "Examples:",
+        footer = {
             "  ./jbang verify-snapshots --max-age 3h --metrics /var/lib/node_exporter/etcd-ops.prom",
-            "  ./jbang verify-snapshots | jq -r '.freshness[] | select(.fresh | not) | .cluster'",
-            "", "REPORTS.md describes the report and every code in it."})
+            "  ./jbang verify-snapshots | jq -r '.freshness[] | select(.fresh | not) | .cluster'"})
 public final class VerifySnapshots extends OpsCommand {
     @Mixin
     private ClusterOptions.AnyCluster cluster;
 
     @Option(names = "--max-age", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "26h",
-            description = "exit 20 when the newest set that counts is older (default: ${DEFAULT-VALUE})")
+            description = "exit 20 if the latest restorable snapshot set is older than this (default: ${DEFAULT-VALUE})")
     private Duration maxAge;
 
     @Option(names = "--max-skew", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
-            description = "exit 21 when the members' moments are further apart, e.g. 2s (default: warn beyond 10s)")
+            description = "exit 21 if snapshot start times differ by more than this, such as 2s (default: warn above 10s)")
     private Duration maxSkew;
 
-    @Option(names = "--metrics", paramLabel = "FILE", description = "write OpenMetrics to this file as well, such as for "
-            + "node_exporter; the file stays as it is when AWS cannot be asked")
+    @Option(names = "--metrics", paramLabel = "FILE",
+            description = "also write OpenMetrics to this file, for example for node_exporter; the file is left unchanged after an AWS "
+                    + "API error")
     private Path metrics;
 
     @Mixin
@@ -131,7 +131,7 @@ public final class VerifySnapshots extends OpsCommand {
             throw wrongUsage(why);
         });
         if (metrics != null && !new OutputFile(metrics).isWritable()) {
-            throw wrongUsage("--metrics " + metrics + ": no file can be written there");
+            throw wrongUsage("--metrics " + metrics + ": not a writable file");
         }
     }
 
@@ -227,8 +227,8 @@ public final class VerifySnapshots extends OpsCommand {
         String line = left.isEmpty() ? commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster")
                 : commands().of(List.of("verify-snapshots", "--cluster", cluster), others, SafetyOptions.of(invocation()));
         String what = left.isEmpty() ? "the cluster" : String.join(", ", withoutVolumes.stream().map(Freshness::etcd).toList());
-        report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.WARNING, cluster, "sets of " + cluster
-                + " are left, and no volume of " + what + " is", "if " + what + " was given up on purpose: " + line));
+        report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.WARNING, cluster, "snapshot sets of " + cluster
+                + " exist, but no volumes remain for " + what, "if you removed " + what + " intentionally: " + line));
         report().next(line);
     }
 
@@ -240,11 +240,11 @@ public final class VerifySnapshots extends OpsCommand {
         }
         String who = String.join(" and ", missing);
         String hint = etcd.running(facts).size() < etcd.quorum()
-                ? "bring the quorum back first, and do not run kops update or kops reconcile before: "
+                ? "do not run kops update or kops reconcile until quorum is restored. Start with: "
                         + commands().of("verify-quorum-volumes", "--cluster", etcd.cluster())
-                : "if " + who + " was removed on purpose, take it out of the spec: kops update cluster then writes the list without it";
+                : "if you removed " + who + " intentionally, update the cluster spec; kops update cluster then rewrites the member list";
         report().add(new Problem(Reason.Code.NO_VOLUME.word(), Severity.WARNING, etcd.etcd(), etcd.etcd() + " of "
-                + etcd.cluster() + ": no new set is whole, since no volume is left of " + who, hint));
+                + etcd.cluster() + ": new snapshot sets are incomplete, because there is no volume for " + who, hint));
     }
 
     private boolean isStale(EtcdCluster etcd) {
@@ -307,7 +307,7 @@ public final class VerifySnapshots extends OpsCommand {
                 new OutputFile(metrics).write(text, this::say);
             }
         } catch (IOException e) {
-            throw new Foreseen(Outcome.UNKNOWN, e.getClass().getSimpleName(), "writing the metrics to " + metrics + ": "
+            throw new Foreseen(Outcome.UNKNOWN, e.getClass().getSimpleName(), "cannot write the metrics to " + metrics + ": "
                     + e.getMessage(), "df -h " + CommandWords.quoted(metrics.toAbsolutePath().getParent().toString()));
         }
     }

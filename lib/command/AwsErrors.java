@@ -96,7 +96,7 @@ public record AwsErrors(
                         && failure.signIn().isEmpty()
                         && failure.profiles().isEmpty();
         String gameDay = Launcher.of(invocation.env()).command("game-day");
-        return isNew ? "; to see the tool without AWS: " + gameDay : "";
+        return isNew ? "; to try etcd-ops without AWS: " + gameDay : "";
     }
 
     /** The mistyped profile may come from an option or from the environment. */
@@ -107,7 +107,7 @@ public record AwsErrors(
                 profiles.nearly(typed)
                         .map(meant -> withProfile(typed, meant))
                         .orElse("aws configure list-profiles");
-        String what = failure.getMessage() + "; there are " + profiles.nearestInWords(typed);
+        String what = failure.getMessage() + "; known profiles: " + profiles.nearestInWords(typed);
         return new Foreseen(Outcome.UNKNOWN, failure.code(), what, tryCommand);
     }
 

@@ -19,22 +19,22 @@ import cluster.Generation;
 /** The options that say where AWS is, as whom it is asked, and which readers must be satisfied. */
 public final class AwsOptions {
     @Option(names = "--region", paramLabel = "REGION", converter = TextForm.Region.class,
-            description = "the AWS region (default: as the AWS SDK finds it)")
+            description = "the AWS region (default: from the AWS environment variables or config files)")
     private String region;
 
     @Option(names = "--profile", paramLabel = "NAME", converter = TextForm.Name.class,
-            description = "a profile of the AWS config files")
+            description = "the AWS profile to use")
     private String profile;
 
     @Option(names = "--endpoint-url", paramLabel = "URL", converter = Endpoint.class,
-            description = "another EC2 endpoint, such as a practice cloud (also AWS_ENDPOINT_URL)")
+            description = "a custom EC2 endpoint, such as the local AWS simulator (default: AWS_ENDPOINT_URL)")
     private URI endpoint;
 
     @Option(names = "--kops-version", paramLabel = "X.Y", converter = KopsVersion.class,
-            description = "the kops whose tag readers must be satisfied (default: as the live volumes show)")
+            description = "the kops version that the volume tags must work with (default: detected from the current volumes)")
     private AskedVersion version;
 
-    @Option(names = "--debug", description = "print each AWS request on stderr: action, status, duration and request id")
+    @Option(names = "--debug", description = "log each AWS request to stderr: action, status, duration and request ID")
     private boolean isDebug;
 
     /** The region in use, if the AWS CLI would choose another one from the same settings. */
@@ -139,7 +139,7 @@ public final class AwsOptions {
         @Override
         public URI convert(String value) {
             return AwsSettings.endpoint(value).orElseThrow(() -> new TypeConversionException(
-                    AwsSettings.shown(value) + " is no URL like http://127.0.0.1:4566"));
+                    AwsSettings.shown(value) + " is not a URL such as http://127.0.0.1:4566"));
         }
     }
 

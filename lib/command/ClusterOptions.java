@@ -32,7 +32,7 @@ public abstract class ClusterOptions {
     /** For commands that take every cluster of the region when none is named. */
     public static final class AnyCluster extends ClusterOptions {
         @Option(names = "--cluster", paramLabel = "NAME", converter = TextForm.ClusterName.class,
-                description = "the kops cluster (default: KOPS_CLUSTER_NAME, else every cluster that the region shows)")
+                description = "the kops cluster (default: KOPS_CLUSTER_NAME, otherwise every cluster in the region)")
         private String cluster;
 
         @Option(names = "--etcd", paramLabel = "NAME", converter = TextForm.EtcdName.class,
@@ -53,7 +53,7 @@ public abstract class ClusterOptions {
     /** For a command that always works on all etcd clusters of one named cluster. */
     public static final class WholeCluster extends ClusterOptions {
         @Option(names = "--cluster", paramLabel = "NAME", converter = TextForm.ClusterName.class,
-                description = "the kops cluster (default: KOPS_CLUSTER_NAME)")
+                description = "the kops cluster (required unless KOPS_CLUSTER_NAME is set)")
         private String cluster;
 
         @Override
@@ -70,7 +70,7 @@ public abstract class ClusterOptions {
     /** For commands that change a cluster, which must therefore be named. */
     public static final class NamedCluster extends ClusterOptions {
         @Option(names = "--cluster", paramLabel = "NAME", converter = TextForm.ClusterName.class,
-                description = "the kops cluster (default: KOPS_CLUSTER_NAME); one of the two must name it")
+                description = "the kops cluster (required unless KOPS_CLUSTER_NAME is set)")
         private String cluster;
 
         @Option(names = "--etcd", paramLabel = "NAME", converter = TextForm.EtcdName.class,

@@ -79,7 +79,7 @@ public final class NameResolver {
         String remedy = ProblemCode.CLUSTER_UNSEEN.remedy();
         if (expectsVolumes && seen.isEmpty() && !REGIONS.contain(region)) {
             String what =
-                    "nothing is there, and no region is known as %s; there are %s"
+                    "no volumes found, and %s is not a known region; closest matches: %s"
                             .formatted(Characters.shown(region), REGIONS.nearestInWords(region));
             Problem problem = Problem.error(ProblemCode.CLUSTER_UNSEEN, region, what, remedy);
             throw refuse.apply(List.of(problem), inNearestRegion(commands, region));
@@ -87,7 +87,8 @@ public final class NameResolver {
         seenClusters = new Names(seen);
         if (expectsVolumes && (clusters.isEmpty() || !seen.containsAll(clusters))) {
             if (!seen.isEmpty()) {
-                remedy = "the region shows " + seenClusters.nearestInWords(report.cluster());
+                remedy =
+                        "clusters in this region: " + seenClusters.nearestInWords(report.cluster());
             }
             report.add(Problem.error(ProblemCode.CLUSTER_UNSEEN, "", noVolume(), remedy));
         }
@@ -126,7 +127,7 @@ public final class NameResolver {
             if (!etcds.contain(name)) {
                 List<String> of =
                         clusters.size() == 1 ? List.of("--cluster", clusters.get(0)) : List.of();
-                String what = "no etcd cluster of " + report.clustersInWords() + " is named ";
+                String what = "found no etcd cluster in " + report.clustersInWords() + " named ";
                 what += Characters.shown(name) + beside(etcds, name);
                 String remedy = ProblemCode.UNKNOWN_ETCD.remedy();
                 Problem problem = Problem.error(ProblemCode.UNKNOWN_ETCD, name, what, remedy);
@@ -170,8 +171,8 @@ public final class NameResolver {
         Names sets = new Names(names.distinct().toList());
         String name = meant(typed, sets.all());
         if (name != null && !sets.contain(name)) {
-            String what = cluster + " has no set " + name + beside(sets, name);
-            String otherTool = "restore-volume --snapshot takes a snapshot that another tool took";
+            String what = cluster + " has no snapshot set " + name + beside(sets, name);
+            String otherTool = "for a snapshot from another tool, use restore-volume --snapshot";
             String remedy = sets.all().isEmpty() ? otherTool : ProblemCode.NO_SNAPSHOT.remedy();
             Problem problem = Problem.error(ProblemCode.NO_SNAPSHOT, name, what, remedy);
             String verify = commands.of("verify-snapshots", "--cluster", cluster);
@@ -186,7 +187,7 @@ public final class NameResolver {
         String look = seenClusters.nearest(typed).stream().findFirst().orElse(typed);
         List<String> words = look.isEmpty() ? List.of() : List.of("--cluster", look);
         String others = seenClusters.all().isEmpty() ? "" : beside(seenClusters, typed);
-        String what = "looking for what to do: " + noVolume() + others;
+        String what = noVolume() + others;
         String verify = commands.of(List.of("verify-quorum-volumes"), words);
         Optional<String> same = seenClusters.nearly(typed).map(c -> commands.sameFor(typed, c));
         return new Foreseen(Outcome.REFUSED, Reason.Code.NO_VOLUME, what, same.orElse(verify));
@@ -195,14 +196,14 @@ public final class NameResolver {
     private String noVolume() {
         String cluster = report.cluster();
         String shown = cluster.isEmpty() ? "any kops cluster" : Characters.beside(cluster);
-        return "no etcd volume of " + shown + " in " + report.region();
+        return "no etcd volumes found for " + shown + " in " + report.region();
     }
 
     /** Ends a message about an unknown name with the likely alternatives. */
     private static String beside(Names known, String typed) {
         return known.nearly(typed)
                 .map(name -> ". Did you mean " + name + "?")
-                .orElse("; the region shows " + known.nearestInWords(typed));
+                .orElse("; found in this region: " + known.nearestInWords(typed));
     }
 
     /** The typed command with the likely name. It omits --yes, so it shows its plan first. */

@@ -28,8 +28,7 @@ public abstract class OpsCommand extends ReportingCommand {
 
     @Option(
             names = "--iam-policy",
-            description =
-                    "print the least IAM policy that allows this command line, and do nothing else")
+            description = "print a least-privilege IAM policy for the command and exit")
     private boolean iamPolicy;
 
     private AwsSession session;
@@ -60,8 +59,7 @@ public abstract class OpsCommand extends ReportingCommand {
             Map<String, Object> policy = Permissions.policy(task);
             if (List.of().equals(policy.get("Statement"))) {
                 throw wrongUsage(
-                        "--iam-policy: this command line asks AWS for nothing, and needs no"
-                                + " policy");
+                        "--iam-policy: this command makes no AWS calls and needs no policy");
             }
             out.println(json(policy));
         }
@@ -86,7 +84,7 @@ public abstract class OpsCommand extends ReportingCommand {
 
     /** Requires a cluster name, because a command must not guess which cluster to change. */
     protected final String namedCluster() {
-        String missing = "no cluster is named: neither --cluster nor KOPS_CLUSTER_NAME is set";
+        String missing = "no cluster specified: use --cluster or set KOPS_CLUSTER_NAME";
         return scope().cluster().orElseThrow(() -> wrongUsage(missing));
     }
 

@@ -156,11 +156,11 @@ public record OutputFile(Path file) {
             try {
                 writing.get(SILENT_S, TimeUnit.SECONDS);
             } catch (TimeoutException silent) {
-                say.accept("Waiting for a reader of " + target);
+                say.accept("Waiting for a process to read " + target);
                 writing.get(READER_S - SILENT_S, TimeUnit.SECONDS);
             }
         } catch (TimeoutException e) {
-            throw new IOException("nobody read it for " + READER_S + " s", e);
+            throw new IOException("no process read it within " + READER_S + " s", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
         } catch (InterruptedException e) {

@@ -124,7 +124,7 @@ public final class PlanExecution {
                 name(planned.get(n).target(), maker.settled(planned.get(n)));
                 if (!planned.get(n).resource().equals(first)) {
                     report.add(Problem.warning(ProblemCode.VOLUME_FAILED, first, first + " failed, and "
-                            + planned.get(n).resource() + " was made in its place"));
+                            + planned.get(n).resource() + " was created to replace it"));
                 }
             } catch (AwsFailure why) {
                 if (why.is(ProblemCode.VOLUME_FAILED)) {
@@ -140,7 +140,7 @@ public final class PlanExecution {
         String hint = "";
         if (why.isOfSnapshotInUse()) { // repeating the command never helps, and the other sets are deleted all the same
             severity = Problem.Severity.WARNING;
-            hint = "an image uses the snapshot. Once nobody needs the image and it is deregistered, the next run deletes the snapshot";
+            hint = "an AMI uses the snapshot. Deregister the AMI when it is no longer needed; the next run then deletes the snapshot";
         } else {
             failure = failure == null ? why : failure;
         }

@@ -11,11 +11,11 @@ import report.Outcome;
 
 /** The options of commands that show a plan first and change something only with --yes. */
 public final class PlanOptions {
-    @Option(names = "--yes", description = "make the changes; without --yes only the plan is shown")
+    @Option(names = "--yes", description = "apply the changes; without --yes only the plan is shown")
     private boolean yes;
 
     @Option(names = "--plan", paramLabel = "ID", converter = PlanId.class,
-            description = "with --yes, make them only if the plan computed now has this id, else exit 20")
+            description = "with --yes: apply only if the current plan has this ID, otherwise exit 20")
     private String plan;
 
     /** Whether the changes are to be made. */
@@ -45,9 +45,9 @@ public final class PlanOptions {
      */
     public void check(Plan now, String showAgain) {
         if (differs(now)) {
-            String id = now.isEmpty() ? "none: nothing is to be done" : now.id();
+            String id = now.isEmpty() ? "there is nothing to do" : "the current plan is " + now.id();
             throw new Foreseen(Outcome.REFUSED, ProblemCode.PLAN_DIFFERS,
-                    "comparing with plan " + plan + ": the plan is now " + id + "; nothing was done", showAgain);
+                    "plan " + plan + " does not match: " + id + ". Nothing was changed", showAgain);
         }
     }
 
@@ -58,7 +58,7 @@ public final class PlanOptions {
 
     static final class PlanId extends TextForm {
         PlanId() {
-            super("[0-9a-f]{12}", "is no plan id like 3f9a1c2b77aa");
+            super("[0-9a-f]{12}", "is not a plan ID such as 3f9a1c2b77aa");
         }
     }
 }

@@ -217,12 +217,7 @@ public abstract class PlannedCommand extends OpsCommand {
             boolean isChanged =
                     proposal.plan().changes().stream().anyMatch(c -> c.etcd().equals(etcd.etcd()));
             if (isBad && isChanged && now != expected.get(etcd.etcd())) {
-                String what =
-                        "every change is made, and "
-                                + etcd.etcd()
-                                + " is "
-                                + now.word()
-                                + " all the same";
+                String what = "all changes were made, but " + etcd.etcd() + " is " + now.word();
                 report().add(Problem.error(ProblemCode.CHANGED_MEANWHILE, etcd.etcd(), what));
                 isRight = false;
             }
@@ -280,8 +275,8 @@ public abstract class PlannedCommand extends OpsCommand {
                                 why -> {
                                     throw AwsFailure.changedMeanwhile(
                                             left.isEmpty()
-                                                    ? "looking again after the last change"
-                                                    : "looking again before changing "
+                                                    ? "rechecking after the last change"
+                                                    : "rechecking before changing "
                                                             + resource(left.get(0)),
                                             why);
                                 });
@@ -299,9 +294,7 @@ public abstract class PlannedCommand extends OpsCommand {
             }
             return new Plan(left).end(now).equals(again.plan().end(now))
                     ? Optional.empty()
-                    : Optional.of(
-                            "the etcd volumes or their snapshots are not as the plan needs them any"
-                                    + " more");
+                    : Optional.of("the etcd volumes or snapshots no longer match the plan");
         }
 
         /**

@@ -50,8 +50,7 @@ import report.TerminalText;
 @Command(
         mixinStandardHelpOptions = true,
         version = "etcd-ops " + Report.TOOL_VERSION,
-        sortOptions = false,
-        exitCodeListHeading = "%nExit codes:%n")
+        sortOptions = false)
 
 public abstract class ReportingCommand {
     /** How long Ctrl-C waits for calls that are under way, so that what they did is in the report. */
@@ -63,17 +62,19 @@ public abstract class ReportingCommand {
     private enum Output { table, json, line }
 
     @Option(names = {"-o", "--output"}, paramLabel = "table|json|line",
-            description = "line: verdict, counts and next step in one line (default: table on a terminal, else json)")
+            description = "the output format; line prints the status, counts and next step on one line (default: table on a terminal, "
+                    + "otherwise json)")
     private Output output;
 
-    @Option(names = {"-q", "--quiet"}, description = "say only what is wrong, for a scheduler that mails what is printed: no steps, "
-            + "and no report on stdout after exit code 0 unless --output asks for it")
+    @Option(names = {"-q", "--quiet"},
+            description = "print only problems, for schedulers that email the output: no progress messages, and no report on exit code 0 "
+                    + "unless --output is given")
     private boolean isQuiet;
 
-    @Option(names = {"-v", "--verbose"}, description = "show in the table also what holds for every cluster")
+    @Option(names = {"-v", "--verbose"}, description = "in table output, also show the notes that apply to every cluster")
     private boolean isVerbose;
 
-    @Option(names = "--report", paramLabel = "FILE", description = "write the JSON report to this file as well")
+    @Option(names = "--report", paramLabel = "FILE", description = "also write the JSON report to this file")
     private Path reportFile;
 
     @Spec
@@ -185,7 +186,7 @@ public abstract class ReportingCommand {
         int more = problems.size() - 1;
         Problem first = problems.get(0);
         return new Foreseen(Outcome.REFUSED, first, "refused" + (first.resource().isEmpty() ? "" : " on " + first.resource())
-                + ": " + first.code() + ": " + first.summary() + (more == 0 ? "" : "; and " + more + " more in the report"),
+                + ": " + first.code() + ": " + first.summary() + (more == 0 ? "" : " (" + more + " more in the report)"),
                 tryCommand);
     }
 
@@ -244,7 +245,7 @@ public abstract class ReportingCommand {
             line.parseArgs(args);
             boolean answered = true;
             if (line.isUsageHelpRequested()) {
-                console.out().print(launcher().inWords(HelpFooter.installIn(line).getUsageMessage()));
+                console.out().print(launcher().inWords(HelpFooter.installIn(HelpLayout.installIn(line)).getUsageMessage()));
             } else if (line.isVersionHelpRequested()) {
                 line.printVersionHelp(console.out());
             } else {
@@ -263,7 +264,7 @@ public abstract class ReportingCommand {
                 message = message.replace(word, TerminalText.withoutPassword(word));
             }
             Optional<List<String>> meant = Typed.Words.respelt(e, List.of(args));
-            console.error(message.lines().findFirst().orElse("wrong usage") + (meant.isPresent() ? ". Did you mean this?" : ""),
+            console.error(message.lines().findFirst().orElse("usage error") + (meant.isPresent() ? ". Did you mean this?" : ""),
                     invocation.again(meant.orElse(List.of("--help"))));
             return Outcome.USAGE;
         } finally {
@@ -292,7 +293,8 @@ public abstract class ReportingCommand {
         report.add(foreseen.problem());
         if (report.next().isEmpty()) {
             report.next(foreseen.outcome() == Outcome.REFUSED
-                    ? "# Read " + Launcher.pathOf("REPORTS.md", console.env()) + ", When a command refuses: " + foreseen.problem().code() : foreseen.tryCommand());
+                    ? "# Read " + Launcher.pathOf("docs/codes.md", console.env()) + ", " + foreseen.problem().code()
+                    : foreseen.tryCommand());
         }
         console.error(foreseen.getMessage(), foreseen.tryCommand());
         isSaid = console.outIsTerminal() && console.errIsTerminal() && report.isOnly(foreseen);
@@ -316,11 +318,11 @@ public abstract class ReportingCommand {
         Optional<String> unread = console.outFailure(forPeople && written);
         if (unread.isPresent()) {
             boolean kept = written && file.filter(OutputFile::keepsText).isPresent();
-            console.error("writing the report to stdout: " + unread.get() + (kept ? "; it stands in " + file.get() : ""),
+            console.error("cannot write the report to stdout: " + unread.get() + (kept ? "; it was saved to " + file.get() : ""),
                     kept ? "cat " + CommandWords.quoted(file.get().toString()) : lookAgain());
         }
         Optional<OutputFile> page = pageFile();
-        written &= unread.isEmpty() & (page.isEmpty() || write(page.get(), "the page", page()));
+        written &= unread.isEmpty() & (page.isEmpty() || write(page.get(), "the HTML report", page()));
         return written || outcome.exitCode() != 0 ? outcome : Outcome.UNKNOWN;
     }
 
@@ -379,7 +381,7 @@ public abstract class ReportingCommand {
 
     private void check(String option, Optional<OutputFile> file) {
         if (file.isPresent() && !file.get().isWritable()) {
-            throw wrongUsage(option + " " + file.get() + ": no file can be written there");
+            throw wrongUsage(option + " " + file.get() + ": not a writable file");
         }
     }
 
@@ -388,8 +390,8 @@ public abstract class ReportingCommand {
             file.write(text, this::say);
             return true;
         } catch (IOException e) {
-            console.error("writing " + what + " to " + file + ": " + e.getMessage()
-                    + (what.equals("the report") ? "; it stands on stdout instead" : ""),
+            console.error("cannot write " + what + " to " + file + ": " + e.getMessage()
+                    + (what.equals("the report") ? "; it was printed to stdout instead" : ""),
                     "df -h " + CommandWords.quoted(file.toString().replaceFirst("[^/]*$", ".")));
             return false;
         }
@@ -397,7 +399,7 @@ public abstract class ReportingCommand {
 
     /** The option for the report as an HTML page. */
     public static final class PageOptions {
-        @Option(names = "--page", paramLabel = "FILE", description = "write one self-contained HTML page as well")
+        @Option(names = "--page", paramLabel = "FILE", description = "also write a self-contained HTML report to this file")
         private Path file;
     }
 }

@@ -57,7 +57,9 @@ public record Survey(Scope scope, AwsSession session, CommandLines commands, Rep
             untold("", failure.getMessage());
         }
         troubles.putAll(unusable.get());
-        keys.untold().forEach((key, code) -> untold(key, "asking KMS for " + key + ": " + code));
+        keys.untold()
+                .forEach(
+                        (key, code) -> untold(key, "cannot describe KMS key " + key + ": " + code));
         return facts.withTroubles(troubles);
     }
 
@@ -84,8 +86,9 @@ public record Survey(Scope scope, AwsSession session, CommandLines commands, Rep
     public void checkClock(List<Snapshot> snapshots, Instant now) {
         for (Snapshot snapshot : snapshots) {
             if (snapshot.startAt().isAfter(now.plus(CLOCKS_DIFFER))) {
-                String what = "judging the age of " + snapshot.id() + ": it was begun at ";
-                what += snapshot.startAt() + ", and this machine says that it is " + now;
+                String what =
+                        "cannot determine the age of " + snapshot.id() + ": it was started at ";
+                what += snapshot.startAt() + ", but the local clock shows " + now;
                 throw new Foreseen(Outcome.UNKNOWN, ProblemCode.CLOCK_BEHIND, what, "date --utc");
             }
         }
@@ -142,8 +145,8 @@ public record Survey(Scope scope, AwsSession session, CommandLines commands, Rep
         }
         String of = data.etcd() + " " + data.member();
         return data.isRecorded()
-                ? "the volume of " + of + " was deleted. It holds every write that this member had"
-                : "a volume of the zone of " + of + " was deleted. It may be this member's";
+                ? "the volume of " + of + " was deleted. It has all of this member's data"
+                : "a volume in the zone of " + of + " was deleted. It may belong to this member";
     }
 
     /** Notes that AWS did not return an optional detail. */

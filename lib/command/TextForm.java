@@ -26,7 +26,7 @@ public abstract class TextForm implements ITypeConverter<String> {
     private final String regex;
     private final String otherwise;
 
-    /** @param otherwise what is said of another value, such as "is no volume id like vol-0123456789abcdef0" */
+    /** @param otherwise what is said of another value, such as "is not a volume ID such as vol-0123456789abcdef0" */
     protected TextForm(String regex, String otherwise) {
         this.regex = regex;
         this.otherwise = otherwise;
@@ -48,7 +48,7 @@ public abstract class TextForm implements ITypeConverter<String> {
     /** A name that somebody else gave. An empty one is most often a variable of a script that is not set. */
     public static class Name extends TextForm implements Typed.Form {
         public Name() {
-            super("(?s).*\\S.*", "is no name");
+            super("(?s).*\\S.*", "is not a valid name");
         }
 
         @Override
@@ -109,7 +109,7 @@ public abstract class TextForm implements ITypeConverter<String> {
         @Override
         public String convert(String value) {
             if (!AwsSettings.isRegion(value)) {
-                throw wrong(value, "is no region like eu-central-1");
+                throw wrong(value, "is not a region such as eu-central-1");
             }
             return value;
         }
@@ -124,7 +124,7 @@ public abstract class TextForm implements ITypeConverter<String> {
         @Override
         public Stage convert(String value) {
             return Stream.of(Stage.values()).filter(s -> s.name().toLowerCase(Locale.ROOT).equals(value)).findFirst()
-                    .orElseThrow(() -> new TypeConversionException("'" + value + "' is none of quorum, rest, all"));
+                    .orElseThrow(() -> new TypeConversionException("'" + value + "' is not one of quorum, rest, all"));
         }
     }
 
@@ -133,7 +133,7 @@ public abstract class TextForm implements ITypeConverter<String> {
         @Override
         public Integer convert(String value) {
             if (!value.matches("[1-9]\\d{0,8}")) {
-                throw wrong(value, "is no number of 1 or more");
+                throw wrong(value, "is not a positive integer");
             }
             return Integer.valueOf(value);
         }
@@ -146,7 +146,7 @@ public abstract class TextForm implements ITypeConverter<String> {
         @Override
         public Integer convert(String value) {
             if (!value.matches("[1-9]\\d{0,4}") || Integer.parseInt(value) > 36_500) {
-                throw wrong(value, "is no number of days from 1 to 36500");
+                throw wrong(value, "is not a number of days from 1 to 36500");
             }
             return Integer.valueOf(value);
         }
@@ -160,7 +160,7 @@ public abstract class TextForm implements ITypeConverter<String> {
     /** A member's name becomes a part of a DNS name, and no part of a DNS name is longer than 63 characters. */
     public static final class MemberName extends TextForm {
         public MemberName() {
-            super("[A-Za-z0-9][A-Za-z0-9_-]{0,62}", "is no member's name: letters, digits, dash and underscore, at most 63");
+            super("[A-Za-z0-9][A-Za-z0-9_-]{0,62}", "is not a valid member name: use up to 63 letters, digits, dashes and underscores");
         }
     }
 
@@ -170,8 +170,8 @@ public abstract class TextForm implements ITypeConverter<String> {
      */
     public static final class SetName extends TextForm implements Typed.Form {
         public SetName() {
-            super(SnapshotRecord.SET_NAME, "is no set name: letters, digits, dot, dash and underscore, at most 64; "
-                    + "or a time like 2026-11-21T02:00:00Z");
+            super(SnapshotRecord.SET_NAME, "is not a valid snapshot set name: use up to 64 letters, digits, dots, dashes and underscores, "
+                    + "or a time such as 2026-11-21T02:00:00Z");
         }
 
         @Override
@@ -206,20 +206,20 @@ public abstract class TextForm implements ITypeConverter<String> {
 
     public static final class VolumeId extends Id {
         public VolumeId() {
-            super("vol-([0-9a-f]{8}|[0-9a-f]{17})", "is no volume id like vol-0123456789abcdef0");
+            super("vol-([0-9a-f]{8}|[0-9a-f]{17})", "is not a volume ID such as vol-0123456789abcdef0");
         }
     }
 
     public static final class SnapshotId extends Id {
         public SnapshotId() {
-            super("snap-([0-9a-f]{8}|[0-9a-f]{17})", "is no snapshot id like snap-0123456789abcdef0");
+            super("snap-([0-9a-f]{8}|[0-9a-f]{17})", "is not a snapshot ID such as snap-0123456789abcdef0");
         }
     }
 
     /** A restore is named after its source and counted. */
     public static final class RestoreName extends TextForm {
         public RestoreName() {
-            super("[A-Za-z0-9][A-Za-z0-9._-]{0,150}\\.\\d{1,6}", "is no restore like 20261121T020304Z-7f3a.1");
+            super("[A-Za-z0-9][A-Za-z0-9._-]{0,150}\\.\\d{1,6}", "is not a restore ID such as 20261121T020304Z-7f3a.1");
         }
     }
 
@@ -260,7 +260,7 @@ public abstract class TextForm implements ITypeConverter<String> {
                     return sum(form);
                 }
             }
-            throw new TypeConversionException(AwsSettings.shown(value) + " is no duration like 90s, 15m, 26h, 1h30m or 7d");
+            throw new TypeConversionException(AwsSettings.shown(value) + " is not a duration such as 90s, 15m, 26h, 1h30m or 7d");
         }
 
         private static Duration sum(Matcher form) {
