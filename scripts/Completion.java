@@ -35,8 +35,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import report.Console;
+import report.HelpLayout;
 import report.Report;
-import command.HelpLayout;
 import command.Typed;
 
 /**

@@ -2,16 +2,11 @@
 //DESCRIPTION Run a local AWS simulator, for one command or until stopped.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
-//SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/command/package-info.java
-//SOURCES ../lib/ec2/package-info.java
 //SOURCES ../lib/etcd/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
-//SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/steps/package-info.java
 //SOURCES ../tests/rehearsal/disk/package-info.java
 //SOURCES ../tests/rehearsal/iam/package-info.java
 //SOURCES ../tests/rehearsal/node/package-info.java
@@ -29,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-import command.HelpLayout;
 import disk.NoDisks;
 import iam.Policy;
 import node.NodeOptions;
@@ -49,6 +43,7 @@ import practice.World;
 import practice.Worlds;
 import report.CommandWords;
 import report.Console;
+import report.HelpLayout;
 import report.Launcher;
 import report.Outcome;
 import report.Report;

@@ -34,6 +34,7 @@ import report.CommandWords;
 import report.Console;
 import report.Foreseen;
 import report.HelpFooter;
+import report.HelpLayout;
 import report.JudgementPage;
 import report.Launcher;
 import report.Outcome;

@@ -3,7 +3,6 @@
 //SOURCES AwsSession.java
 //SOURCES ClusterOptions.java
 //SOURCES CommandLines.java
-//SOURCES HelpLayout.java
 //SOURCES Invocation.java
 //SOURCES NameResolver.java
 //SOURCES Names.java

@@ -5,6 +5,7 @@
 //SOURCES ExpectedProblems.java
 //SOURCES Foreseen.java
 //SOURCES HelpFooter.java
+//SOURCES HelpLayout.java
 //SOURCES JudgementPage.java
 //SOURCES Launcher.java
 //SOURCES Markup.java
