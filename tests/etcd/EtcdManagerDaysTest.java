@@ -83,15 +83,15 @@ class EtcdManagerDaysTest {
         assertTrue(proof.get("looked_again_after_ms").asInt() > 60_000, proof.toString());
     }
 
-    /** What the page quorum-lost says, after two members got blank volumes. The page itself goes on with the snapshots. */
+    /** The command of restore-s3-backup.md, after two members got blank volumes. */
     @ParameterizedTest
     @ValueSource(strings = {EtcdManagers.NEWEST, EtcdManagers.OLDER})
-    void the_page_quorum_lost_restores_a_backup_to_all_members(String version) throws Exception {
+    void the_runbook_restores_a_backup_to_all_members(String version) throws Exception {
         assumeTrue(isWished("backup"), "ETCD_MANAGER_DAYS=backup restores a backup of etcd-manager");
         Path manager = EtcdManagers.needs(version);
         Path ctl = EtcdManagers.ctl(version, folder);
         Matcher line = Pattern.compile("\n(restore_backup )\\S+\n").matcher(
-                RepositoryTest.read(Checkout.root().resolve("runbooks/quorum-lost.md")));
+                RepositoryTest.read(Checkout.root().resolve("runbooks/restore-s3-backup.md")));
         assertTrue(line.find(), "the page has no such line");
         World world = Worlds.named("three-masters");
         try (PracticeCluster cluster = PracticeCluster.withEtcd(world, Settings.defaults(), Optional.empty(),

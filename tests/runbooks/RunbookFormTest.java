@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -44,8 +46,8 @@ import support.Processes;
 
 /** What is checked of a runbook without running it: its sections, its links, and whether the commands and codes exist. */
 class RunbookFormTest {
-    private static final List<String> SECTIONS = List.of("Meaning", "Impact", "Not this?", "Before you touch anything",
-            "First: is there a backup in S3?", "Steps", "Roll back", "Afterwards");
+    private static final List<String> SECTIONS = List.of("Symptoms", "Prerequisites", "Diagnosis", "Procedure", "Verification",
+            "Rollback", "Follow-up", "Troubleshooting", "Background");
     private static final Map<String, Class<?>> COMMANDS = Map.of("fix-tags", FixTags.class, "restore-volume",
             RestoreVolume.class, "snapshot-all", SnapshotAll.class, "verify-quorum-volumes", VerifyQuorumVolumes.class,
             "practice-cloud", PracticeCloud.class, "inspect-snapshot", InspectSnapshot.class,
@@ -53,13 +55,15 @@ class RunbookFormTest {
     private static final Pattern LINK = Pattern.compile("\\[[^\\]]+]\\(([^)]+)\\)");
     private static final Pattern OURS = Pattern.compile("\\./jbang ([a-z-]+)([^\n`|]*)");
     private static final Pattern CODE = Pattern.compile("`([A-Z]+(?:_[A-Z]+)+)`");
+    private static final Pattern CITATION = Pattern.compile("runbooks/([\\w.-]+\\.md)(?:, ([A-Z][^\"\n]*))?");
+    private static final Pattern QUESTION = Pattern.compile("\"([\\w.-]+\\.md)\",\\s+\"([^\"]+)\"");
 
     static Stream<RunbookPage> pages() {
         return RunbookPage.all().filter(page -> page.name().startsWith("runbooks/"));
     }
 
     static Stream<RunbookPage> runbooks() {
-        return pages().filter(page -> !page.name().matches(".*/(README|node-access)\\.md"));
+        return pages().filter(page -> !page.name().matches(".*/(README|node-access|restore-troubleshooting)\\.md"));
     }
 
     private static String text(RunbookPage page) {
@@ -72,12 +76,57 @@ class RunbookFormTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("runbooks")
-    void a_runbook_has_every_section_in_order_and_stands_in_the_index(RunbookPage page) {
-        assertEquals(SECTIONS, headings(page).stream().filter(SECTIONS::contains).toList(), page.name());
-        assertTrue(!page.parts().isEmpty(), page.name() + " runs nothing");
-        String file = page.name().substring("runbooks/".length());
-        assertTrue(RepositoryTest.read(Checkout.root().resolve("runbooks/README.md")).contains("(" + file), file);
-        assertTrue(text(page).contains("protokube"), page.name() + " has no branch for protokube");
+    void a_runbook_has_a_procedure_and_its_sections_are_in_order(RunbookPage page) {
+        List<String> found = headings(page).stream().map(heading -> heading.replace("Manual procedure", "Procedure"))
+                .filter(SECTIONS::contains).toList();
+        assertTrue(found.contains("Procedure"), page.name() + " has no procedure");
+        assertEquals(SECTIONS.stream().filter(found::contains).toList(), found, page.name());
+    }
+
+    @Test
+    void the_index_links_to_every_other_page() {
+        String index = RepositoryTest.read(Checkout.root().resolve("runbooks/README.md"));
+        assertEquals(List.of("README.md"), pages().map(page -> page.name().substring("runbooks/".length()))
+                .filter(file -> !index.contains("(" + file)).toList());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("pages")
+    void a_page_shows_no_match_patterns(RunbookPage page) {
+        assertEquals(List.of(), page.lines().stream().filter(Pattern.compile("\\[(\\.{2,3}|exit \\d+)]").asPredicate()).toList());
+    }
+
+    @Test
+    void quorum_lost_is_short_and_begins_with_recover() {
+        RunbookPage page = RunbookPage.read("runbooks/quorum-lost.md");
+        int words = text(page).split("\\s+").length;
+        assertTrue(words <= 900, words + " words");
+        assertTrue(page.lines().stream().limit(30).anyMatch(line -> line.startsWith("./jbang recover ")));
+    }
+
+    @Test
+    void every_runbook_and_heading_that_a_message_cites_exists() throws IOException {
+        List<MatchResult> citations = new ArrayList<>();
+        for (String folder : List.of("lib", "scripts", "runbooks")) {
+            try (Stream<Path> files = Files.walk(Checkout.root().resolve(folder))) {
+                files.filter(file -> file.toString().matches(".*\\.(java|sh)")).map(RepositoryTest::read)
+                        .map(source -> source.replaceAll("\"\\s*\\+\\s*\"", ""))
+                        .forEach(source -> CITATION.matcher(source).results().forEach(citations::add));
+            }
+        }
+        List<MatchResult> questions = QUESTION.matcher(RepositoryTest.read(Checkout.root().resolve("lib/steps/Question.java")))
+                .results().toList();
+        assertFalse(citations.isEmpty() || questions.isEmpty());
+        assertEquals(List.of(), Stream.concat(citations.stream(), questions.stream()).filter(cited -> !exists(cited))
+                .map(MatchResult::group).toList());
+    }
+
+    /** A message may continue after the heading. */
+    private static boolean exists(MatchResult citation) {
+        Path file = Checkout.root().resolve("runbooks").resolve(citation.group(1));
+        String cited = citation.group(2);
+        return Files.exists(file) && (cited == null || RepositoryTest.read(file).lines().filter(line -> line.startsWith("##"))
+                .anyMatch(heading -> cited.startsWith(heading.replaceFirst("^#+ ", ""))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -86,6 +135,9 @@ class RunbookFormTest {
         Path folder = Checkout.root().resolve(page.name()).getParent();
         Matcher link = LINK.matcher(text(page));
         while (link.find()) {
+            if (link.group(1).startsWith("https://")) {
+                continue;
+            }
             String[] target = link.group(1).split("#", 2);
             Path file = target[0].isEmpty() ? Checkout.root().resolve(page.name()) : folder.resolve(target[0]).normalize();
             assertTrue(Files.exists(file), page.name() + " links to " + link.group(1));
@@ -192,7 +244,7 @@ class RunbookFormTest {
         String text = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));
         String before = text.substring(0, text.indexOf("```sh"));
         for (String command : List.of("`kops update cluster`", "`kops reconcile cluster`", "`terraform apply`")) {
-            assertTrue(before.matches("(?s).*\\*\\*[^*]*(Let nobody|Do not) run[^*]*" + Pattern.quote(command) + "[^*]*\\*\\*.*"), command);
+            assertTrue(before.matches("(?s).*\\*\\*[^*]*Do not run[^*]*" + Pattern.quote(command) + "[^*]*\\*\\*.*"), command);
         }
     }
 

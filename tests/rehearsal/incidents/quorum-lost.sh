@@ -1,6 +1,6 @@
 #!/bin/sh
-# The state in which the page quorum-lost begins. A set of snapshots is taken, then one more key is written.
-# Then the main volumes of members b and c are lost. The node of member a runs on without a quorum.
+# The starting state of runbooks/quorum-lost.md. A snapshot set is taken, then one more key is written.
+# Then the main volumes of members b and c are lost. The node of member a keeps running without a quorum.
 set -eu
 . tests/rehearsal/incidents/.incident
 etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the snapshots'
