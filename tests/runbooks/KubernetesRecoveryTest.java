@@ -106,7 +106,7 @@ class KubernetesRecoveryTest {
         assertEquals(List.of("" + (IN_ALL - IN_THE_SET)), answers.get(3));
     }
 
-    /** The page shows the keys of its own example, so only the exit codes are compared. */
+    /** The runbook's output is from another scenario, so only the exit codes are compared. */
     private void followTheRunbook() throws Exception {
         RunbookPage.Part page = RunbookPage.read("runbooks/quorum-lost.md").parts().get(0);
         List<String> commands = page.commands().stream().map(RunbookPage.Command::text).toList();
@@ -120,7 +120,7 @@ class KubernetesRecoveryTest {
             next += block.commands().size();
             assertEquals(
                     block.failures(),
-                    failures(output),
+                    RunbookShell.failures(output),
                     block.text() + "\n" + String.join("\n", output));
         }
     }
@@ -154,15 +154,9 @@ class KubernetesRecoveryTest {
         answers = answers.subList(HELPERS.size(), answers.size());
         print(List.of(commands), answers);
         for (List<String> answer : answers) {
-            assertEquals(List.of(), failures(answer), String.join("\n", answer));
+            assertEquals(List.of(), RunbookShell.failures(answer), String.join("\n", answer));
         }
         return answers;
-    }
-
-    private static List<String> failures(List<String> output) {
-        return output.stream()
-                .filter(line -> line.matches("\\[exit \\d+]|still running .*"))
-                .toList();
     }
 
     private static void print(List<String> commands, List<List<String>> answers) {
