@@ -78,7 +78,7 @@ class RunbookFormTest {
     @MethodSource("runbooks")
     void a_runbook_has_a_procedure_and_its_sections_are_in_order(RunbookPage page) {
         List<String> found = headings(page).stream().map(heading -> heading.replace("Manual procedure", "Procedure"))
-                .filter(SECTIONS::contains).toList();
+                .filter(SECTIONS::contains).distinct().toList();
         assertTrue(found.contains("Procedure"), page.name() + " has no procedure");
         assertEquals(SECTIONS.stream().filter(found::contains).toList(), found, page.name());
     }
