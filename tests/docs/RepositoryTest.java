@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import cluster.Reason;
 import cluster.Verdict;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import cluster.PlannedChange;
-import cluster.ProblemCode;
 import report.Outcome;
 import sets.SnapshotSet;
 import scripts.CopySnapshots;
@@ -46,7 +44,7 @@ import scripts.VerifyQuorumVolumes;
 import scripts.VerifySnapshots;
 import support.Checkout;
 
-/** What CONTRIBUTING and REPORTS.md say of the tree, held against the tree. */
+/** Checks the source tree against CONTRIBUTING.md and docs/report.md. */
 public class RepositoryTest {
     private static final Path ROOT = Checkout.root();
     private static final String REHEARSAL = "tests/rehearsal/";
@@ -247,27 +245,6 @@ public class RepositoryTest {
         assertFalse(Stream.of("netty", "httpclient", "httpcore", "apache-client", "aws-crt").anyMatch(path::contains), path);
     }
 
-    @Test
-    void reports_md_has_a_line_for_every_reason() {
-        String page = read(ROOT.resolve("REPORTS.md"));
-        for (Reason.Code code : Reason.Code.values()) {
-            String sentence = code.sentence().replace("%s", "KEY").replace("<", "&lt;").replace(">", "&gt;");
-            String line = "| `" + code + "` | " + sentence + " | " + code.remedy() + " |";
-            assertTrue(page.contains(line), "REPORTS.md needs the line\n" + line);
-        }
-    }
-
-    @Test
-    void reports_md_has_a_line_for_every_problem_code_and_for_every_old_spelling() {
-        String page = read(ROOT.resolve("REPORTS.md"));
-        for (ProblemCode code : ProblemCode.values()) {
-            String line = "| `" + code + "` | " + code.sentence() + " | " + code.remedy() + " |";
-            assertTrue(page.contains(line), "REPORTS.md needs the line\n" + line);
-            String old = "| `" + code + "` | `" + code.word() + "` |";
-            assertEquals(!code.word().equals(code.name()), page.contains(old), old);
-        }
-    }
-
     @ParameterizedTest
     @MethodSource("commands")
     void a_commands_help_names_its_exit_codes_in_its_own_words_and_ends_with_examples(Class<?> type) {
@@ -288,8 +265,9 @@ public class RepositoryTest {
     }
 
     @Test
-    void reports_md_names_every_field_verdict_and_problem() {
-        String page = read(ROOT.resolve("REPORTS.md"));
+    void the_docs_name_every_field_verdict_and_problem() {
+        String page = read(ROOT.resolve("docs/report.md"))
+                + read(ROOT.resolve("docs/codes.md")).replaceAll("### (\\w+)", "`$1`");
         List<String> said = List.of("new Problem\\(\\s*\"(\\w+)\"", "\\.put(?:Array|Object|Null)?\\(\"([a-z_]+)\"",
                 "\"((?:No|Garbled|Not|Changed)[A-Z]\\w+)\"");
         List<String> decided = List.of("(?:refuse|unproven|Proof|tag|change)\\([^;]*?\"([A-Z]+_[A-Z_]+)\"");
@@ -299,7 +277,7 @@ public class RepositoryTest {
         Stream.of(Verdict.values()).map(Verdict::word).forEach(words::add);
         Stream.of(SnapshotSet.Verdict.values()).map(SnapshotSet.Verdict::word).forEach(words::add);
         Stream.of(PlannedChange.Action.values()).map(PlannedChange.Action::word).forEach(words::add);
-        assertEquals(List.of(), words.stream().filter(w -> !page.contains("`" + w + "`")).toList());
+        assertEquals(List.of(), words.stream().filter(w -> !page.contains("`" + w + "`") && !page.contains("`" + w + "[]`")).toList());
     }
 
     private static Stream<String> words(List<String> regexes, String... folders) {

@@ -1,0 +1,128 @@
+package docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import cluster.ProblemCode;
+import cluster.Reason;
+import cluster.ReportCode;
+
+import org.junit.jupiter.api.Test;
+
+import support.Checkout;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Generates docs/codes.md from the enums. {@code CODES=write} in the environment updates it. */
+class CodesPageTest {
+    private static final String REASONS =
+            """
+            # Codes
+
+            <!-- Generated from lib/cluster: run CodesPageTest with CODES=write. -->
+
+            The [report](report.md) uses these codes. Any other code in `problems` is an AWS error
+            or a network failure.
+
+            ## Reasons
+
+            A reason explains why a volume is not usable, or warns about a usable one. KEY stands
+            for the tag key in `CODE:KEY`.
+            """;
+
+    /** NO_KOPS_UPDATE is added by {@code report.Report}, and is in neither enum. */
+    private static final String PROBLEMS =
+            """
+
+            ## Problems
+
+            Nine codes keep an old spelling in `problems[].code` for compatibility. `id` always has
+            the spelling of the heading.
+
+            ### NO_KOPS_UPDATE
+
+            kops and Terraform can create empty volumes, which nodes mount in place of the missing
+            ones.
+
+            Do not run `kops update`, `kops reconcile` or `terraform apply` until the cluster is
+            healthy.
+            """;
+
+    private static final String OPTION =
+            "--[a-z][a-z-]*(?:[ =](?:s3://)?(?:[A-Z][A-Z_]*|\\d+|events)\\b)?";
+    private static final String PROGRAM =
+            String.join(
+                    "|",
+                    "aws (?:ec2|kms|rbin|s3) [a-z-]+",
+                    "(?:\\. runbooks/commands\\.sh; |sh runbooks/commands\\.sh )\\w+",
+                    "kops (?:update(?: cluster)?|reconcile|get cluster -o yaml)",
+                    "terraform (?:apply|state rm)",
+                    "kubectl get namespaces|apt-get install etcd-server|etcd-manager-ctl",
+                    "(?:restore-volume|fix-tags|inspect-snapshot|verify-quorum-volumes)",
+                    "(?:snapshot-all|prune-snapshots)");
+    private static final String ARGUMENT =
+            " (?:" + OPTION + "|[A-Z]{2}\\S*\\b/?|list-backups|configure-cluster)|; same_data";
+
+    /** Commands, options, IAM actions and tag formats, which the page shows as code. */
+    private static final Pattern CODE =
+            Pattern.compile(
+                    "(?:%s|%s)(?:%s)*|\\b(?:ec2|ebs|kms|s3):[A-Z]\\w+|<member>[^;]*"
+                            .formatted(PROGRAM, OPTION, ARGUMENT));
+
+    private static final Pattern LOWER_CASE_NAME =
+            Pattern.compile("(?:etcd|kops|control/|recover|game-day).*");
+
+    @Test
+    void the_page_matches_the_enums() throws IOException {
+        Path page = Checkout.root().resolve("docs/codes.md");
+        if ("write".equals(System.getenv("CODES"))) {
+            Files.writeString(page, render());
+        }
+        assertEquals(render(), Files.readString(page), "Run this test with CODES=write.");
+    }
+
+    private static String render() {
+        StringBuilder page = new StringBuilder(REASONS);
+        List<String> problems = Arrays.stream(ProblemCode.values()).map(Enum::name).toList();
+        for (Reason.Code reason : Reason.Code.values()) {
+            page.append("\n### " + reason + "\n").append(describe(reason));
+            if (problems.contains(reason.name())) {
+                page.append("\nAs a problem:\n")
+                        .append(describe(ProblemCode.valueOf(reason.name())));
+            }
+        }
+        page.append(PROBLEMS);
+        List<String> reasons = Arrays.stream(Reason.Code.values()).map(Enum::name).toList();
+        for (ProblemCode problem : ProblemCode.values()) {
+            if (!reasons.contains(problem.name())) {
+                page.append("\n### " + problem + "\n").append(describe(problem));
+            }
+            if (!problem.word().equals(problem.name())) {
+                page.append("\nOld spelling: `" + problem.word() + "`.\n");
+            }
+        }
+        return page.toString();
+    }
+
+    private static String describe(ReportCode code) {
+        return paragraph(code.sentence().replace("%s", "KEY")) + paragraph(code.remedy());
+    }
+
+    private static String paragraph(String text) {
+        if (text.isEmpty()) {
+            return "";
+        }
+        String marked =
+                CODE.matcher(text)
+                        .replaceAll("`$0`")
+                        .replaceAll("runbooks/[\\w.-]+\\.md", "[$0](../$0)");
+        if (!LOWER_CASE_NAME.matcher(marked).matches()) {
+            marked = Character.toUpperCase(marked.charAt(0)) + marked.substring(1);
+        }
+        return "\n" + marked + ".\n";
+    }
+}
