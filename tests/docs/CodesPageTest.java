@@ -40,7 +40,7 @@ class CodesPageTest {
 
             ## Problems
 
-            Nine codes keep an old spelling in `problems[].code` for compatibility. `id` always has
+            Some codes keep an old spelling in `problems[].code` for compatibility. `id` always has
             the spelling of the heading.
 
             ### NO_KOPS_UPDATE
@@ -65,7 +65,7 @@ class CodesPageTest {
                     "(?:restore-volume|fix-tags|inspect-snapshot|verify-quorum-volumes)",
                     "(?:snapshot-all|prune-snapshots)");
     private static final String ARGUMENT =
-            " (?:" + OPTION + "|[A-Z]{2}\\S*\\b/?|list-backups|configure-cluster)|; same_data";
+            " (?:" + OPTION + "|[A-Z]{2,}|list-backups|configure-cluster)|; same_data|/control/";
 
     /** Commands, options, IAM actions and tag formats, which the page shows as code. */
     private static final Pattern CODE =

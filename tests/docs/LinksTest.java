@@ -26,6 +26,9 @@ class LinksTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final Pattern DOCS_PAGE = Pattern.compile("(?<![\\w/])(docs/[\\w.-]+\\.md)");
 
+    /** A comment cites this page of another project. */
+    private static final String ETCD_MANAGER_PAGE = "docs/backupstructure.md";
+
     @Test
     void every_relative_link_and_anchor_resolves() throws IOException {
         List<Path> pages = files(".*\\.md", ROOT);
@@ -47,7 +50,7 @@ class LinksTest {
         for (String folder : List.of("lib", "scripts", "runbooks")) {
             for (Path source : files(".*\\.(java|sh)", ROOT.resolve(folder))) {
                 for (String page : matches(DOCS_PAGE, Files.readString(source))) {
-                    if (!Files.exists(ROOT.resolve(page))) {
+                    if (!page.equals(ETCD_MANAGER_PAGE) && !Files.exists(ROOT.resolve(page))) {
                         missing.add(ROOT.relativize(source) + ": " + page);
                     }
                 }

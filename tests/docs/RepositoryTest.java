@@ -84,8 +84,8 @@ public class RepositoryTest {
             REHEARSAL + "practice", List.of("java.", "javax.", "disk.", "iam.", "s3.", "com.sun.net.httpserver.", "org.w3c.dom."),
             REHEARSAL + "node", List.of("java.", "javax.", "disk.", "etcd.", "practice.", "picocli.",
                     "com.fasterxml.jackson.", "com.sun.net.httpserver.", "org.w3c.dom.", "org.xml.sax."),
-            REHEARSAL + "gameday", List.of("java.", "report.", "node.", "disk.", "etcd.", "practice.", "com.fasterxml.jackson.",
-                    "org.w3c.dom."));
+            REHEARSAL + "gameday", List.of("java.", "cluster.Plural", "report.", "node.", "disk.", "etcd.", "practice.",
+                    "com.fasterxml.jackson.", "org.w3c.dom."));
 
     /** The files that are commands. Each folder beside them is a package that only some of them need. */
     private static List<Path> scripts() {
