@@ -79,7 +79,7 @@ public class DiskTest {
             return Tiers.open(tier, folder);
         } catch (IOException e) {
             boolean isMissing = e.getMessage().contains("is missing: apt-get install")
-                    || e.getMessage().contains("needs root");
+                    || e.getMessage().contains("requires root");
             assumeTrue(!isMissing, tier + ": " + e.getMessage());
             throw e;
         }
@@ -236,7 +236,7 @@ public class DiskTest {
             try {
                 disks.cut(nine(round));
             } catch (IOException e) {
-                assertTrue(e.getMessage().contains("not named"), e.getMessage());
+                assertTrue(e.getMessage().contains("an unknown process keeps writing"), e.getMessage());
                 for (String copy : nine(round).values()) {
                     assertThrows(IOException.class, () -> disks.delete(copy), "a refused cut leaves no copies");
                 }
@@ -634,7 +634,7 @@ public class DiskTest {
         Processes.Ended ran = Processes.run(temp, "setpriv", "--bounding-set=-sys_admin", "--inh-caps=-sys_admin",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
                 System.getProperty("java.class.path"), "disk.DiskTest$Choosing", folder.toString());
-        assertTrue(ran.out().startsWith("IMAGE [block: ") && ran.out().contains("needs root"), ran.toString());
+        assertTrue(ran.out().startsWith("IMAGE [block: ") && ran.out().contains("requires root"), ran.toString());
         assertFalse(Files.exists(folder));
     }
 

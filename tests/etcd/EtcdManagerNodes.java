@@ -68,7 +68,7 @@ abstract class EtcdManagerNodes {
                                 VERSION,
                                 line -> said.append(line).append('\n')));
         assertTrue(said.toString().startsWith("Nodes run " + manager + "\n"), said.toString());
-        assertTrue(said.toString().contains(" serves in "), said.toString());
+        assertTrue(said.toString().contains(" is up; logs are in "), said.toString());
     }
 
     @AfterAll
@@ -127,7 +127,7 @@ abstract class EtcdManagerNodes {
                 on(
                         name + ".eu-central-1.compute.internal",
                         "cat /proc/sys/kernel/hostname; exit 3"));
-        assertTrue(on("nobody", "true").contains("no practice node is named 'nobody'"));
+        assertTrue(on("nobody", "true").contains("simulated node 'nobody' does not exist"));
     }
 
     /**

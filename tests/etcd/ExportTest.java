@@ -205,7 +205,7 @@ class ExportTest {
             Harness.Ran unread = new Harness(null).with(WITHOUT_ETCD).inspect(names);
             assertEquals(0, unread.json().at("/copies/1/objects_lost").asInt(), unread.shown());
             String why = unread.json().at("/copies/0/not_compared").asText();
-            assertTrue(why.matches("\\d+ entries of its log, since .* is no etcd"), why);
+            assertTrue(why.matches("\\d+ entries of its WAL, because .* has no etcd"), why);
         }
     }
 
@@ -397,7 +397,7 @@ class ExportTest {
                 assertEquals(restoreLine(cloud, "main", name), ran.next().get(0));
                 cloud.policy("");
                 String seen = tool.verify("--state-store", StateStore.URL).out();
-                assertTrue(seen.contains("holds 2 backups, the newest is " + name), seen);
+                assertTrue(seen.contains("has 2 backups, the latest is " + name), seen);
             }
         }
     }
@@ -448,7 +448,7 @@ class ExportTest {
                 assertTrue(
                         table.contains("\n  " + etcd + "  backup " + after + "  revision 4, "),
                         table);
-                assertTrue(table.contains("\n      lacks 1 entry of the newest log\n"), table);
+                assertTrue(table.contains("\n      1 entry behind the newest WAL\n"), table);
 
                 String to = folder.resolve("exported").toString();
                 Harness.Ran export = tool.inspect(RestoreFixture.with(look, "--export", to));

@@ -145,9 +145,9 @@ class Ext4ImagesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
         "0   | 4c554b53babe | UNREADABLE the volume is encrypted with LUKS",
-        "0   | 58465342     | UNREADABLE the volume has the file system xfs, and only ext4 can be read",
-        "510 | 55aa         | UNREADABLE the volume has a partition table, and etcd-manager makes none",
-        "0   | 00           | NO_FILE_SYSTEM the volume has no file system; etcd-manager would format it without a word"})
+        "0   | 58465342     | UNREADABLE the volume has an XFS file system; only ext4 is supported",
+        "510 | 55aa         | UNREADABLE the volume has a partition table, which etcd-manager never creates",
+        "0   | 00           | NO_FILE_SYSTEM the volume has no file system; etcd-manager would format it without warning"})
     void what_is_no_ext4_is_named(int at, String hex, String expected) throws Exception {
         byte[] bytes = new byte[1 << 20];
         byte[] mark = java.util.HexFormat.of().parseHex(hex);

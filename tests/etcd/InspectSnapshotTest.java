@@ -70,13 +70,13 @@ class InspectSnapshotTest {
             deep.json().get("snapshots").forEach(s -> assertTrue(s.get("db_bytes").asLong() > 0, s.toString()));
             Harness.Ran poor = tool.inspect(CLUSTER, "--set", "s1", "--budget", "4");
             assertFalse(poor.texts("starts", "verdict").contains("any_order"), poor.shown());
-            assertTrue(poor.texts("problems", "summary").contains("the budget of 4 blocks is spent"), poor.shown());
+            assertTrue(poor.texts("problems", "summary").contains("the limit of 4 blocks was reached"), poor.shown());
 
             Harness.Ran shown = tool.onTerminal().inspect(CLUSTER, "--set", "s1");
             String table = shown.out();
             assertTrue(shown.err().contains("\rReading [") && !ran.err().contains("Reading ["), shown.err());
             assertTrue(table.contains(" blocks, $0.00"), table);
-            assertTrue(table.contains("members can start, quorum is 2\n") && table.contains("log to "), table);
+            assertTrue(table.contains("members can start (2 needed)\n") && table.contains("WAL to index "), table);
             for (Fault.Kind passing : List.of(Fault.Kind.SERVER_ERROR, Fault.Kind.REPLY_CUT, Fault.Kind.THROTTLED)) {
                 incident.cluster.cloud().fault(Fault.next("GetSnapshotBlock", passing));
                 incident.cluster.cloud().fault(Fault.next("ListSnapshotBlocks", passing));

@@ -55,7 +55,7 @@ class ProvedByDataTest {
             Await.until("the snapshots", () -> incident.ec2.describeSnapshots().snapshots().stream()
                     .allMatch(s -> s.state() == SnapshotState.COMPLETED));
             Harness.Ran tagged = tool.fixTags(CLUSTER, "--inspect", "--yes").mustEnd("done", 0);
-            assertTrue(tagged.texts("problems", "summary").toString().contains("is proven by its data"), tagged.shown());
+            assertTrue(tagged.texts("problems", "summary").toString().contains("identified from its data"), tagged.shown());
             tool.verify().mustEnd("healthy", 0);
 
             tool.snapshotAll("--set", "s1").mustEnd("done", 0);
@@ -73,7 +73,7 @@ class ProvedByDataTest {
             Map<String, Snapshot> lost = incident.newestOfMain();
             incident.destroy(List.of("b", "c"));
             Harness.Ran planned = tool.restoreVolume(CLUSTER, "--etcd", "main", "--inspect").mustEnd("planned", 0);
-            assertTrue(planned.texts("problems", "summary").toString().contains("Their logs were read"), planned.shown());
+            assertTrue(planned.texts("problems", "summary").toString().contains("Their WALs were read"), planned.shown());
             incident.blank(lost.get("b"), "eu-central-1b");
             incident.blank(lost.get("c"), "eu-central-1c");
             tool.snapshotAll("--set", "s2");
@@ -82,7 +82,8 @@ class ProvedByDataTest {
 
             Harness.Ran older = tool.verifySnapshots("--inspect", "--etcd", "main").mustEnd("fresh", 0);
             assertEquals("s1", older.texts("freshness", "set").get(0));
-            assertTrue(older.texts("problems", "summary").toString().contains("s2 brings no quorum back"), older.shown());
+            assertTrue(older.texts("problems", "summary").toString().contains("s2 has too little usable data for a quorum"),
+                    older.shown());
             assertEquals("s1", tool.verifySnapshots("--etcd", "main").texts("freshness", "set").get(0),
                     "the snapshots of s2 say that their volumes may be empty");
 

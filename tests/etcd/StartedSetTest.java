@@ -147,7 +147,7 @@ class StartedSetTest {
                     });
             near[1] = images.image("b", "b-too");
             Harness.Ran refused = start(near).mustEnd("lost", 20);
-            assertTrue(refused.shown().contains("could reach the cluster itself"), refused.shown());
+            assertTrue(refused.shown().contains("could reach the live cluster"), refused.shown());
         }
     }
 

@@ -195,7 +195,7 @@ class GameDayTest {
             assertEquals("ordered", predicted.get("verdict").asText(), predicted.toString());
             assertTrue(predicted.get("entries_at_risk").asInt() > 20, predicted.toString());
             assertTrue(day(scenario).table().contains(
-                    " first, else " + predicted.get("entries_at_risk") + " entries are at risk"));
+                    " first, otherwise " + predicted.get("entries_at_risk") + " WAL entries at risk"));
             assertEquals(scenario.equals("skewed-set"), proof.get("lost").asInt() == 0, proof.toString());
         }
     }
@@ -211,7 +211,7 @@ class GameDayTest {
     void a_game_day_shows_what_its_page_shows() throws Exception {
         Held day = day("quorum-lost");
         String readme = Files.readString(Checkout.root().resolve("docs/commands.md"));
-        int at = readme.indexOf("```text\nPROVED  quorum-lost");
+        int at = readme.indexOf("```text\nPASSED  quorum-lost");
         assertTrue(at > 0, "docs/commands.md shows the end of ./jbang game-day");
         String shown = readme.substring(at + 8, readme.indexOf("```", at + 8));
         assertEquals("", OutputExcerpt.missingLine(shown.lines().toList(), day.table().lines().toList()).orElse(""), day.table());
@@ -221,8 +221,8 @@ class GameDayTest {
     @Test
     void its_page_has_the_verdict_the_steps_and_what_became_of_every_volume() throws Exception {
         String html = day("quorum-lost").page();
-        for (String fact : List.of(">Proved</h1>", " acknowledged writes ", "writes acknowledged, ",
-                "> live<", ">lost<",
+        for (String fact : List.of(">Passed</h1>", " acknowledged writes ", "writes acknowledged, ",
+                "> active<", ">lost<",
                 "restore-volume --set before-the-loss --stage rest")) {
             assertTrue(html.contains(fact), fact + " in\n" + html);
         }
@@ -243,7 +243,7 @@ class GameDayTest {
             Processes.Ended cannot = Processes.run(folder, env, JBANG, "game-day", "--scenario", "wrong-order");
             assertEquals(22, cannot.code(), cannot.err());
             assertTrue(cannot.err().contains("apt-get install etcd-server\nTry: " + launched("game-day") + "\n"), cannot.err());
-            mustProveNothing(cannot.out(), "it ended before the proof");
+            mustProveNothing(cannot.out(), "the game day ended before the final check");
         } finally {
             try (Stream<Path> links = Files.list(bin)) {
                 for (Path link : links.toList()) {
@@ -271,14 +271,14 @@ class GameDayTest {
         assertTrue(ended.err().contains("out of order\nTry: " + launched("game-day") + "\n"), ended.err());
         mustProveNothing(ended.out(), "out of order");
         String html = Files.readString(folder.resolve("day.html"));
-        assertTrue(html.contains(">Unfinished</h1>") && html.contains("Nothing is proven."), html);
-        assertFalse(html.contains("What happened"), "nothing did");
+        assertTrue(html.contains(">Unfinished</h1>") && html.contains("Nothing was verified."), html);
+        assertFalse(html.contains("Timeline"), "no step ran");
     }
 
     private static void mustProveNothing(String out, String because) {
         JsonNode proof = new Harness.Ran(22, out, "").json().get("proof");
         assertEquals("unfinished", proof.get("verdict").asText());
-        assertEquals("nothing is proven", proof.get("claim").asText());
+        assertEquals("nothing was verified", proof.get("claim").asText());
         assertTrue(proof.get("because").asText().contains(because), proof.toString());
     }
 
@@ -347,6 +347,6 @@ class GameDayTest {
                 listed.out().lines().map(line -> line.split(" ")[0]).toList());
         Harness.Ran wrong = run("--scenario", "no-such-scenario");
         assertEquals(2, wrong.code());
-        assertTrue(wrong.err().contains("no scenario is named no-such-scenario: --list-scenarios"), wrong.err());
+        assertTrue(wrong.err().contains("unknown scenario no-such-scenario; see --list-scenarios"), wrong.err());
     }
 }

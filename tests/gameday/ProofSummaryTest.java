@@ -18,10 +18,10 @@ class ProofSummaryTest {
             delimiter = '|',
             textBlock =
                     """
-                    772 | 772 | 3652 | 3652 | All 4,424 acknowledged writes recovered, 3,652 of them made after the last snapshot
+                    772 | 772 | 3652 | 3652 | All 4,424 acknowledged writes recovered, 3,652 of them written after the last snapshot
                     772 | 772 |    0 |    0 | All 772 acknowledged writes recovered
-                    772 | 772 | 3652 |   52 | 3,600 of 4,424 acknowledged writes lost, none of them made before the last snapshot
-                    772 | 700 | 3652 |    0 | 3,724 of 4,424 acknowledged writes lost, 72 of them made before the last snapshot
+                    772 | 772 | 3652 |   52 | 3,600 of 4,424 acknowledged writes lost, none of them written before the last snapshot
+                    772 | 700 | 3652 |    0 | 3,724 of 4,424 acknowledged writes lost, 72 of them written before the last snapshot
                     772 | 700 |    0 |    0 | 72 of 772 acknowledged writes lost
                     """)
     void the_summary_counts_every_acknowledged_write(

@@ -129,7 +129,7 @@ class EtcdLogTest {
     private static final Files TWO = new Files(0).entry(2, 6, 100);
     private static final int LAST = TWO.size();
     private static final int END = TWO.entry(2, 7, 2000).size();
-    private static final String WRONG = "DAMAGED: the log is damaged: a record has a wrong checksum";
+    private static final String WRONG = "DAMAGED: the WAL is damaged: a record has an invalid checksum";
 
     static List<Row> rows() {
         return List.of(
@@ -147,7 +147,7 @@ class EtcdLogTest {
                 new Row("the file is cut within the record", bytes -> Arrays.copyOf(bytes, END - 9), "2/6 commit 5"),
                 new Row("the file is cut within the length", bytes -> Arrays.copyOf(bytes, LAST + 3), "2/6 commit 5"),
                 new Row("the record was never written", zeros(LAST, END), "2/6 commit 5"),
-                new Row("all is zeros", zeros(0, END), "DAMAGED: the log does not say whose it is"));
+                new Row("all is zeros", zeros(0, END), "DAMAGED: the WAL has no member metadata"));
     }
 
     @ParameterizedTest
@@ -167,7 +167,7 @@ class EtcdLogTest {
 
     @Test
     void a_file_follows_the_file_before_it() {
-        assertEquals("DAMAGED: the log is damaged: a file of the log does not follow the file before",
+        assertEquals("DAMAGED: the WAL is damaged: a WAL file does not continue the previous one",
                 read(true, TWO.bytes(), new Files(7).entry(2, 8, 10).bytes()));
     }
 

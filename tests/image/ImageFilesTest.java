@@ -75,7 +75,7 @@ class ImageFilesTest {
     @Test
     void a_compressed_image_that_is_cut_short_is_named_as_that() throws Exception {
         format();
-        mustSay(packed(1000), "it is compressed, and cannot be unpacked: Unexpected end");
+        mustSay(packed(1000), "it is compressed, and decompression failed: Unexpected end");
     }
 
     @Test
@@ -84,7 +84,7 @@ class ImageFilesTest {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(SIZE / 4);
         }
-        mustSay(image, "it is cut short: " + SIZE / 4 * 3 + " bytes");
+        mustSay(image, "it is truncated: its file system is missing " + SIZE / 4 * 3 + " bytes");
     }
 
     @ParameterizedTest
@@ -93,8 +93,8 @@ class ImageFilesTest {
         "0, fd377a585a00, compressed with xz, xz -dc",
         "0, 425a6839, compressed with bzip2, bunzip2 -c",
         "0, 504b0304, a zip archive, unzip",
-        "0, 514649fb, a disk of a virtual machine (qcow2), qemu-img convert",
-        "510, 55aa, a disk with partitions, losetup"
+        "0, 514649fb, a virtual machine disk (qcow2), qemu-img convert",
+        "510, 55aa, a partitioned disk, losetup"
     })
     void another_form_is_named_with_the_command_that_leads_on(
             int at, String bytes, String named, String command) throws IOException {

@@ -48,8 +48,8 @@ class JudgedTest {
         List<Peer> peers = List.of(new Peer("a", "", false, ""), new Peer("b", "", false, ""),
                 new Peer("c", "", true, ""));
         Judged judged = Judged.of("main", List.of(snapshot("a@5", peers), snapshot("b@5!damaged", peers), snapshot("c@5", peers)));
-        assertEquals("1 of 2 members can start, quorum is 2", InspectionReport.able(judged));
-        assertEquals(List.of("c is a learner: it has no vote, and counts for no quorum"), InspectionReport.problems(List.of(judged))
+        assertEquals("1/2 members can start (2 needed)", InspectionReport.able(judged));
+        assertEquals(List.of("c is a learner: it does not vote or count toward quorum"), InspectionReport.problems(List.of(judged))
                 .stream().map(Problem::summary).filter(s -> s.contains("learner")).toList());
     }
 
@@ -83,7 +83,7 @@ class JudgedTest {
     @Test
     void a_damaged_copy_is_kept_until_a_quorum_serves_without_it() {
         Judged last = Judged.of("main", List.of(snapshot("a@5!damaged", List.of())));
-        assertEquals(List.of("keep it until a quorum serves without it; only then let its member rejoin on an empty volume"),
+        assertEquals(List.of("keep it until a quorum is up without it, then give its member an empty volume"),
                 InspectionReport.problems(List.of(last)).stream().map(Problem::hint).toList());
     }
 

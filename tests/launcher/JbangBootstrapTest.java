@@ -386,7 +386,7 @@ class JbangBootstrapTest {
         built();
         fill(at.otherCache, 100_000);
         String listed = at.typed("./jbang").out();
-        assertTrue(listed.contains("The cache " + at.otherCache + " holds 1"), listed);
+        assertTrue(listed.contains("The cache " + at.otherCache + " uses 1"), listed);
         Processes.Ended ended = at.typed("./jbang clear-cache");
         String each = "Cleared %s: \\d+ [KM]B freed\\.\n";
         String both = each.formatted(at.cache) + each.formatted(at.otherCache);
@@ -394,7 +394,7 @@ class JbangBootstrapTest {
         assertEquals("", ended.err());
         assertEquals(List.of(), LauncherFixture.list(at.cache));
         assertEquals(List.of(), LauncherFixture.list(at.otherCache));
-        String nothing = "There is nothing to clear: the cache " + at.cache + " is empty.\n";
+        String nothing = "Nothing to clear: the cache " + at.cache + " is empty.\n";
         assertEquals(nothing, at.typed("./jbang clear-cache").out());
         assertEquals("first\n", at.stub().out());
     }
@@ -404,7 +404,7 @@ class JbangBootstrapTest {
         fill(at.cache, 1);
         Files.setPosixFilePermissions(at.cache, PosixFilePermissions.fromString("rwxrwxrwx"));
         Processes.Ended ended = at.typed("./jbang clear-cache");
-        String line = "Not cleared: " + at.cache + " is not writable by this user alone.\n";
+        String line = "Not cleared: " + at.cache + " is not private to this user.\n";
         assertEquals(line, ended.out());
         assertEquals(1, LauncherFixture.list(at.cache).size());
     }

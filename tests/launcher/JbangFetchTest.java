@@ -81,13 +81,13 @@ class JbangFetchTest {
     @Test
     void no_jbang_and_no_maven_is_two_lines() throws Exception {
         at.hideJbang();
-        assertRefused("no JBang");
+        assertRefused("or newer is not on the PATH");
     }
 
     @Test
     void no_java_is_two_lines() throws Exception {
         Files.delete(at.bin.resolve("java"));
-        assertRefused("no Java");
+        assertRefused("Java not found");
     }
 
     @Test
@@ -102,7 +102,7 @@ class JbangFetchTest {
     void an_installed_jbang_that_is_too_old_is_passed_over() throws Exception {
         at.install("0.99.2");
         at.hideJbang();
-        assertRefused("no JBang");
+        assertRefused("or newer is not on the PATH");
     }
 
     private void assertRefused(String because) throws Exception {

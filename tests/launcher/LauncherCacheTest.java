@@ -45,7 +45,7 @@ class LauncherCacheTest {
 
     @Test
     void the_cache_of_another_user_is_not_cleared() throws Exception {
-        assertEquals("Not cleared: " + cache + " is not writable by this user alone.\n", jbang("clear-cache").out());
+        assertEquals("Not cleared: " + cache + " is not private to this user.\n", jbang("clear-cache").out());
         assertTrue(Files.exists(line));
     }
 

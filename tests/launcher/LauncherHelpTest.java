@@ -54,11 +54,11 @@ class LauncherHelpTest {
         Processes.Ended ended = at.typed("./jbang" + asked);
         String expected =
                 """
-                Commands of this collection:
+                etcd-ops commands:
                   stub                   Says a word; and more.
 
                 Help for a command: ./jbang COMMAND --help
-                Anything else is handed to JBang. Help for JBang: ./jbang run --help
+                Other arguments are passed to JBang. Help for JBang: ./jbang run --help
 
                 The cache %s is empty.
                 To clear the cache: ./jbang clear-cache
@@ -97,7 +97,7 @@ class LauncherHelpTest {
         Path catalog = Checkout.root().resolve("jbang-catalog.json");
         at.write("jbang-catalog.json", Files.readString(catalog));
         Processes.Ended ended = at.typed("./jbang " + typed);
-        String said = "Error: there is no command %s. Did you mean %s?\nTry: ./jbang %s\n";
+        String said = "Error: unknown command %s. Did you mean %s?\nTry: ./jbang %s\n";
         assertEquals(said.formatted(typed.split(" ")[0], meant, line), ended.err());
         assertEquals("", ended.out());
         assertEquals(2, ended.code());
@@ -109,7 +109,7 @@ class LauncherHelpTest {
         at.write("stubbed", "");
         at.write(".jbang/jbang-catalog.json", "{\"aliases\": {\"stab\": {}}}");
         Processes.Ended ended = at.typed("./jbang " + typed);
-        assertTrue(ended.err().startsWith("Error: no Java: "), ended.err());
+        assertTrue(ended.err().startsWith("Error: Java not found: "), ended.err());
     }
 
     @ParameterizedTest
@@ -131,7 +131,7 @@ class LauncherHelpTest {
         Processes.Ended ended = at.typed("./jbang " + typed);
         String command = typed.split(" ")[0];
         List<String> lines = ended.err().lines().toList();
-        assertTrue(lines.get(0).startsWith("Error: " + command + " "), ended.err());
+        assertEquals("Error: invalid arguments for " + command, lines.get(0));
         assertEquals("Try: ./jbang " + command + " --help", lines.get(1));
         assertEquals(2, ended.code());
         assertTrue(Files.exists(at.cache.resolve("kept")));
@@ -146,7 +146,7 @@ class LauncherHelpTest {
         at.env.put("JAVA_HOME", jre.toString());
         Processes.Ended ended = at.typed("./jbang stub");
         assertTrue(
-                ended.err().startsWith("Error: " + jre + "/bin/java has no compiler"), ended.err());
+                ended.err().startsWith("Error: " + jre + "/bin/java is not part of a JDK: javac"), ended.err());
         assertTrue(ended.err().contains("\nTry: sudo apt-get install openjdk-17-jdk"), ended.err());
         assertEquals(1, ended.code());
     }

@@ -347,7 +347,7 @@ class EbsDirectTest extends PracticeFixture {
         String snapshot = completed(A);
         Reply refusal = list(snapshot);
         assertEquals(400, refusal.status());
-        assertTrue(refusal.json().get("Message").asText().contains("directories"), refusal.json().toString());
+        assertTrue(refusal.json().get("Message").asText().contains("requires --tier image or --tier block"), refusal.json().toString());
     }
 
     @Test

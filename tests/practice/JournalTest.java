@@ -43,7 +43,7 @@ class JournalTest {
     void a_journal_that_cannot_be_written_is_said_once_and_the_cloud_goes_on() throws Exception {
         Processes.Ended ended = shell("cloud --journal /dev/full -- bash -c 'verify && verify' >out");
         assertEquals(0, ended.code(), ended.err());
-        assertEquals(List.of("The journal /dev/full ends here, since it cannot be written: No space left on device"),
+        assertEquals(List.of("Cannot write the journal /dev/full, so it is incomplete: No space left on device"),
                 ended.err().lines().filter(line -> line.contains("journal")).toList());
     }
 }

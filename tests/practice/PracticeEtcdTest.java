@@ -69,7 +69,7 @@ class PracticeEtcdTest {
         needs("etcd", "etcd-server");
         Processes.Started started = Processes.start(folder, Map.of("TMPDIR", folder.toString()), JBANG, "practice-cloud",
                 "--etcd");
-        started.awaitErr("Practice cloud at", 1);
+        started.awaitErr("Local AWS simulator at", 1);
         Path scratch = scratch(started);
         assertTrue(Files.exists(scratch));
         started.signal("INT");
@@ -89,7 +89,7 @@ class PracticeEtcdTest {
         needs("etcd", "etcd-server");
         Processes.Started started = Processes.start(folder, Map.of(), JBANG, "practice-cloud", "--etcd", "--tier",
                 "directory");
-        started.awaitErr("Practice cloud at", 1);
+        started.awaitErr("Local AWS simulator at", 1);
         Path scratch = scratch(started);
         assertEquals(6, etcds(scratch));
         started.signal("KILL");
@@ -99,7 +99,7 @@ class PracticeEtcdTest {
     }
 
     private static Path scratch(Processes.Started started) throws IOException {
-        Matcher logs = Pattern.compile("serves in (\\S+)/nodes").matcher(Files.readString(started.err()));
+        Matcher logs = Pattern.compile("is up; logs are in (\\S+)/nodes").matcher(Files.readString(started.err()));
         assertTrue(logs.find(), Files.readString(started.err()));
         return Path.of(logs.group(1));
     }

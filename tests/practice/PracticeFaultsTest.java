@@ -54,26 +54,26 @@ class PracticeFaultsTest extends PracticeFixture {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            CreateTags THROTTLED                    | is not like
-            next=3 CreateTags                       | the kind is missing
-            next=3 CreateTags SLOW                  | no kind is named SLOW; the kinds are THROTTLED,
-            next=0 CreateTags THROTTLED             | THROTTLED cannot happen like this to CreateTags
+            CreateTags THROTTLED                    | invalid fault
+            next=3 CreateTags                       | the fault kind is missing
+            next=3 CreateTags SLOW                  | unknown fault kind SLOW; valid kinds: THROTTLED,
+            next=0 CreateTags THROTTLED             | invalid THROTTLED fault for CreateTags
             nth=x CreateTags THROTTLED              | x is not a whole number
-            nth=1 CreateTags STALE_READS            | STALE_READS cannot happen like this to CreateTags
-            nth=1 CreateVolume STAYS_BUSY           | STAYS_BUSY cannot happen like this to CreateVolume
-            nth=1 DeleteVolume VOLUME_VANISHES      | VOLUME_VANISHES cannot happen like this to DeleteVolume
-            nth=1 CreateSnapshot PARTIAL            | PARTIAL cannot happen like this to CreateSnapshot
-            nth=1 CreateSnapshot NO_CAPACITY        | NO_CAPACITY cannot happen like this to CreateSnapshot
-            stale=5 CreateVolume                    | a time is like 5s
-            stale=0s CreateVolume                   | STALE_READS cannot happen like this
-            stale=5s DescribeVolumes                | STALE_READS cannot happen like this to DescribeVolumes
-            stale=5s CreateVolume THROTTLED         | stale= is of the kind STALE_READS only
-            chance=5% CreateTags THROTTLED          | has a seed=
-            nth=1 seed=7 CreateTags THROTTLED       | a chance, and nothing else, has a seed=
-            chance=5 seed=7 * THROTTLED             | a chance is like 5%
-            chance=0% seed=7 * THROTTLED            | 1 to 100
-            chance=101% seed=7 * THROTTLED          | cannot happen
-            chance=5% seed=7 * STALE_READS          | STALE_READS cannot happen like this to *
+            nth=1 CreateTags STALE_READS            | invalid STALE_READS fault for CreateTags
+            nth=1 CreateVolume STAYS_BUSY           | invalid STAYS_BUSY fault for CreateVolume
+            nth=1 DeleteVolume VOLUME_VANISHES      | invalid VOLUME_VANISHES fault for DeleteVolume
+            nth=1 CreateSnapshot PARTIAL            | invalid PARTIAL fault for CreateSnapshot
+            nth=1 CreateSnapshot NO_CAPACITY        | invalid NO_CAPACITY fault for CreateSnapshot
+            stale=5 CreateVolume                    | expected a duration such as 5s
+            stale=0s CreateVolume                   | invalid STALE_READS fault
+            stale=5s DescribeVolumes                | invalid STALE_READS fault for DescribeVolumes
+            stale=5s CreateVolume THROTTLED         | stale= only supports the fault kind STALE_READS
+            chance=5% CreateTags THROTTLED          | seed= is required with chance=
+            nth=1 seed=7 CreateTags THROTTLED       | and not allowed otherwise
+            chance=5 seed=7 * THROTTLED             | chance must be a percentage such as 5%
+            chance=0% seed=7 * THROTTLED            | between 1% and 100%
+            chance=101% seed=7 * THROTTLED          | invalid THROTTLED fault
+            chance=5% seed=7 * STALE_READS          | invalid STALE_READS fault for *
             """)
     void a_line_that_is_wrong_is_refused_with_its_number_and_its_reason(String line, String reason, @TempDir Path folder)
             throws Exception {

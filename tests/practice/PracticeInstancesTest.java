@@ -251,7 +251,7 @@ class PracticeInstancesTest extends PracticeFixture {
         cloud.clock().advance(Duration.ofSeconds(1));
         ec2.attachVolume(r -> r.volumeId(kept).instanceId(I_A).device("/dev/xvdx"));
         assertEquals(List.of("instance " + instance + " is running", "snapshot " + snapshot + " is pending",
-                "volume " + free + " is available and attached nowhere"), cloud.leftBehind().stream().sorted().toList());
+                "volume " + free + " is available and not attached"), cloud.leftBehind().stream().sorted().toList());
         ec2.terminateInstances(r -> r.instanceIds(instance));
         ec2.deleteVolume(r -> r.volumeId(free));
         cloud.clock().advance(Duration.ofSeconds(8));

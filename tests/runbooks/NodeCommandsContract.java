@@ -141,8 +141,8 @@ abstract class NodeCommandsContract {
     void nothing_is_reported_as_stopped_while_containerd_is_down() throws Exception {
         node.output("systemctl stop containerd");
         try {
-            assertFails("stop_here vol-main", "the container runtime does not answer");
-            assertFails("end_pods kube-apiserver", "the container runtime does not answer");
+            assertFails("stop_here vol-main", "the container runtime does not respond");
+            assertFails("end_pods kube-apiserver", "the container runtime does not respond");
             node.output(MAIN_ANSWERS + " && ls $MANIFESTS/etcd-main* && mountpoint /mnt/*-main");
         } finally {
             node.output("systemctl start containerd");
@@ -174,7 +174,7 @@ abstract class NodeCommandsContract {
     void the_leader_and_the_member_are_named() throws Exception {
         node.await("answers_read && ETCD=events answers_read");
         assertEquals(
-                "main has a leader: " + NAME + " (member a) answers a read\n",
+                "main has a leader: " + NAME + " (member a) is serving reads\n",
                 node.shell("has_leader", NAME).out());
         assertEquals(NAME + " (member a)\n", node.output("ETCD=events node_name"));
     }
@@ -196,8 +196,8 @@ abstract class NodeCommandsContract {
         node.output(
                 "mkdir -p /run/images/opt/etcd-v3.9.1 && cd /run/images/opt/etcd-v3.9.1 && touch"
                         + " etcd etcdctl");
-        assertFails("can_restore 3.9", "etcd-manager has no etcdutl 3.9");
+        assertFails("can_restore 3.9", "etcd-manager does not include etcdutl 3.9");
         node.output("touch /run/images/opt/etcd-v3.9.1/etcdutl && can_restore 3.9");
-        assertFails("can_restore 3.0", "etcd-manager has no etcdctl 3.0");
+        assertFails("can_restore 3.0", "etcd-manager does not include etcdctl 3.0");
     }
 }

@@ -105,7 +105,7 @@ class RunbookCommandsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             2026-12-01T00:00:00Z-000001 | 3.5 | ''                                 | true
-            2026-12-01T00:00:00Z-000002 | 3.5 | cannot be read                     | false
+            2026-12-01T00:00:00Z-000002 | 3.5 | Cannot read the backup             | false
             2026-12-01T00:00:00Z-000001 | 3.4 | i-2 has no etcd 3.5 to read        | false
             """)
     void a_backup_that_cannot_be_read_is_not_restored(String backup, String ofNode, String said, boolean isIssued) throws Exception {
@@ -179,7 +179,7 @@ class RunbookCommandsTest {
         program("sleep", "echo 200 >\"$CALLS\"");
         Processes.Ended ended = bash("wait_until 60 is_free vol-1");
         assertEquals(1, ended.code());
-        assertEquals("0 s of 60 s: ExpiredToken\nExpiredToken\nNot done after 60 s: is_free vol-1\n", ended.err());
+        assertEquals("0 s of 60 s: ExpiredToken\nExpiredToken\nTimed out after 60 s: is_free vol-1\n", ended.err());
     }
 
     @Test
@@ -196,7 +196,7 @@ class RunbookCommandsTest {
         ssh("exit 1");
         Processes.Ended ended = bash("stop_etcd i-1 i-2");
         assertEquals(1, ended.code());
-        assertEquals("i-1 is NOT stopped\ni-2 is NOT stopped\n", ended.err());
+        assertEquals("i-1 was NOT stopped\ni-2 was NOT stopped\n", ended.err());
         assertFalse(Files.readString(folder.resolve("calls")).contains("detach-volume"));
     }
 
@@ -207,7 +207,7 @@ class RunbookCommandsTest {
         ssh("[ \"$1\" != None ] && echo \"$1: $typed\"");
         Processes.Ended ended = bash("start_etcd i-1 i-2 i-3");
         assertEquals("i-2: ETCD=main; start_here etcd\ni-3: ETCD=main; start_here etcd\n", ended.out());
-        assertEquals("i-1 has no address. It may be terminated: list the nodes again\ni-1 did NOT start etcd\n", ended.err());
+        assertEquals("i-1 has no address. It may be terminated. List the nodes again\ni-1 did NOT start etcd\n", ended.err());
         assertEquals(1, ended.code());
     }
 
@@ -265,7 +265,8 @@ class RunbookCommandsTest {
 
     /** kops has deleted the group, or given it another subnet. */
     @ParameterizedTest
-    @CsvSource({"'', 1, no Auto Scaling group makes", "master-a 1, 0, Every group in eu-central-1a runs"})
+    @CsvSource({"'', 1, No control-plane Auto Scaling group found",
+        "master-a 1, 0, Every Auto Scaling group in eu-central-1a has a running node"})
     void where_no_node_can_come_a_page_is_named(String groups, int code, String said) throws Exception {
         program("aws", "case $2 in describe-auto*) printf '%s' '" + groups + "' ;;"
                 + " describe-instances) case $* in *=running*) echo i-9 ;; esac ;; *) exit 9 ;; esac");
@@ -281,7 +282,7 @@ class RunbookCommandsTest {
     void without_a_node_nothing_is_called_done(String command) throws Exception {
         program("aws", "echo \"$2\" >>\"$CALLS\"");
         Processes.Ended ended = bash(command);
-        assertEquals("no node is named\n", ended.err());
+        assertEquals("No nodes specified\n", ended.err());
         assertEquals(1, ended.code());
         assertFalse(Files.exists(folder.resolve("calls")), "nothing is asked");
     }
@@ -313,10 +314,10 @@ class RunbookCommandsTest {
     @CsvSource({
         "7 h 3 1, 9 h 3 1, 3 members have the same data at revision 7, 0",
         "7 h 3 1, 9 x 3 1, the members have DIFFERENT DATA at revision 7, 5",
-        "7 h 3 1, 9 x 5 1, a compaction is going on, 5",
-        "7 h 3 1, 9 h 3 2, the members have no common leader, 5",
-        "7 h 3 0, 9 h 3 0, the members have no common leader, 5",
-        "7 h 3 1, '', only 2 of 3 members answer, 5"})
+        "7 h 3 1, 9 x 5 1, a compaction is in progress, 5",
+        "7 h 3 1, 9 h 3 2, the members do not agree on a leader, 5",
+        "7 h 3 0, 9 h 3 0, the members do not agree on a leader, 5",
+        "7 h 3 1, '', only 2/3 members responded, 5"})
     void data_is_compared_at_one_revision_and_one_compaction(String two, String third, String said, int code) throws Exception {
         program("aws", "for instance; do case $instance in i-*) echo $instance ;; esac; done");
         ssh("""
@@ -337,7 +338,7 @@ class RunbookCommandsTest {
         program("aws", "echo 10.0.1.10");
         ssh("case $typed in *hash_data*) printf '[{\"HashKV\":{\"hash\":1}}]' ;; *) exit 1 ;; esac");
         Processes.Ended ended = bash("same_data i-1 i-2 i-3");
-        assertEquals("main: only 0 of 3 members answer\n", ended.err());
+        assertEquals("main: only 0/3 members responded\n", ended.err());
         assertEquals(5, ended.code());
     }
 

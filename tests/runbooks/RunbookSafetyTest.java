@@ -197,7 +197,7 @@ class RunbookSafetyTest {
                         + " && echo 'archiving etcd data directory'; exit 0");
         Processes.Ended ended = sh("cancel_restore B");
         assertEquals(1, ended.code(), ended.out());
-        assertTrue(ended.err().contains("Data was moved away"), ended.err());
+        assertTrue(ended.err().contains("Data was moved to data-trashcan"), ended.err());
     }
 
     @Test
@@ -287,7 +287,7 @@ class RunbookSafetyTest {
         nodesFirst("i-1*answers_read) echo 'no etcd runs' >&2 && exit 1");
         Processes.Ended ended = sh("start_quorum i-1 i-2");
         assertEquals(
-                "main has a leader: i-2 (member 2) answers a read\n", ended.out() + ended.err());
+                "main has a leader: i-2 (member 2) is serving reads\n", ended.out() + ended.err());
     }
 
     @Test
@@ -295,7 +295,7 @@ class RunbookSafetyTest {
         nodesFirst("*answers_read) exit 1");
         Processes.Ended ended = sh("wait_until() { shift && \"$@\"; }; start_quorum i-1 i-2");
         assertEquals(1, ended.code());
-        assertTrue(ended.err().endsWith("quorum-lost.md, step 2\n"), ended.err());
+        assertTrue(ended.err().endsWith("restore-troubleshooting.md, No leader\n"), ended.err());
         assertTrue(shell.calls().contains("i-2 log_here"), shell.calls());
     }
 
