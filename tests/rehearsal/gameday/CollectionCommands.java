@@ -96,13 +96,13 @@ final class CollectionCommands {
                 etcd.path("members").forEach(member -> lines.add(member(member)));
             }
         }
-        if (report.path("etcd_clusters").isEmpty()) {
+        if (report.path("command").asText().equals("snapshot-all")) {
             report.path("sets").forEach(set -> lines.add(status(set) + "  snapshot set " + set.path("set").asText() + ", "
                     + Plural.of(set.path("snapshots").size(), "snapshot")));
         }
-        for (String field : List.of("starts", "proofs")) {
-            report.path(field).forEach(result -> lines.add(result.path("etcd").asText() + "  " + result.path("because").asText()));
-        }
+        report.path("starts").forEach(start -> lines.add(startOrder(start)));
+        report.path("proofs").forEach(test -> lines.add(test.path("etcd").asText() + "  restore test "
+                + (test.path("verdict").asText().equals("proved") ? "passed: " : "failed: ") + test.path("because").asText()));
         changes(report).ifPresent(lines::add);
         err.stream().filter(line -> isAll || line.startsWith("Error: ")).forEach(lines::add);
         return lines.stream().flatMap(CollectionCommands::wrapped).toList();
@@ -110,6 +110,13 @@ final class CollectionCommands {
 
     private static String status(JsonNode result) {
         return result.path("etcd").asText() + "  " + result.path("verdict").asText().replace('_', ' ').toUpperCase(Locale.ROOT);
+    }
+
+    private static String startOrder(JsonNode start) {
+        List<String> first = new ArrayList<>();
+        start.path("first").forEach(member -> first.add(member.asText()));
+        String order = start.path("verdict").asText().equals("ordered") ? "start " + String.join(" and ", first) + " first; " : "";
+        return status(start) + "  " + order + start.path("because").asText();
     }
 
     private static String member(JsonNode member) {
@@ -121,7 +128,7 @@ final class CollectionCommands {
 
     private static Stream<String> wrapped(String line) {
         int end = line.length() <= WIDTH ? -1 : line.lastIndexOf(' ', WIDTH);
-        return end < 1 ? Stream.of(line) : Stream.concat(Stream.of(line.substring(0, end)),
+        return end < 2 ? Stream.of(line) : Stream.concat(Stream.of(line.substring(0, end)),
                 wrapped("  " + line.substring(end + 1)));
     }
 

@@ -233,10 +233,10 @@ public final class Day {
 
     /** What the data of the set said of the start, before any member started. */
     public Optional<String> prediction() {
-        return predicted().map(start -> (start.path("verdict").asText().equals("any_order") ? "any order"
+        return predicted().map(start -> start.path("verdict").asText().equals("any_order") ? "any order"
                 : StreamSupport.stream(start.path("first").spliterator(), false).map(JsonNode::asText)
-                        .collect(Collectors.joining(" and ")) + " first")
-                + ", otherwise " + Plural.of(start.path("entries_at_risk").asLong(), "WAL entry") + " at risk");
+                        .collect(Collectors.joining(" and ")) + " first, otherwise "
+                        + Plural.of(start.path("entries_at_risk").asLong(), "WAL entry") + " at risk");
     }
 
     public Optional<Proof> proof() {

@@ -3,7 +3,6 @@ package gameday;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
