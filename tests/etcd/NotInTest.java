@@ -130,7 +130,8 @@ class NotInTest {
                 assertTrue(table.startsWith("3 objects were lost\n"), table);
                 assertFalse(table.contains("HEALTHY") || table.contains("SINGLE"), table);
                 assertTrue(table.contains("after-the-restore, compared with main in snap-"), table);
-                assertTrue(table.contains("\n      missing example.com/widgets shop/late\n"), table);
+                assertTrue(
+                        table.contains("\n      missing example.com/widgets shop/late\n"), table);
                 assertTrue(table.contains("\n      outdated secrets shop/key\n"), table);
 
                 String[] inTable = RestoreFixture.with(look, "-o", "table", "--not-in");

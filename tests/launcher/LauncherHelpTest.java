@@ -146,7 +146,8 @@ class LauncherHelpTest {
         at.env.put("JAVA_HOME", jre.toString());
         Processes.Ended ended = at.typed("./jbang stub");
         assertTrue(
-                ended.err().startsWith("Error: " + jre + "/bin/java is not part of a JDK: javac"), ended.err());
+                ended.err().startsWith("Error: " + jre + "/bin/java is not part of a JDK: javac"),
+                ended.err());
         assertTrue(ended.err().contains("\nTry: sudo apt-get install openjdk-17-jdk"), ended.err());
         assertEquals(1, ended.code());
     }
