@@ -63,18 +63,18 @@ class AwsLimitsTest {
     private static final String REFUSED =
             """
             restore-volume --volume-type io1                        | io1 needs --iops
-            restore-volume --volume-type io2 --iops 50              | io2 takes --iops from 100 to 256000
-            restore-volume --volume-type io1 --iops 100000          | io1 takes --iops from 100 to 64000
-            restore-volume --volume-type gp2 --iops 5000            | gp2 takes neither
-            restore-volume --volume-type gp3 --iops 100             | gp3 takes --iops from 3000 to 80000
-            restore-volume --volume-type gp3 --throughput 2001      | gp3 takes --throughput from 125 to 2000
+            restore-volume --volume-type io2 --iops 50              | io2 supports --iops from 100 to 256000
+            restore-volume --volume-type io1 --iops 100000          | io1 supports --iops from 100 to 64000
+            restore-volume --volume-type gp2 --iops 5000            | gp2 supports neither
+            restore-volume --volume-type gp3 --iops 100             | gp3 supports --iops from 3000 to 80000
+            restore-volume --volume-type gp3 --throughput 2001      | gp3 supports --throughput from 125 to 2000
             restore-volume --volume-type gp3 --throughput 1000      | gp3 needs --iops 4000
-            restore-volume --volume-type io1 --iops 999 --throughput 200 | io1 takes no --throughput
+            restore-volume --volume-type io1 --iops 999 --throughput 200 | io1 does not support --throughput
             restore-volume --volume-type floppy                     | no volume type 'floppy'
             restore-volume --etcd main --member a --empty --init-rate 200 | --init-rate
             snapshot-all --lock 40000                               | from 1 to 36500
             copy-snapshots --to-region eu-west-1 --lock 40000       | from 1 to 36500
-            copy-snapshots --to-region eu-west-1 --kms-key arn:aws:kms:eu-central-1:123456789012:key/k | takes one of eu-west-1
+            copy-snapshots --to-region eu-west-1 --kms-key arn:aws:kms:eu-central-1:123456789012:key/k | must be in eu-west-1
             """;
 
     @ParameterizedTest
@@ -112,7 +112,7 @@ class AwsLimitsTest {
             assertEquals(code, ran.code(), ran.shown());
             assertEquals(
                     code == 2,
-                    ran.err().contains("gp3 of 20 GiB takes at most --iops 10000, not 16000"),
+                    ran.err().contains("gp3 of 20 GiB supports at most --iops 10000, not 16000"),
                     ran.err());
         }
     }

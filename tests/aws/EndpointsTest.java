@@ -248,7 +248,7 @@ class EndpointsTest {
             delimiter = '|',
             textBlock =
                     """
-                    endpoint_url = localhost:4566 | localhost:4566' is no URL
+                    endpoint_url = localhost:4566 | localhost:4566' is not a valid endpoint URL
                     services = none               | no section [services none]
                     """)
     void a_profile_with_a_wrong_endpoint_never_means_aws(String line, String why)

@@ -152,7 +152,7 @@ public class RepliesTest {
         assertEquals("unknown", ran.json().get("outcome").asText());
         assertEquals(List.of("GarbledReply"), ran.texts("problems", "code"), ran.out());
         assertEquals(0, ran.json().get("etcd_clusters").size(), ran.out());
-        assertTrue(ran.err().lines().anyMatch(l -> l.startsWith("Error: describing volumes of eu-central-1: GarbledReply")),
+        assertTrue(ran.err().lines().anyMatch(l -> l.startsWith("Error: describing volumes in eu-central-1: GarbledReply")),
                 ran.err());
         assertEquals(List.of(), endpoint.writes());
     }
@@ -261,7 +261,7 @@ public class RepliesTest {
 
     @Test
     void after_five_seconds_of_silence_stderr_says_what_is_waited_for() throws Exception {
-        String notice = "Still waiting for AWS: describing instances of eu-central-1";
+        String notice = "Still waiting for AWS: describing instances in eu-central-1";
         AtomicReference<Harness> harness = new AtomicReference<>();
         try (Cloud cloud = Cloud.start(Worlds.named("three-masters"));
              Between endpoint = new Between(cloud, "DescribeInstances", (x, form) -> {

@@ -183,7 +183,8 @@ class SignInTest {
         told.values().stream()
                 .filter(text -> !text.endsWith("nothing"))
                 .forEach(text -> assertTrue(text.startsWith("looking: NoCredentials: the "), text));
-        assertTrue(told.get("code").contains("wants a code (MFA): no terminal"), told.get("code"));
+        assertTrue(
+                told.get("code").contains("requires an MFA code: no terminal"), told.get("code"));
         assertTrue(
                 signed.toString().contains("FROM-THE-CLI"), "whose code the AWS CLI has asked for");
         assertTrue(told.get("process").contains(": no ticket"), told.get("process"));
@@ -227,7 +228,7 @@ class SignInTest {
     @Test
     void where_aws_was_never_used_one_message_says_how_to_begin() throws Exception {
         String expected =
-                "; to see the tool without AWS: ./jbang game-day\nTry: aws configure sso\n";
+                "; to try etcd-ops without AWS: ./jbang game-day\nTry: aws configure sso\n";
         for (String region : List.of("", "eu-central-1")) {
             String told = told("", region, "--cluster", "c.example");
             assertTrue(told.endsWith(expected), told);
@@ -238,7 +239,7 @@ class SignInTest {
     void a_mistyped_profile_is_a_question() throws Exception {
         String config = "[profile prod]\n" + KEYS + "[profile staging]\n" + KEYS;
         String told = told(config, "eu-central-1", "--profile", "prdo");
-        assertTrue(told.contains("none named 'prdo'; there are prod, staging\n"), told);
+        assertTrue(told.contains("no profile named 'prdo'; known profiles: prod, staging\n"), told);
         assertTrue(told.endsWith("/jbang verify-quorum-volumes --profile prod\n"), told);
         told = told(config, "eu-central-1", "--profile", "test");
         assertTrue(told.endsWith("Try: aws configure list-profiles\n"), told);

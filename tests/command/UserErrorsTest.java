@@ -332,7 +332,7 @@ class UserErrorsTest {
     void too_few_open_files_are_said_before_java_starts() throws Exception {
         Processes.Ended ended = Processes.run(ROOT, "sh", "-c", "ulimit -n 40; ./jbang verify-quorum-volumes");
         assertEquals(1, ended.code(), ended.err());
-        assertEquals(List.of("Error: this shell lets a program open fewer than 100 files, and Java needs more",
+        assertEquals(List.of("Error: the open file limit is below 100, which is too low for Java",
                 "Try: ulimit -n 1024"), ended.err().lines().toList());
     }
 

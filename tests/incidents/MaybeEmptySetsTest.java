@@ -55,7 +55,7 @@ class MaybeEmptySetsTest {
         try (Cloud cloud = Cloud.start(half, RestoreFixture.quick())) {
             Harness.Ran judged = Harness.in(cloud).verifySnapshots("--cluster", C);
             assertTrue(judged.out().contains("do not run kops update"), judged.shown());
-            assertFalse(judged.out().contains("take it out of the spec"), judged.shown());
+            assertFalse(judged.out().contains("update the cluster spec"), judged.shown());
         }
     }
 }

@@ -275,8 +275,8 @@ class MovedNodesTest {
         try (RestoreFixture account = RestoreFixture.start(lost.plus(another))) {
             account.snapshotAll("s1");
             assertEquals(
-                    "# Read runbooks/volumes-not-mounted.md, No node in the zone of a volume: in"
-                            + " which zone the missing member of main will have its node",
+                    "# Read runbooks/volumes-not-mounted.md, No node in the zone of a volume:"
+                            + " which zone the node of the missing main member will run in",
                     account.verify().next().get(0));
             account.restore("--member", "c", "--empty", "--zone", B, "--yes").mustEnd("done", 0);
             assertEquals(List.of(B, B), account.made().stream().map(World.Volume::zone).toList());

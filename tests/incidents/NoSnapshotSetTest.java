@@ -22,7 +22,7 @@ import java.util.Map;
 class NoSnapshotSetTest {
     private static final World WHOLE = Worlds.named("three-masters");
     private static final List<String> MEMBERS = List.of("a", "b", "c");
-    private static final String PAGE = "# Read runbooks/quorum-lost.md, ";
+    private static final String PAGE = "# Read runbooks/";
 
     private static World without(World world, String etcd, List<String> members) {
         for (String member : members) {
@@ -60,7 +60,7 @@ class NoSnapshotSetTest {
         World lost = without(WHOLE, "main", List.of("b", "c"));
         for (World world : List.of(lost, RestoreFixture.nodesGone(lost))) {
             String last = lastStep(world);
-            assertTrue(last.startsWith(PAGE + "A backup of what is left: "), last);
+            assertTrue(last.startsWith(PAGE + "export-a-survivor.md, Procedure: "), last);
             assertTrue(last.contains(TruthTable.vol("main", "a")), last);
             assertTrue(last.contains("--export"), last);
         }
@@ -71,7 +71,8 @@ class NoSnapshotSetTest {
         try (RestoreFixture account =
                 RestoreFixture.start(without(WHOLE, "main", List.of("b", "c")))) {
             Harness.Ran ran = account.restore().mustEnd("refused", 20);
-            assertTrue(ran.next().toString().contains("A backup of what is left"), ran.shown());
+            assertTrue(
+                    ran.next().toString().contains("export-a-survivor.md, Procedure"), ran.shown());
         }
     }
 
@@ -81,7 +82,7 @@ class NoSnapshotSetTest {
                 RestoreFixture.nodesGone(without(WHOLE, "main", List.of("b", "c")))
                         .withVolume(TruthTable.vol("main", "a"), volume -> volume.state("error"));
         String last = lastStep(world);
-        assertTrue(last.startsWith(PAGE + "Restore the backup: "), last);
+        assertTrue(last.startsWith(PAGE + "restore-s3-backup.md, Procedure: "), last);
     }
 
     @Test
@@ -92,7 +93,8 @@ class NoSnapshotSetTest {
                 World.Snapshot.of(Worlds.id("snap", "older"), volume, Instant.EPOCH)
                         .tags(volume.tags());
         List<String> next = verify(without(WHOLE, "main", MEMBERS).plus(newest, older)).next();
-        assertTrue(next.get(0).startsWith(PAGE + "Only snapshots of another tool"), next.get(0));
+        String section = "restore-troubleshooting.md, Only snapshots from another tool exist";
+        assertTrue(next.get(0).startsWith(PAGE + section), next.get(0));
         assertTrue(next.get(0).contains(newest.id()), next.get(0));
         assertTrue(next.get(1).contains("inspect-snapshot " + newest.id()), next.get(1));
         assertFalse(next.toString().contains(older.id()), next::toString);

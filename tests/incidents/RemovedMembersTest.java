@@ -120,7 +120,7 @@ class RemovedMembersTest {
             Harness.Ran ran = Harness.in(cloud).verify("--cluster", C);
             ran.mustEnd("ambiguous", 20);
             assertEquals(List.of("NO_VOLUME main/b", "MEMBERS_UNPROVEN main"), ran.refusals());
-            assertTrue(ran.out().contains("the members are a,b,c or b"), ran.shown());
+            assertTrue(ran.out().contains("the member list is either a,b,c or b"), ran.shown());
             assertTrue(ran.out().contains("kops get cluster " + C + " -o yaml"), ran.shown());
             Harness.in(cloud).snapshotAll("--cluster", C, "--set", "s1");
             Harness.in(cloud).verify("--cluster", C).mustEnd("ambiguous", 20);

@@ -26,7 +26,7 @@ import java.util.List;
  */
 class UnreadSnapshotsTest {
     private static final String QUESTION =
-            "# Read runbooks/quorum-lost.md, Snapshots cannot be read: ";
+            "# Read runbooks/restore-troubleshooting.md, Snapshots cannot be read: ";
 
     private static World recreated() {
         World old = Worlds.named("three-masters");

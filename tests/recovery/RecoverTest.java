@@ -91,7 +91,7 @@ class RecoverTest {
     void the_plan_fits_200_words_and_changes_nothing() {
         start(LOST);
         String plan = recover("-o", "table").out();
-        String withoutWarnings = plan.replaceFirst("(?s)\nWhy\n.*\nNext\n", "\nNext\n");
+        String withoutWarnings = plan.replaceFirst("(?s)\nDetails\n.*\nNext\n", "\nNext\n");
         assertTrue(withoutWarnings.split("\\s+").length <= 200, plan);
         for (String part : List.of("Recovery point", "Data loss", "no leader, revision 7", "5.")) {
             assertTrue(plan.contains(part), part + " in\n" + plan);

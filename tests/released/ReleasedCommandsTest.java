@@ -180,11 +180,13 @@ class ReleasedCommandsTest {
                 return Optional.empty();
             }
             for (Problem refusal : run.refusals()) {
-                String hint = refusal.hint().replaceAll("; (only )?to give .*", "");
+                String hint =
+                        refusal.hint().replaceAll("[.;] (?i:to discard|only if you accept) .*", "");
                 ROLLBACK.matcher(hint)
                         .results()
                         .forEach(m -> open.add("restore-volume --rollback " + m.group(1)));
-                if (!hint.matches(".*(fix-tags|restore-volume|verify-quorum-volumes|siblings).*")) {
+                if (!hint.matches(
+                        ".*(fix-tags|restore-volume|verify-quorum-volumes|other volumes).*")) {
                     return Optional.empty(); // something that people do themselves
                 }
             }

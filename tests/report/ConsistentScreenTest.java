@@ -40,7 +40,7 @@ class ConsistentScreenTest {
                 String out = account.harness().verify("-o", output).out();
                 String headline = out.lines().findFirst().orElseThrow();
                 assertTrue(headline.contains("volumes fine, 0 of 3 nodes running"), out);
-                assertFalse(out.contains("The way to healthy"), out);
+                assertFalse(out.contains("Recovery steps"), out);
             }
         }
     }
@@ -83,7 +83,7 @@ class ConsistentScreenTest {
             account.startNodes(List.of("a", "c"));
             Harness.Ran ran = account.verify();
             assertEquals(List.of(), ran.warnings());
-            assertFalse(ran.out().contains("writes are lost"), ran.out());
+            assertFalse(ran.out().contains("loses writes"), ran.out());
         }
     }
 
@@ -92,7 +92,7 @@ class ConsistentScreenTest {
         try (RestoreFixture account = account("quorum-lost")) {
             String out = restore(account, "--set night-1 --yes -o table").out();
             assertTrue(out.contains("start_nodes eu-central-1a eu-central-1b eu-central-1c"), out);
-            assertFalse(out.contains("and no other"), out);
+            assertFalse(out.replaceAll("\\s+", " ").contains("Do not start other members"), out);
             String line = "\n +terraform state rm \\S+ && terraform import \\S+ vol-\\w+\n";
             assertTrue(out.matches("(?s).*" + line + ".*"), out);
         }
@@ -103,7 +103,7 @@ class ConsistentScreenTest {
         try (RestoreFixture account = account("quorum-lost")) {
             String out = restore(account, "-o table --verbose").out();
             assertTrue(out.contains("main  RESTORABLE  snapshot set: 3 snapshots"), out);
-            assertTrue(out.contains("main  LOST  volumes: 1 of 3"), out);
+            assertTrue(out.contains("main  LOST  volumes: 1/3"), out);
         }
     }
 
@@ -119,7 +119,7 @@ class ConsistentScreenTest {
     void one_snapshot_is_singular() {
         try (RestoreFixture account = account("single-master")) {
             String out = account.harness().snapshotAll("-o", "table").out();
-            assertTrue(out.contains(" 1 snapshot of 1 member,"), out);
+            assertTrue(out.contains(" 1 snapshot for 1 member,"), out);
         }
     }
 

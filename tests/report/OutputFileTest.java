@@ -175,7 +175,7 @@ class OutputFileTest {
         Processes.Ended ended = shell("mknod disk b 7 250 || exit 99; verify --report disk");
         assumeTrue(ended.code() != 99, "only root makes a device");
         assertEquals(2, ended.code(), ended.err());
-        assertTrue(ended.err().contains("--report disk: no file can be written there"), ended.err());
+        assertTrue(ended.err().contains("--report disk: not a writable file"), ended.err());
     }
 
     @ParameterizedTest
@@ -194,8 +194,8 @@ class OutputFileTest {
         assertEquals("22\n", Files.readString(folder.resolve("code")), ended.err());
         assertEquals(0, ended.code(), "the FIFO was replaced");
         assertEquals("healthy", json(ended.out()).get("outcome").asText());
-        assertEquals(List.of("Waiting for a reader of " + folder.resolve("f"),
-                "Error: writing the report to f: nobody read it for 15 s; it stands on stdout instead"),
+        assertEquals(List.of("Waiting for a process to read " + folder.resolve("f"),
+                "Error: cannot write the report to f: no process read it within 15 s; it was printed to stdout instead"),
                 ended.err().lines().skip(1).limit(2).toList());
     }
 

@@ -103,10 +103,11 @@ class PageTest {
         assertEquals("At risk", page.getElementsByTagName("h1").item(0).getTextContent());
         assertEquals("At risk: Quorum volumes of k8s.mycompany.tld", page.getElementsByTagName("title").item(0).getTextContent());
         String text = ((Element) page.getElementsByTagName("main").item(0)).getTextContent();
-        for (String fact : List.of("main: 1 of 3 members count, quorum is 2", "events: 3 of 3", "eu-central-1b",
+        for (String fact : List.of("main: 1/3 members have a usable volume (2 needed)", "events: 3/3", "eu-central-1b",
                 Worlds.volumeId(Worlds.CLUSTER, "main", "b"), "TAG_MISSING:k8s.io/role/control-plane",
-                "account 123456789012", "runbooks/volumes-not-mounted.md", "set it as its siblings have it", "./jbang fix-tags --cluster k8s.mycompany.tld", "Do not run kops update",
-                "cannot prove")) {
+                "account 123456789012", "runbooks/volumes-not-mounted.md", "set it as on the other volumes",
+                "./jbang fix-tags --cluster k8s.mycompany.tld", "WARNING: do not run kops update",
+                "Not verifiable through the EC2 API")) {
             assertTrue(text.contains(fact), fact + " in\n" + text);
         }
     }
@@ -123,7 +124,7 @@ class PageTest {
         assertTrue(html.contains("log committed\" style=\"" + ofCommitted), html);
         assertTrue(html.contains("log written\" style=\"" + ofWritten), html);
         assertTrue(html.contains("<span>" + axis + "</span> <span>" + last + "</span>"), html);
-        assertEquals(snapshot == 10_000, html.contains("The bars begin at entry"), html);
+        assertEquals(snapshot == 10_000, html.contains("The bars start at entry"), html);
     }
 
     @Test

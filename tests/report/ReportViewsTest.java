@@ -78,7 +78,7 @@ class ReportViewsTest {
         String table = shown("table", report -> report.way(WAY));
         String steps =
                 """
-                The way to healthy
+                Recovery steps
                   # 1. Save what is left, 40 s
                   ./jbang snapshot-all --cluster c
                   # 2. Fix 2 tags, 1 min

@@ -60,7 +60,7 @@ class StreamsTest {
     void a_report_that_stdout_does_not_take_ends_with_22(String line, String why) throws Exception {
         Processes.Ended ended = shell(healthy, "set -o pipefail; " + line);
         assertEquals(22, ended.code(), ended.err());
-        isTwoLines(ended, "writing the report to stdout: " + why, "./jbang verify-quorum-volumes"
+        isTwoLines(ended, "cannot write the report to stdout: " + why, "./jbang verify-quorum-volumes"
                 + (line.contains("table") ? " -o table" : "") + " --report report.json");
     }
 
@@ -68,7 +68,7 @@ class StreamsTest {
     void another_answer_than_0_stands() throws Exception {
         Processes.Ended ended = shell(degraded, "verify >/dev/full");
         assertEquals(21, ended.code(), ended.err());
-        isTwoLines(ended, "writing the report to stdout: No space left on device",
+        isTwoLines(ended, "cannot write the report to stdout: No space left on device",
                 "./jbang verify-quorum-volumes --report report.json");
     }
 
@@ -76,7 +76,8 @@ class StreamsTest {
     void a_report_that_is_in_a_file_as_well_is_named() throws Exception {
         Processes.Ended ended = shell(healthy, "verify --report 'a file' >/dev/full");
         assertEquals(22, ended.code(), ended.err());
-        isTwoLines(ended, "writing the report to stdout: No space left on device; it stands in a file", "cat 'a file'");
+        isTwoLines(ended, "cannot write the report to stdout: No space left on device; it was saved to a file",
+                "cat 'a file'");
         assertEquals("healthy", new ObjectMapper().readTree(Files.readString(folder.resolve("a file"))).get("outcome").asText());
     }
 
@@ -97,7 +98,7 @@ class StreamsTest {
         Processes.Ended ended = shell(healthy, "set -o pipefail; export KOPS_CLUSTER_NAME=$(printf 'k%.0s' $(seq 40000)); "
                 + "verify -o table | head -c 100; echo ${PIPESTATUS[0]}");
         assertTrue(ended.out().endsWith("\n20\n") || ended.out().endsWith("k20\n"), ended.out());
-        assertFalse(ended.err().contains("Error: writing"), "an error was said");
+        assertFalse(ended.err().matches("(?s).*Error: (cannot write|writing).*"), "an error was said");
     }
 
     /** Each way to answer without a report, and each stdout that takes nothing. */

@@ -61,8 +61,8 @@ class BackupStoresTest {
         assertEquals(List.of("note BACKUPS main", "warning BACKUPS events"),
                 ofStores(verify(fresh, "--state-store", StateStore.URL).mustEnd("healthy", 0)));
         Harness.Ran ran = verify(THREE, "--state-store", StateStore.URL).mustEnd("healthy", 0);
-        assertTrue(ran.out().contains(MAIN + " holds 1 backup, the newest is 2026-02-03T09:00:00Z-000001, "), ran.out());
-        assertTrue(ran.out().contains("the spec wants 3 members of etcd 3.5.31"), ran.out());
+        assertTrue(ran.out().contains(MAIN + " has 1 backup, the latest is 2026-02-03T09:00:00Z-000001, "), ran.out());
+        assertTrue(ran.out().contains("the spec requires 3 members on etcd 3.5.31"), ran.out());
     }
 
     @Test
@@ -96,7 +96,7 @@ class BackupStoresTest {
         World world = THREE.plus(object(spec.url(), spec.text().replace(MAIN, "s3://other-bucket/etcd")),
                 object("s3://other-bucket/etcd/control/etcd-cluster-created", "{}"));
         Harness.Ran ran = verify(world, "--state-store", StateStore.URL).mustEnd("healthy", 0);
-        assertTrue(ran.out().contains("s3://other-bucket/etcd holds no backup; no spec"), ran.out());
+        assertTrue(ran.out().contains("s3://other-bucket/etcd has no backups; no spec"), ran.out());
     }
 
     /**
@@ -114,7 +114,7 @@ class BackupStoresTest {
                 object(base + "/backups/etcd/events/control/etcd-cluster-created", "{}"));
         Harness.Ran ran = verify(world, "--state-store", StateStore.URL);
         assertEquals(List.of("note BACKUPS main", "note BACKUPS events"), ofStores(ran));
-        assertTrue(ran.out().contains(base + "/backups/etcd/main holds no backup"), ran.out());
+        assertTrue(ran.out().contains(base + "/backups/etcd/main has no backups"), ran.out());
     }
 
     @Test
@@ -211,23 +211,24 @@ class BackupStoresTest {
             }
             Harness.Ran ran = new Harness(moto.endpoint()).verify("--state-store", StateStore.URL).mustEnd("healthy", 0);
             assertEquals(List.of("warning BACKUPS main", "warning BACKUPS events"), ofStores(ran));
-            assertTrue(ran.out().contains("holds 1 backups, the newest is 2026-02-03T09:00:00Z-000001"), ran.out());
+            assertTrue(ran.out().contains("has 1 backup, the latest is 2026-02-03T09:00:00Z-000001"), ran.out());
         }
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            b  | 10:00 | 10:30 | the volume of the member b, if this member ran until the loss. If not, it is the set night-1, 30 min old
-            b  |       |       | the volume of the member b, if this member ran until the loss
-               | 10:00 | 10:30 | the set night-1, 30 min old
-               | 10:45 | 10:30 | the backup 2026-11-21T10:45:00Z-000001, 15 min old
-               |       | 10:30 | the set night-1, 30 min old
-               | 10:00 |       | the backup 2026-11-21T10:00:00Z-000001, 60 min old
+            b  | 10:00 | 10:30 | the volume of member b, if that member was up until quorum was lost. \
+            Otherwise it is snapshot set night-1, 30 min old
+            b  |       |       | the volume of member b, if that member was up until quorum was lost
+               | 10:00 | 10:30 | snapshot set night-1, 30 min old
+               | 10:45 | 10:30 | S3 backup 2026-11-21T10:45:00Z-000001, 15 min old
+               |       | 10:30 | snapshot set night-1, 30 min old
+               | 10:00 |       | S3 backup 2026-11-21T10:00:00Z-000001, 60 min old
             """)
     void the_newest_way_back(String survivor, String backup, String set, String way) {
         BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, 3, "3.5.31", List.of(),
                 Optional.ofNullable(backup).map(at -> List.of("2026-11-21T" + at + ":00Z-000001")).orElse(List.of()));
-        assertEquals("the newest way back is " + way, BackupFindings.newestWay(store, Optional.ofNullable(survivor),
+        assertEquals("the most recent recovery option is " + way, BackupFindings.newestWay(store, Optional.ofNullable(survivor),
                 Optional.ofNullable(set).map(s -> "night-1"),
                 Optional.ofNullable(set).map(at -> Instant.parse("2026-11-21T" + at + ":00Z")),
                 Instant.parse("2026-11-21T11:00:00Z")).orElseThrow().summary());

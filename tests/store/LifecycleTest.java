@@ -85,7 +85,7 @@ class LifecycleTest {
             assertEquals(day.isEmpty() ? 0 : 1, warnings.size(), warnings.toString());
             for (JsonNode warning : warnings) {
                 String said = warning.get("summary").asText();
-                assertTrue(said.startsWith("On " + day + " the lifecycle rule tidy"), said);
+                assertTrue(said.startsWith("On " + day + ", lifecycle rule tidy"), said);
             }
         }
     }
