@@ -67,7 +67,7 @@ class FirstTrialTest {
         assertFalse(restored.out().contains("NO_FILE_SYSTEM"), restored.out());
         assertEquals(2, restored.etcd("main").get("counted").asInt());
         assertTrue(restored.out().contains("DATA_UNREAD"), restored.out());
-        assertTrue(restored.out().contains("does not simulate volume contents"), restored.out());
+        assertTrue(restored.out().contains("volume contents are not simulated"), restored.out());
     }
 
     @Test

@@ -226,7 +226,7 @@ class FixTagsOutputTest {
         try (Cloud cloud = Cloud.start(FixTagsFixture.three())) {
             Harness.Ran ran = Harness.in(cloud).fixTags("--yes");
             assertEquals(2, ran.code());
-            assertEquals("Error: no cluster is named: neither --cluster nor KOPS_CLUSTER_NAME is set\n"
+            assertEquals("Error: no cluster specified: use --cluster or set KOPS_CLUSTER_NAME\n"
                     + "Try: ./jbang fix-tags --help\n", ran.err());
             assertEquals(List.of(), cloud.journal());
         }

@@ -128,7 +128,7 @@ class PruneCallsTest {
     void what_does_not_fit_into_the_time_is_left_whole_for_the_next_run() {
         try (Cloud cloud = Cloud.start(world(9), RestoreFixture.quick())) {
             Harness.Ran ran = within("8m", cloud).mustEnd("partial", 21);
-            assertTrue(ran.err().contains("--timeout leaves no time"), ran.err());
+            assertTrue(ran.err().contains("not enough time before --timeout"), ran.err());
             Map<String, Long> left =
                     cloud.snapshots().stream()
                             .collect(

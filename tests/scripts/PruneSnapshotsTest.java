@@ -228,7 +228,7 @@ class PruneSnapshotsTest {
             assertEquals(12 + 1, cloud.snapshots().size(), ran.shown());
             cloud.fault(Fault.next("DeleteSnapshot", Fault.Kind.IN_USE));
             Harness.Ran again = prune(cloud.endpoint(), "--keep-last=1", "--yes").mustEnd("unchanged", 0);
-            assertTrue(again.out().contains("an image uses the snapshot"), again.shown());
+            assertTrue(again.out().contains("an AMI uses the snapshot"), again.shown());
             assertTrue(again.json().get("next").isEmpty(), "the same command would be refused again");
             prune(cloud.endpoint(), "--keep-last=1", "--yes").mustEnd("done", 0);
             assertEquals(Set.of("h0", "h1"), left(cloud));
@@ -239,7 +239,7 @@ class PruneSnapshotsTest {
     void without_a_policy_nobody_is_asked() {
         Harness.Ran ran = prune(URI.create("http://127.0.0.1:1"), "--yes");
         assertEquals(2, ran.code(), ran.shown());
-        assertTrue(ran.err().contains("no option says what to keep"), ran.err());
+        assertTrue(ran.err().contains("specify a retention policy"), ran.err());
     }
 
     @Test

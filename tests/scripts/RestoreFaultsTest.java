@@ -160,7 +160,7 @@ class RestoreFaultsTest {
             showErrors(account);
             Harness.Ran ran = account.restoreS1().mustEnd("unknown", 22);
             assertEquals(List.of("failed", "failed", "not_reached"), ran.statuses().stream().limit(3).toList());
-            assertTrue(ran.errors().contains("VolumeFailed") && ran.err().contains("it is error"), ran.shown());
+            assertTrue(ran.errors().contains("VolumeFailed") && ran.err().contains("the volume's state is error"), ran.shown());
             account.oldVolumesMustHaveTheirOldTags();
         }
     }
@@ -182,7 +182,7 @@ class RestoreFaultsTest {
     void a_volume_that_stays_in_the_making_is_given_up_and_found_again() {
         try (RestoreFixture account = RestoreFixture.start(LOST, RestoreFixture.quick().volumeCreating(Duration.ofHours(1)))) {
             Harness.Ran ran = account.restoreS1("--timeout", "0s");
-            assertTrue(ran.errors().contains("VolumeFailed") && ran.err().contains("it is creating"), ran.shown());
+            assertTrue(ran.errors().contains("VolumeFailed") && ran.err().contains("the volume's state is creating"), ran.shown());
             account.oldVolumesMustHaveTheirOldTags();
             account.cloud().clock().advance(Duration.ofHours(2));
             Harness.Ran again = account.restoreS1().mustEnd("done", 0);

@@ -245,7 +245,8 @@ public class RestoreGuardsTest {
         String restore = "--etcd main --member a --snapshot " + CONSOLE;
         return Stream.of(
                 new Refused("the snapshot is of another etcd cluster", singleMasterWith(s -> s.tag("etcd-ops/etcd", "events")))
-                        .asked(restore).with("NOTHING_LOST main", "RECORD_MISMATCH " + CONSOLE).hint("never joins"),
+                        .asked(restore).with("NOTHING_LOST main", "RECORD_MISMATCH " + CONSOLE)
+                        .hint("cannot join with another member's data"),
                 new Refused("the snapshot is of another member", singleMasterWith(s -> s.tag("etcd-ops/member", "b")))
                         .asked(restore).with("NOTHING_LOST main", "RECORD_MISMATCH " + CONSOLE),
                 new Refused("the snapshot is of another cluster", singleMasterWith(s -> s.tag("etcd-ops/cluster", "other.tld")))
@@ -279,7 +280,7 @@ public class RestoreGuardsTest {
                         .with("FEWER_THAN_QUORUM main").besideLost("main/b", "main/c").hint("--set"),
                 twoBadSnapshots("are still pending", "SNAPSHOT_NOT_COMPLETED", s -> s.state("pending", "40%"))
                         .hint("wait snapshot-completed"),
-                twoBadSnapshots("failed", "SNAPSHOT_NOT_COMPLETED", s -> s.state("error", "40%")).hint("another set"),
+                twoBadSnapshots("failed", "SNAPSHOT_NOT_COMPLETED", s -> s.state("error", "40%")).hint("another snapshot set"),
                 twoBadSnapshots("are in the archive", "SNAPSHOT_ARCHIVED", s -> s.storageTier("archive"))
                         .hint("restore-snapshot-tier"),
                 new Refused("the named snapshot is in the archive", singleMasterWith(s -> s.storageTier("archive")))
@@ -291,7 +292,7 @@ public class RestoreGuardsTest {
                         .with(ofDuplicates).with("NO_SNAPSHOT main/b", "FEWER_THAN_QUORUM main")
                         .with("DUPLICATE_MEMBER " + bothDuplicates)
                         .with(Stream.of(bothDuplicates.split(", ")).map(id -> "DUPLICATE_NAME " + id).toArray(String[]::new))
-                        .hint("another set"));
+                        .hint("another snapshot set"));
     }
 
     private static Refused twoBadSnapshots(String are, String code, UnaryOperator<World.Snapshot> edit) {
@@ -312,10 +313,10 @@ public class RestoreGuardsTest {
                 new Refused("the rest before any quorum", LOST).asked("--set s1 --etcd main --stage rest")
                         .with("QUORUM_NOT_STARTED main").besideLost("main/b", "main/c").hint("leader"),
                 new Refused("the rest beside a restored quorum minus one", oneRuns).asked("--set s1 --etcd main --stage rest")
-                        .with("QUORUM_NOT_STARTED main").besideLost("main/c").hint("running nodes hold 1 restored volumes"),
+                        .with("QUORUM_NOT_STARTED main").besideLost("main/c").hint("running nodes have 1 restored volume attached"),
                 new Refused("the rest beside volumes that were never restored", oneLost)
                         .asked("--set s1 --etcd main --stage rest").with("QUORUM_NOT_STARTED main").besideLost("main/c")
-                        .hint("running nodes hold 0 restored volumes"),
+                        .hint("running nodes have 0 restored volumes attached"),
                 new Refused("the rest has a snapshot that failed", withSnapshots(oneRuns, s ->
                         s.id().equals(snap(LOST, "main", "c").id()) ? s.state("error", "1%") : s))
                         .asked("--set s1 --etcd main --stage rest").with(ofSnapshot("SNAPSHOT_NOT_COMPLETED", LOST, "c"))
@@ -354,12 +355,12 @@ public class RestoreGuardsTest {
                 new Refused("the members are others now",
                         LOST.withVolume(vol("main", "a"), v -> v.tag("k8s.io/etcd/main", "a/a,b,d")))
                         .asked("--set s1 --etcd main").with("MEMBER_LIST_DISAGREES main").besideLost("main/b", "main/d")
-                        .hint("newer set"),
+                        .hint("newer snapshot set"),
                 new Refused("nothing tells the zone", noOldVolumes).asked("--etcd main --member a --snapshot " + CONSOLE)
                         .with("CLUSTER_UNSEEN", "ZONE_UNKNOWN a"),
                 new Refused("the member moved to another zone", moved).asked("--set s1 --etcd main")
                         .with("WRONG_ZONE b", "WRONG_ZONE " + vol("main", "a")).besideLost("main/b", "main/c")
-                        .hint("newer set"),
+                        .hint("newer snapshot set"),
                 new Refused("the member moved to another zone, and another cluster has its member there",
                         moved.plus(Worlds.kops("other.tld", Worlds.REGION, Worlds.TagSet.KOPS_1_26, List.of("main"),
                                 new LinkedHashMap<>(Map.of("b", "eu-central-1b"))))).asked("--set s1 --etcd main")
@@ -377,7 +378,7 @@ public class RestoreGuardsTest {
                         .with("FOREIGN_CLUSTER main", "FOREIGN_CLUSTER " + a, "FOREIGN_CLUSTER " + a)
                         .besideLost("main/b", "main/c"),
                 new Refused("the old volume cannot take the parked tags", oldVolumeHasTags(44)).asked("--set s1 --etcd main")
-                        .with("CANNOT_PARK " + a).besideLost("main/b", "main/c").hint("remove tags"),
+                        .with("CANNOT_PARK " + a).besideLost("main/b", "main/c").hint("remove the volume's unused tags"),
                 new Refused("the cluster's name is too long to be parked", clusterWithALongName()).ofCluster(LONG_NAME)
                         .asked("--set s1").with("CANNOT_PARK " + Worlds.volumeId(LONG_NAME, "main", "a"))
                         .besideLost("main/b", "main/c"),
@@ -398,10 +399,10 @@ public class RestoreGuardsTest {
                 new Refused("no set is restorable", onlyTheSnapshotOfA()).with("NO_RESTORABLE_SET " + C),
                 new Refused("there is no set at all, and one is named",
                         RestoreFixture.nodesGone(Worlds.named("two-volumes-gone")))
-                        .asked("--set s1").with("NO_SNAPSHOT s1").hint("the cluster has no set"),
+                        .asked("--set s1").with("NO_SNAPSHOT s1").hint("the cluster has no snapshot sets"),
                 new Refused("every volume of events is gone, and there is no set", onlyMain()).with("NO_RESTORABLE_SET " + C),
                 new Refused("the set is not there", LOST).asked("--set s2").with("NO_SNAPSHOT s2")
-                        .hint("the sets of the cluster: s1"),
+                        .hint("latest snapshot sets: s1"),
                 new Refused("the snapshot is not there", LOST)
                         .asked("--etcd main --member a --snapshot snap-0123456789abcdef0")
                         .with("NO_SNAPSHOT snap-0123456789abcdef0").hint("region"),

@@ -52,8 +52,8 @@ class RestoreRunsTest {
             account.restoreS1("--etcd", "main").mustEnd("done", 0);
             account.deleteVolumes(account.made().stream().map(World.Volume::id).toList());
             Harness.Ran ran = account.harness().restoreVolume("--cluster", C, "--etcd", "main").mustEnd("planned", 0);
-            assertTrue(ran.texts("problems", "summary").contains("restore s1.1 went back behind set s2, and gave up what was "
-                    + "written in between"), ran.out());
+            assertTrue(ran.texts("problems", "summary").contains("restore s1.1 used data older than snapshot set s2 and discarded "
+                    + "the writes in between"), ran.out());
         }
     }
 

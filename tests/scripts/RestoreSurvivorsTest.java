@@ -77,7 +77,7 @@ class RestoreSurvivorsTest {
     void an_impaired_survivor_is_neither_counted_nor_given_up_unasked() {
         try (RestoreFixture account = RestoreFixture.start(LOST, RestoreFixture.quick().impaired(MAIN_A))) {
             Harness.Ran ran = account.restoreKeeping().mustEnd("refused", 20);
-            assertTrue(problems(ran, "SURVIVOR_UNCLEAR").toString().contains("EC2 calls the volume impaired"), ran.out());
+            assertTrue(problems(ran, "SURVIVOR_UNCLEAR").toString().contains("EC2 reports the volume as impaired"), ran.out());
             assertEquals(List.of(), account.made());
             account.restoreKeeping("--discard-survivors").mustEnd("done", 0);
             assertEquals(2, account.made().size());
@@ -132,10 +132,10 @@ class RestoreSurvivorsTest {
             Harness.Ran proposed = account.harness().restoreVolume("--cluster", C).mustEnd("refused", 20);
             assertEquals(3, problems(proposed, "SURVIVOR_UNCLEAR").size());
             assertEquals(List.of("s2"), proposed.texts("sets", "set").stream().distinct().toList());
-            assertEquals(2, problems(proposed, "BLANK_SUSPECT").stream().filter(s -> s.contains("name an older set")).count());
+            assertEquals(2, problems(proposed, "BLANK_SUSPECT").stream().filter(s -> s.contains("use an older snapshot set")).count());
             Harness.Ran older = account.harness().restoreVolume("--cluster", C, "--set", "s1", "--discard-survivors")
                     .mustEnd("planned", 0);
-            assertFalse(older.out().contains("name an older set"), older.out());
+            assertFalse(older.out().contains("use an older snapshot set"), older.out());
         }
     }
 
@@ -172,7 +172,7 @@ class RestoreSurvivorsTest {
         try (RestoreFixture account = RestoreFixture.start(LOST)) {
             Harness.Ran plan = account.restore("--set", "s1", "--etcd", "main").mustEnd("planned", 0);
             assertTrue(problems(plan, "OVERRIDDEN").stream().anyMatch(said -> said.matches("volume " + MAIN_A
-                    + " of main/a may hold writes up to the loss; the set is \\d+ h \\d+ min old")), plan.out());
+                    + " of main/a may hold writes up to the failure\\. The snapshot set is \\d+ h \\d+ min old")), plan.out());
         }
     }
 

@@ -318,7 +318,7 @@ class RestoreVolumeTest {
             Harness.Ran plan = account.restore(rate == 0 ? new String[] {"--set", "s1"}
                     : new String[] {"--set", "s1", "--init-rate", "" + rate}).mustEnd("planned", 0);
             assertTrue(plan.texts("problems", "code").contains("EXPECTED_TIME"), plan.out());
-            assertEquals(isDataKnown, plan.out().contains("All data is loaded after 80 s at most"), plan.out());
+            assertEquals(isDataKnown, plan.out().contains("All data is loaded within 80 s"), plan.out());
             assertFalse(account.restoreS1().mustEnd("done", 0).texts("problems", "code").contains("EXPECTED_TIME"));
         }
     }
@@ -330,9 +330,9 @@ class RestoreVolumeTest {
             assertFalse(account.verify().texts("problems", "code").contains("LAZY_LOAD"));
             account.restoreS1().mustEnd("done", 0);
             assertTrue(account.verify().out().contains("main of k8s.mycompany.tld: restored volumes are slow until EC2 has "
-                    + "loaded their data. 0 % are loaded"));
+                    + "loaded their data (0% loaded)"));
             clock.advance(Duration.ofHours(12));
-            assertTrue(account.verify().out().contains("all data of the restored volumes is loaded"));
+            assertTrue(account.verify().out().contains("the restored volumes are fully loaded"));
             account.cloud().fault(Fault.next(2, "DescribeVolumeStatus", Fault.Kind.DENIED));
             assertFalse(account.verify().texts("problems", "code").contains("LAZY_LOAD"));
         }

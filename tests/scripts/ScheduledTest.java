@@ -147,11 +147,11 @@ class ScheduledTest {
             assertEquals(6, cloud.snapshots().size());
             Map<String, String> errors = new HashMap<>(Map.of(
                     event("verify-snapshots", "--cluster", C, "--max-age", "0s"),
-                    "verify-snapshots ended with 20: stale; STALE_SET",
-                    event("snapshot-all", "--bogus"), "snapshot-all ended with 2: wrong usage",
-                    event("snapshot-all", "--cluster", "no.such.cluster"), "snapshot-all ended with 20: refused; "));
+                    "verify-snapshots exited 20: stale; STALE_SET",
+                    event("snapshot-all", "--bogus"), "snapshot-all exited 2: usage error",
+                    event("snapshot-all", "--cluster", "no.such.cluster"), "snapshot-all exited 20: refused; "));
             for (String never : List.of("restore-volume", "fix-tags", "")) {
-                errors.put(event(never, "--cluster", C, "--yes"), "'" + never + "' never runs on a schedule");
+                errors.put(event(never, "--cluster", C, "--yes"), "'" + never + "' cannot run on a schedule");
             }
             for (Map.Entry<String, String> error : errors.entrySet()) {
                 LambdaRuntime.Answer answer = lambda.invoke(error.getKey());

@@ -451,8 +451,8 @@ class SnapshotAllTest {
             Harness.Ran ran = snapshotAll(cloud, "--cluster", "typo.tld");
             assertEquals(20, ran.code(), ran.out());
             assertEquals("refused", ran.outcome());
-            assertEquals(List.of("Error: looking for what to do: no etcd volume of typo.tld in eu-central-1; "
-                    + "the region shows k8s.mycompany.tld",
+            assertEquals(List.of("Error: no etcd volumes found for typo.tld in eu-central-1; "
+                    + "found in this region: k8s.mycompany.tld",
                     "Try: ./jbang verify-quorum-volumes --cluster k8s.mycompany.tld --region eu-central-1 --endpoint-url "
                             + cloud.endpoint()), ran.errLines().subList(1, 3));
             assertEquals(List.of(), cloud.snapshots());

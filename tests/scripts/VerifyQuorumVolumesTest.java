@@ -215,7 +215,7 @@ class VerifyQuorumVolumesTest {
         try (Cloud cloud = Cloud.start(Worlds.named("three-masters"))) {
             Harness.Ran ran = Harness.in(cloud).verify("--cluster", "k8s.mycompany.tdl");
             assertEquals(20, ran.code());
-            assertEquals("the region shows k8s.mycompany.tld", ran.json().get("problems").get(0).get("hint").asText());
+            assertEquals("clusters in this region: k8s.mycompany.tld", ran.json().get("problems").get(0).get("hint").asText());
         }
     }
 
@@ -226,7 +226,7 @@ class VerifyQuorumVolumesTest {
             assertEquals(20, ran.code());
             List<String> lines = ran.out().lines().toList();
             assertEquals("LOST  k8s.mycompany.tld in eu-central-1", lines.get(0));
-            assertEquals("main  LOST  1 of 3 members count, quorum is 2", lines.get(2));
+            assertEquals("main  LOST  1/3 members have a usable volume (2 needed)", lines.get(2));
             assertEquals("  --  b  no volume", lines.get(4));
             assertEquals(List.of(), lines.stream().filter(l -> l.length() > 80 && !l.matches("  (# .*)?\\./jbang .*")).toList());
             assertFalse(ran.out().contains("\u001b"), "NO_COLOR is set");
@@ -247,7 +247,7 @@ class VerifyQuorumVolumesTest {
         Harness.Ran ran = new Harness(URI.create("http://127.0.0.1:1")).verify();
         assertEquals(22, ran.code());
         assertEquals(2, ran.errLines().size(), ran.err());
-        assertTrue(ran.errLines().get(0).startsWith("Error: describing volumes of eu-central-1: ConnectException"), ran.err());
+        assertTrue(ran.errLines().get(0).startsWith("Error: describing volumes in eu-central-1: ConnectException"), ran.err());
         assertEquals("Try: aws ec2 describe-availability-zones --region eu-central-1 --endpoint-url http://127.0.0.1:1",
                 ran.errLines().get(1));
         assertEquals("unknown", ran.json().get("outcome").asText());
@@ -260,7 +260,7 @@ class VerifyQuorumVolumesTest {
             Harness.Ran ran = Harness.in(cloud).verify();
             assertEquals(22, ran.code());
             assertEquals(2, ran.errLines().size(), ran.err());
-            assertTrue(ran.err().startsWith("Error: describing instances of eu-central-1: UnauthorizedOperation"), ran.err());
+            assertTrue(ran.err().startsWith("Error: describing instances in eu-central-1: UnauthorizedOperation"), ran.err());
             assertTrue(ran.err().endsWith(" --iam-policy\n"), ran.err());
         }
     }
@@ -301,11 +301,11 @@ class VerifyQuorumVolumesTest {
         return Stream.of(
                 Arguments.of("--bogus", "Unknown option: '--bogus'"),
                 Arguments.of("--kops-version latest",
-                        "Invalid value for option '--kops-version': 'latest' is no kops version like 1.26"),
+                        "Invalid value for option '--kops-version': 'latest' is not a kops version (example: 1.26)"),
                 Arguments.of("--endpoint-url localhost",
-                        "Invalid value for option '--endpoint-url': 'localhost' is no URL like http://127.0.0.1:4566"),
+                        "Invalid value for option '--endpoint-url': 'localhost' is not a URL such as http://127.0.0.1:4566"),
                 Arguments.of("--report /nowhere/x.json",
-                        "--report /nowhere/x.json: no file can be written there"));
+                        "--report /nowhere/x.json: not a writable file"));
     }
 
     @Test

@@ -190,7 +190,7 @@ public class VerifySnapshotsTest {
         Row row = row("", THREE).set("s1", "3H").set("s2", "1H", of("main", "c"), VerifySnapshotsTest::missing);
         try (Cloud cloud = Cloud.start(row.world, row.settings)) {
             Harness.Ran ran = verify(cloud, List.of("--etcd", "main"));
-            assertEquals(List.of("main of k8s.mycompany.tld: the set s1 counts, and is 3 hours old; s2 is incomplete"),
+            assertEquals(List.of("main of k8s.mycompany.tld: the latest restorable snapshot set, s1, is 3 hours old; s2 is incomplete"),
                     ran.texts("problems", "summary"));
             assertEquals(List.of("s1"), ran.texts("freshness", "set"));
             assertEquals(List.of("s1", "s2"), ran.texts("sets", "set"));
