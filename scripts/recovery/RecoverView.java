@@ -169,7 +169,10 @@ public record RecoverView(
         List<Node> nodes = runner.now().nodes();
         long running = nodes.stream().filter(Node::runsApiServer).count();
         String servers = "Running on " + running + " of " + Plural.of(nodes.size(), "node");
-        rows.add(Row.labelled("API servers", servers));
+        long unknown = nodes.stream().filter(node -> node.failure().isPresent()).count();
+        rows.add(
+                Row.labelled(
+                        "API servers", servers + (unknown > 0 ? ", unknown on " + unknown : "")));
         runner.newSet()
                 .ifPresent(set -> rows.add(Row.labelled("New snapshots", "Snapshot set " + set)));
         rows.add(Row.labelled("Evidence", incident.folder().toString()));

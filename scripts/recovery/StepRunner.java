@@ -373,7 +373,7 @@ public final class StepRunner {
         variables.put("ETCD", String.join(" ", etcds));
         variables.put("EVIDENCE", incident.folder().toString());
         List<String> lines = new ArrayList<>();
-        Consumer<String> shown = line -> progress.accept("  " + line);
+        Consumer<String> shown = line -> progress.accept("  " + line.replace('\t', ' '));
         if (!nodes.run(variables, call, shown.andThen(lines::add))) {
             String cause = new NodeCommands.Output(false, lines).lastLine();
             throw new Halt(ProblemCode.STEP_FAILED, call.get(0) + " failed: " + cause);

@@ -181,6 +181,14 @@ class RecoverTest {
     }
 
     @Test
+    void an_API_server_on_a_node_that_does_not_answer_is_reported_as_unknown() {
+        start(LOST);
+        nodes.afterCall = function -> nodes.unreachable.add(Worlds.instanceId(C, "c"));
+        Harness.Ran ran = recover("--yes", "-o", "table");
+        assertTrue(ran.out().contains("of 3 nodes, unknown on 1"), ran.shown());
+    }
+
+    @Test
     void the_third_member_gets_no_volume_until_the_quorum_has_a_leader() {
         start(LOST);
         nodes.mainServes = Optional.of(false);
