@@ -44,7 +44,8 @@ class CharactersTest {
                 Cloud.start(world.withVolume(volume, v -> v.tag("KubernetesCluster", value)))) {
             Harness.Ran judged = Harness.in(cloud).verify("--cluster", C, "-o", "table");
             assertTrue(
-                    judged.out().replaceAll("\\s+", " ").contains("It is " + shown), judged.out());
+                    judged.out().replaceAll("\\s+", " ").contains("Its value is " + shown),
+                    judged.out());
             Harness.Ran plan = Harness.in(cloud).fixTags("--cluster", C, "-o", "table");
             String change = "KubernetesCluster=" + C + ", was " + shown;
             assertTrue(plan.out().replaceAll("\\s+", " ").contains(change), plan.out());

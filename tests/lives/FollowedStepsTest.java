@@ -142,7 +142,8 @@ class FollowedStepsTest {
                             .get("way")
                             .findValuesAsText("line");
             String question =
-                    "# Read runbooks/quorum-lost.md, Steps: which nodes of main start first";
+                    "# Read runbooks/quorum-lost.md, Manual procedure: which nodes of main start"
+                            + " first";
             assertEquals(question, way.get(way.size() - 1));
             assertFalse(way.toString().contains("start_"), way::toString);
         }

@@ -269,8 +269,8 @@ class WayHomeTest {
         }
         add(full.withTags(tags));
         assertEquals(
-                "runbooks/volumes-not-mounted.md Steps which tags vol-main-a-900 should have, since"
-                        + " fix-tags refuses",
+                "runbooks/volumes-not-mounted.md Procedure which tags vol-main-a-900 should have,"
+                        + " because fix-tags refuses to set them",
                 way().get(way().size() - 1));
     }
 
