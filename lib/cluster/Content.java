@@ -40,7 +40,7 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
     }
 
     /** As raft compares two logs. */
-    public boolean isNewerThan(Content other) {
+    boolean isNewerThan(Content other) {
         return term != other.term ? term > other.term : index > other.index;
     }
 
@@ -51,13 +51,13 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
     }
 
     /** Whether the member of this data lets the one of the older data in no more. It was removed, or made anew under its name. */
-    public boolean hasDropped(Content older) {
+    boolean hasDropped(Content older) {
         boolean knowsBest = isOfSameCluster(older) && !older.isNewerThan(this) && !ids.isEmpty();
         return knowsBest && !older.id.isEmpty() && !ids.contains(older.id);
     }
 
     /** Logs of two etcd clusters, as before and after a restore from S3, cannot be compared. */
-    public boolean isOfSameCluster(Content other) {
+    boolean isOfSameCluster(Content other) {
         return !cluster.isEmpty() && cluster.equals(other.cluster);
     }
 

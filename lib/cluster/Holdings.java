@@ -1,6 +1,7 @@
 package cluster;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -35,15 +36,9 @@ public final class Holdings {
     private final Facts facts;
     private final Map<String, Standing> standings = new HashMap<>();
 
-    /** The readable volumes that no command has retired. */
-    private final List<Volume> volumes;
-
     Holdings(Ledger ledger) {
         this.ledger = ledger;
         this.facts = ledger.facts();
-        this.volumes = new ArrayList<>(ledger.volumes());
-        volumes.removeIf(volume -> !volume.isReadable());
-        volumes.removeIf(volume -> Trace.of(volume).isParked() && !EtcdTag.isOn(volume));
     }
 
     public Standing of(Volume volume) {
@@ -126,7 +121,7 @@ public final class Holdings {
             return false; // A quorum is about to fill it.
         }
         Membership member = Trace.of(volume).of();
-        for (Volume other : volumes) {
+        for (Volume other : ledger.volumes().stream().filter(Holdings::isInUse).toList()) {
             boolean hasData = facts.memberByData(other).equals(Optional.of(member));
             boolean isTwin = EtcdTag.isOn(other) && Trace.of(other).of().equals(member);
             boolean isAsGood =
@@ -172,6 +167,39 @@ public final class Holdings {
             return isTwin && compare(copy, other) == Standing.OUTDATED;
         }
         return facts.copiedAt(copy, other).isPresent() && !facts.wasOnNode(copy);
+    }
+
+    /** Whether a snapshot that was taken while the volume existed has newer data of its member. */
+    public boolean isBehind(Volume volume, Snapshot snapshot, Content saved) {
+        if (of(volume) == Standing.UNREAD || volume.createdAt().isAfter(snapshot.startAt())) {
+            return false;
+        }
+        Content own = data(volume);
+        boolean isOfMember = own.member().isPresent() && own.member().equals(saved.member());
+        return isOfMember && own.isOfSameCluster(saved) && saved.isNewerThan(own);
+    }
+
+    /** Whether any of the other data shows that the member was removed or recreated. */
+    public static boolean isDropped(Content data, Collection<Content> others) {
+        return others.stream().anyMatch(other -> other.hasDropped(data));
+    }
+
+    /**
+     * Whether a quorum of these members list them in their data today, and only older WALs list
+     * others. Raft removes nobody without a quorum, so one of them would know.
+     */
+    boolean isListedByQuorum(String etcd, List<String> members) {
+        List<Content> listing = new ArrayList<>();
+        List<Content> others = new ArrayList<>();
+        for (Volume volume : withData(etcd)) {
+            Content read = data(volume);
+            (read.isCurrent() && read.members().equals(members) ? listing : others).add(read);
+        }
+        for (Content newer : listing) {
+            others.removeIf(other -> other.isBehind(newer));
+        }
+        long voters = listing.stream().map(Content::member).distinct().count();
+        return others.isEmpty() && voters > members.size() / 2;
     }
 
     /** Whether nodes hold a quorum of tagged volumes, of which none is outdated. */
@@ -242,14 +270,25 @@ public final class Holdings {
         return ids.size() > content.ids().size() / 2;
     }
 
-    /** The volumes on which data of the etcd cluster was found. */
-    private List<Volume> read(String etcd) {
-        List<Volume> read = new ArrayList<>(volumes);
+    /**
+     * The volumes on which data of the etcd cluster was found, including retired ones. A command
+     * that names one etcd cluster reads no other, and must come to the same result.
+     */
+    List<Volume> withData(String etcd) {
+        List<Volume> read = new ArrayList<>(ledger.volumes());
         read.removeIf(v -> facts.memberByData(v).filter(of -> of.etcd().equals(etcd)).isEmpty());
         return read;
     }
 
-    private Content data(Volume volume) {
+    private List<Volume> read(String etcd) {
+        return withData(etcd).stream().filter(Holdings::isInUse).toList();
+    }
+
+    private static boolean isInUse(Volume volume) {
+        return volume.isReadable() && (EtcdTag.isOn(volume) || !Trace.of(volume).isParked());
+    }
+
+    Content data(Volume volume) {
         return facts.contents().get(volume.id());
     }
 }

@@ -41,6 +41,7 @@ final class MemberProof {
     private final Facts facts;
     private final Clusters clusters;
     private final Ledger ledger;
+    private final Holdings holdings;
     private final String cluster;
     private final String etcd;
     private final List<Listed> listed;
@@ -49,6 +50,7 @@ final class MemberProof {
         this.facts = clusters.facts();
         this.clusters = clusters;
         this.ledger = ledger;
+        this.holdings = ledger.holdings();
         this.cluster = ledger.cluster();
         this.etcd = etcd;
         this.listed = listed(etcd);
@@ -69,8 +71,8 @@ final class MemberProof {
      */
     private Optional<String> servedAlone(List<String> names) {
         Optional<String> alone = Optional.empty();
-        for (Volume volume : ledger.volumes()) {
-            if (!isOfEtcd(volume) || Trace.of(volume).isParked()) {
+        for (Volume volume : holdings.withData(etcd)) {
+            if (Trace.of(volume).isParked()) {
                 continue;
             }
             String member = facts.memberByData(volume).orElseThrow().member();
@@ -118,7 +120,7 @@ final class MemberProof {
     /** The volumes that nodes hold have different lists. The data may bear one of them out. */
     private Members disputed() {
         for (Listed each : listed) {
-            if (isListedByQuorum(each.members())) {
+            if (holdings.isListedByQuorum(etcd, each.members())) {
                 return proven(each.members(), OF_QUORUM);
             }
         }
@@ -147,11 +149,9 @@ final class MemberProof {
     private Optional<Members> ofData() {
         Set<List<String>> held = new HashSet<>();
         Set<List<String>> all = new HashSet<>();
-        for (Volume volume : ledger.volumes()) {
-            Content read = facts.contents().get(volume.id());
-            if (isOfEtcd(volume)
-                    && !read.members().isEmpty()
-                    && !ledger.holdings().isRemoved(volume)) {
+        for (Volume volume : holdings.withData(etcd)) {
+            Content read = holdings.data(volume);
+            if (!read.members().isEmpty() && !holdings.isRemoved(volume)) {
                 all.add(read.members());
                 if (ledger.isHeldByNode(volume)) {
                     held.add(read.members());
@@ -184,7 +184,7 @@ final class MemberProof {
                 return false;
             }
             if (!left.contains(member.get())) {
-                if (facts.contents().get(each.volume.id()).members().contains(member.get())) {
+                if (holdings.data(each.volume).members().contains(member.get())) {
                     return false;
                 }
                 isAnyRemoved = true;
@@ -323,47 +323,21 @@ final class MemberProof {
     }
 
     private Members undecided(List<String> most, Set<List<String>> others) {
-        if (isListedByQuorum(most)) {
+        if (holdings.isListedByQuorum(etcd, most)) {
             return proven(most, OF_QUORUM);
         }
         List<List<String>> possible = new ArrayList<>(others);
         possible.add(most);
-        for (Volume volume : ledger.volumes()) {
-            Content read = facts.contents().get(volume.id());
+        for (Volume volume : holdings.withData(etcd)) {
+            Content read = holdings.data(volume);
             // The snapshot that was read may be from before members were removed.
-            boolean isRead = read != null && others.contains(read.members());
-            if (isRead && isOfEtcd(volume) && ledger.nodes().holds(volume)) {
+            if (others.contains(read.members()) && ledger.nodes().holds(volume)) {
                 return proven(read.members(), "the data on an attached volume");
             }
         }
         Comparator<List<String>> longestFirst = Comparator.comparing(list -> -list.size());
         possible.sort(longestFirst.thenComparing(List::toString));
         return unproven(Known.UNDECIDED, possible);
-    }
-
-    /** By its data. A command that names one etcd cluster reads no other, and must judge alike. */
-    private boolean isOfEtcd(Volume volume) {
-        return facts.memberByData(volume).filter(of -> of.etcd().equals(etcd)).isPresent();
-    }
-
-    /**
-     * Whether a quorum of these members list them in their data today, and only older logs list
-     * others. Raft removes nobody without a quorum, so one of them would know.
-     */
-    private boolean isListedByQuorum(List<String> members) {
-        List<Content> listing = new ArrayList<>();
-        List<Content> others = new ArrayList<>();
-        for (Volume volume : ledger.volumes()) {
-            if (isOfEtcd(volume)) {
-                Content read = facts.contents().get(volume.id());
-                (read.isCurrent() && read.members().equals(members) ? listing : others).add(read);
-            }
-        }
-        for (Content newer : listing) {
-            others.removeIf(other -> other.isBehind(newer));
-        }
-        long voters = listing.stream().map(Content::member).distinct().count();
-        return others.isEmpty() && voters > members.size() / 2;
     }
 
     /** How many of these members have a volume that is left. */

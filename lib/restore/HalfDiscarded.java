@@ -187,11 +187,11 @@ public final class HalfDiscarded {
         Set<String> etcd = Set.of(judged.etcd());
         Rollback rollback = new Rollback(ledger, restore, etcd);
         Facts before = PlannedChange.applied(rollback.plan().changes(), facts);
+        Ledger then = Ledger.of(before, ledger.cluster());
         EtcdCluster was =
                 QuorumJudgement.judge(before, ledger.cluster(), Optional.empty(), etcd).get(0);
         Set<String> withWrites =
-                new Survivors(before, was, snapshotsOf(restore), SetProof.UNREAD, true)
-                        .withWrites();
+                new Survivors(then, was, snapshotsOf(restore), SetProof.UNREAD, true).withWrites();
         return ledger.restores().retiredBy(restore).stream()
                 .anyMatch(old -> withWrites.contains(old.volume().id()));
     }

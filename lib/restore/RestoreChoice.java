@@ -430,7 +430,7 @@ final class RestoreChoice {
      */
     private Survivors survivors(String etcd, Set<String> pieces, SetProof read) {
         boolean areKept = !options.overrides().contains(GuardOverride.DISCARD_SURVIVORS);
-        return new Survivors(ledger.facts(), of(etcd).orElseThrow(), pieces, read, areKept);
+        return new Survivors(ledger, of(etcd).orElseThrow(), pieces, read, areKept);
     }
 
     /**

@@ -6,6 +6,7 @@ import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
+import cluster.Ledger;
 import cluster.Membership;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -69,8 +70,9 @@ final class Survivors {
      * @param read what these snapshots hold
      * @param areKept false to go back in time on purpose
      */
-    Survivors(Facts facts, EtcdCluster judged, Set<String> pieces, SetProof read, boolean areKept) {
-        this.facts = facts;
+    Survivors(
+            Ledger ledger, EtcdCluster judged, Set<String> pieces, SetProof read, boolean areKept) {
+        this.facts = ledger.facts();
         this.areKept = areKept;
         Map<String, Member> vacant = new TreeMap<>();
         for (Member member : judged.members()) {
@@ -81,19 +83,14 @@ final class Survivors {
             }
             for (Claim claim : member.claims()) {
                 Volume volume = claim.volume();
-                boolean isSaved = false;
-                for (String id : pieces) {
-                    Optional<Snapshot> snapshot = Optional.ofNullable(facts.snapshots().get(id));
-                    isSaved |= snapshot.filter(s -> holdsAll(s, claim, judged)).isPresent();
-                    isSaved |= snapshot.filter(s -> holdsMore(s, read, volume)).isPresent();
-                }
                 boolean isOfPiece = pieces.contains(volume.snapshot());
                 if (isOfPiece && isUnderOtherName(claim)) {
                     Reason mismatch = Reason.of(Reason.Code.RECORD_MISMATCH);
                     addUnclear(judged, member, volume, List.of(mismatch));
                 } else if (isOfPiece) {
                     restoredBefore.add(volume);
-                } else if (!isSaved) {
+                } else if (pieces.stream()
+                        .noneMatch(id -> isSaved(ledger, judged, claim, id, read))) {
                     add(judged, member, claim);
                 }
             }
@@ -125,6 +122,21 @@ final class Survivors {
                 || facts.isSavedAfter(volume.id(), origin.get().startAt().plus(Content.ONE_SET));
     }
 
+    /**
+     * Whether the volume has nothing that the snapshot lacks. Its member may have continued on
+     * another volume, of which the snapshot was taken.
+     */
+    private boolean isSaved(
+            Ledger ledger, EtcdCluster judged, Claim claim, String id, SetProof read) {
+        Snapshot snapshot = facts.snapshots().get(id);
+        if (snapshot == null) {
+            return false;
+        }
+        Content saved = read.contents().get(id);
+        return holdsAll(snapshot, claim, judged)
+                || saved != null && ledger.holdings().isBehind(claim.volume(), snapshot, saved);
+    }
+
     /** Whether the snapshot holds all that a volume does which cannot stay in its zone. */
     private boolean holdsAll(Snapshot snapshot, Claim claim, EtcdCluster judged) {
         Volume volume = claim.volume();
@@ -137,23 +149,6 @@ final class Survivors {
         }
         return facts.wasJustRead(snapshot, volume)
                 || Clusters.holdsAll(facts, judged.cluster(), snapshot, volume);
-    }
-
-    /**
-     * Whether the member had gone on with another volume beside this one, when the snapshot was
-     * taken. Then this one has outlived nothing.
-     */
-    private boolean holdsMore(Snapshot snapshot, SetProof read, Volume volume) {
-        Content own = facts.contents().get(volume.id());
-        Content saved = read.contents().get(snapshot.id());
-        if (own == null || saved == null || volume.createdAt().isAfter(snapshot.startAt())) {
-            return false;
-        }
-        boolean isOfMember = own.member().isPresent() && own.member().equals(saved.member());
-        return isOfMember
-                && own.isCurrent()
-                && own.isOfSameCluster(saved)
-                && saved.isNewerThan(own);
     }
 
     /** Whether it is a later snapshot of the volume that this one is an unused clone of. */

@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import cluster.Content;
 import cluster.Snapshot;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.Holdings;
 
 /**
  * What the data in the snapshots of a set shows, where somebody read it.
@@ -73,8 +73,8 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
             return mixed(set, "the snapshot is from etcd cluster " + cluster
                     + ", but a surviving volume is from a different one");
         }
-        for (Content saved : contents.values()) {
-            if (survivors.stream().anyMatch(saved::hasDropped)) {
+        for (Content survivor : survivors) {
+            if (Holdings.isDropped(survivor, contents.values())) {
                 return mixed(set, "a surviving volume belongs to a member that was replaced before the snapshot");
             }
         }
@@ -82,7 +82,7 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
         all.addAll(contents.values());
         Map<String, Problem> dropped = new HashMap<>();
         contents.forEach((id, saved) -> {
-            if (all.stream().anyMatch(newer -> newer.hasDropped(saved))) {
+            if (Holdings.isDropped(saved, all)) {
                 dropped.put(id, Problem.error(ProblemCode.MEMBER_REPLACED, id,
                         "newer data shows that the member was replaced after the snapshot",
                         "once a quorum is up, give the member an empty volume"));
