@@ -1,5 +1,7 @@
 package cluster;
 
+import cluster.Reason.Code;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -40,13 +42,35 @@ public record EtcdCluster(
         SERVED
     }
 
+    /** A volume or a member, with the reasons against it. */
+    public interface WithReasons {
+        List<Reason> reasons();
+
+        /** Whether any of these reasons applies, whichever tag it names. */
+        default boolean has(Code... codes) {
+            return reasons().stream().map(Reason::code).anyMatch(List.of(codes)::contains);
+        }
+
+        /** Whether this reason applies, and all others are only warnings. */
+        default boolean hasOnly(Code code) {
+            return has(code)
+                    && reasons().stream().allMatch(r -> r.code() == code || r.code().isHarmless());
+        }
+
+        /** Whether correct tags would remove a reason. */
+        default boolean needsTags() {
+            return reasons().stream().anyMatch(reason -> reason.code().tags() == Reason.Tags.MEND);
+        }
+    }
+
     /**
      * One volume compared with what its readers want.
      *
      * @param member whose data it holds, as far as anything tells; empty if nothing does
      * @param satisfied the readers that find it and take it for the member it claims
      */
-    public record Claim(Volume volume, String member, Set<Reader> satisfied, List<Reason> reasons) {
+    public record Claim(Volume volume, String member, Set<Reader> satisfied, List<Reason> reasons)
+            implements WithReasons {
         public Claim {
             satisfied = satisfied.isEmpty() ? Set.of() : EnumSet.copyOf(satisfied);
             reasons = reasons.stream().distinct().sorted().toList();
@@ -67,21 +91,6 @@ public record EtcdCluster(
             boolean isNamed = !member.isEmpty() && !EtcdTag.isOn(volume);
             return has(Reason.Code.UNTAGGED) || isNamed && !has(Reason.Code.RETIRED);
         }
-
-        /** Whether the reason stands against the volume; for reasons that name no tag. */
-        public boolean has(Reason.Code code) {
-            return reasons.contains(Reason.of(code));
-        }
-
-        /** Whether this reason alone stands against the volume, beside mere warnings. */
-        public boolean hasOnly(Reason.Code code) {
-            return isOnly(code, reasons);
-        }
-
-        /** Whether the reason stands against the volume, whichever tag it names. */
-        public boolean hasCode(Reason.Code code) {
-            return reasons.stream().anyMatch(reason -> reason.code() == code);
-        }
     }
 
     /**
@@ -92,7 +101,8 @@ public record EtcdCluster(
      * @param reasons all that is known against it, warnings included
      */
     public record Member(
-            String name, boolean counted, String zone, List<Claim> claims, List<Reason> reasons) {
+            String name, boolean counted, String zone, List<Claim> claims, List<Reason> reasons)
+            implements WithReasons {
         public Member {
             reasons = reasons.stream().distinct().sorted().toList();
         }
@@ -106,11 +116,6 @@ public record EtcdCluster(
             return claims.size() == 1 ? Optional.of(claims.get(0).volume()) : Optional.empty();
         }
 
-        /** Whether the reason stands against the member; for reasons that name no tag. */
-        public boolean has(Reason.Code code) {
-            return reasons.contains(Reason.of(code));
-        }
-
         /**
          * Whether nothing but the Name keeps the member from counting. Nodes never read it (kops
          * 1.36, pkg/model/components/etcdmanager/model.go), and kops update does.
@@ -122,20 +127,6 @@ public record EtcdCluster(
             }
             return isNameAlone;
         }
-
-        /** Whether this reason alone stands against the member, beside mere warnings. */
-        public boolean hasOnly(Reason.Code code) {
-            return isOnly(code, reasons);
-        }
-    }
-
-    private static boolean isOnly(Reason.Code code, List<Reason> reasons) {
-        for (Reason reason : reasons) {
-            if (reason.code() != code && !reason.code().isHarmless()) {
-                return false;
-            }
-        }
-        return reasons.contains(Reason.of(code));
     }
 
     /**
@@ -192,6 +183,10 @@ public record EtcdCluster(
         return running;
     }
 
+    public Serving serving(Facts facts) {
+        return new Serving(facts, this);
+    }
+
     /** Whether a node runs in the zone that holds no volume of the etcd cluster. It takes any. */
     public boolean isAwaitedIn(String zone, Facts facts) {
         List<Instance> waiting = new ArrayList<>(facts.runningNodes(cluster));
@@ -214,31 +209,6 @@ public record EtcdCluster(
         }
         whole.sort(Comparator.comparing(Snapshot::startAt).reversed());
         return whole;
-    }
-
-    /**
-     * Whether a running node holds a volume of the member alongside a quorum of the others. That
-     * quorum fills the volume, if it is blank or has only missed some writes.
-     */
-    public boolean isFilled(String member, Facts facts) {
-        for (Claim claim : claimsNotRetired()) {
-            boolean isHeld = facts.runningHolderOf(claim.volume()).isPresent();
-            boolean canJoin =
-                    !claim.has(Reason.Code.DATA_UNFIT)
-                            && !claim.has(Reason.Code.BEHIND_QUORUM)
-                            && !claim.has(Reason.Code.FOREIGN_ATTACHMENT);
-            if (claim.member().equals(member) && isHeld && canJoin && !claim.isUntold()) {
-                return isBesideQuorum(claim, facts);
-            }
-        }
-        return false;
-    }
-
-    /** Whether the other members run, and are a quorum. */
-    public boolean isBesideQuorum(Claim claim, Facts facts) {
-        List<Member> others = running(facts);
-        others.removeIf(other -> !other.counted() || other.name().equals(claim.member()));
-        return others.size() >= quorum();
     }
 
     /** Whether more volumes than this one claim its member. */

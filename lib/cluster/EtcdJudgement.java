@@ -281,8 +281,7 @@ final class EtcdJudgement {
     private int displaced(List<Member> members, List<Claim> nearMisses) {
         Map<String, Integer> left = new HashMap<>();
         for (Claim claim : nearMisses) {
-            boolean isOfRemoved =
-                    claim.has(Code.LEFT_OVER) || claim.hasCode(Code.MEMBER_NOT_IN_LIST);
+            boolean isOfRemoved = claim.has(Code.LEFT_OVER, Code.MEMBER_NOT_IN_LIST);
             Volume volume = claim.volume();
             boolean isOnOtherMachine =
                     facts.holderOf(volume).isPresent() && !ledger.nodes().holds(volume);

@@ -88,6 +88,11 @@ public record Volume(
         return attachedAt().isPresent() && other.attachedAt().filter(attachedAt().get()::isAfter).isPresent();
     }
 
+    /** Whether the instance that holds the other volume has attached this one since. */
+    public boolean displaces(Volume other) {
+        return attachedTo().equals(other.attachedTo()) && isAttachedAfter(other);
+    }
+
     /** Only then can a node attach it, and EC2 take a snapshot of it. */
     public boolean isReadable() {
         return state.equals("available") || state.equals("in-use");

@@ -12,6 +12,7 @@ import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.ReportCode;
 import cluster.Restores;
+import cluster.Serving;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Trace;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What speaks against a restore. Each guard stands for one way in which acknowledged writes or a
@@ -345,14 +347,8 @@ final class RestoreGuards {
 
     /** How many members run on what this restore has kept or brought. */
     private int started() {
-        int started = 0;
-        for (Member member : plan.judged().running(facts)) {
-            boolean isKept = request.survivors().members().contains(member.name());
-            if (isKept || cameFromPiece(member)) {
-                started++;
-            }
-        }
-        return started;
+        Set<String> kept = request.survivors().members();
+        return plan.judged().serving(facts).count(m -> kept.contains(m.name()) || cameFromPiece(m));
     }
 
     private boolean cameFromPiece(Member member) {
@@ -363,13 +359,8 @@ final class RestoreGuards {
 
     /** How many members run. One that is to get an empty volume has nothing to serve from. */
     private int serving() {
-        int serving = 0;
-        for (Member member : plan.judged().running(facts)) {
-            if (!request.isOfEmptyVolumes() || !request.isStaged(member.name())) {
-                serving++;
-            }
-        }
-        return serving;
+        Serving serving = plan.judged().serving(facts);
+        return serving.count(m -> !request.isOfEmptyVolumes() || !request.isStaged(m.name()));
     }
 
     /** The set and the volumes that are left must speak of one and the same etcd cluster. */

@@ -340,7 +340,8 @@ public final class TagFixes {
     /** Whether the member runs on another volume, which a quorum fills. */
     private boolean isReplaced(Membership of) {
         return before.stream()
-                .anyMatch(e -> e.etcd().equals(of.etcd()) && e.isFilled(of.member(), facts));
+                .anyMatch(
+                        e -> e.etcd().equals(of.etcd()) && e.serving(facts).isFilled(of.member()));
     }
 
     private static boolean holds(List<Claim> claims, Volume volume) {
@@ -607,8 +608,8 @@ public final class TagFixes {
             return false;
         }
         return after.stream()
-                .anyMatch(
-                        etcd -> etcd.claims().contains(claim) && etcd.isBesideQuorum(claim, facts));
+                .filter(etcd -> etcd.claims().contains(claim))
+                .anyMatch(etcd -> etcd.serving(facts).isQuorumWithout(claim.member()));
     }
 
     /**

@@ -2,6 +2,7 @@ package steps;
 
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
+import cluster.EtcdCluster.Member;
 import cluster.Instance;
 import cluster.Membership;
 import cluster.Reason.Code;
@@ -12,6 +13,7 @@ import cluster.VolumeName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides which volumes must be read before any step relies on them. A volume is plain if kops or a
@@ -35,9 +37,8 @@ record Doubt(Account account, EtcdCluster etcd) {
         }
         List<Claim> doubtful = new ArrayList<>(etcd.claimsNotRetired());
         doubtful.removeIf(claim -> !claim.volume().isReadable() || isPlain(claim));
-        List<EtcdCluster.Member> plain = new ArrayList<>(account.running(etcd));
-        plain.removeIf(member -> !member.counted() || doubtful.containsAll(member.claims()));
-        if (plain.size() >= etcd.quorum()) {
+        Predicate<Member> isPlain = m -> m.counted() && !doubtful.containsAll(m.claims());
+        if (account.serving(etcd).count(isPlain) >= etcd.quorum()) {
             doubtful.removeIf(this::isDispensable);
         }
         return doubtful;
@@ -46,7 +47,7 @@ record Doubt(Account account, EtcdCluster etcd) {
     /** A quorum on plain volumes has every write, so it does not matter what a free one holds. */
     private boolean isDispensable(Claim claim) {
         return hasRival(claim)
-                ? etcd.isFilled(claim.member(), account.facts())
+                ? account.serving(etcd).isFilled(claim.member())
                 : claim.volume().attachedTo().isEmpty();
     }
 

@@ -84,9 +84,7 @@ final class NewTags {
      */
     private boolean tookAnother(Volume tagged) {
         for (Volume other : ledger.facts().volumes()) {
-            boolean isLater =
-                    other.attachedTo().equals(tagged.attachedTo()) && other.isAttachedAfter(tagged);
-            if (isLater
+            if (other.displaces(tagged)
                     && Clusters.isUntagged(other)
                     && other.snapshot().isEmpty()
                     && !tagged.snapshot().isEmpty()) {

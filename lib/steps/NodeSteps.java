@@ -49,7 +49,7 @@ record NodeSteps(Way way) {
         for (EtcdCluster etcd : way.judged()) {
             List<String> nodes = new ArrayList<>();
             Map<String, Content> filled = new HashMap<>();
-            for (Member member : way.account().keptOut(etcd)) {
+            for (Member member : way.serving(etcd).keptOut()) {
                 Volume volume = member.volume().orElseThrow();
                 nodes.add(volume.attachedTo().orElseThrow());
                 filled.put(volume.id(), new Content(Content.Kind.SOUND, ""));

@@ -110,7 +110,7 @@ enum Question {
                     "which zone the node of the missing " + etcd.etcd() + " member will run in");
         }
         for (Claim claim : etcd.claimsNotRetired()) {
-            if (claim.reasons().stream().anyMatch(r -> r.code().tags() == Reason.Tags.MEND)) {
+            if (claim.needsTags()) {
                 return WHICH_TAGS.asked(
                         "which tags "
                                 + ids(List.of(claim))

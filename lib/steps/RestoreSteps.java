@@ -130,7 +130,7 @@ record RestoreSteps(Way way, boolean mayStop) {
     private boolean restoreSets() {
         Set<String> lost = new TreeSet<>();
         for (EtcdCluster etcd : way.judged()) {
-            if (etcd.verdict() == Verdict.LOST && !way.account().isServing(etcd)) {
+            if (etcd.verdict() == Verdict.LOST && !way.serving(etcd).isServing()) {
                 lost.add(etcd.etcd());
             }
         }
@@ -154,7 +154,7 @@ record RestoreSteps(Way way, boolean mayStop) {
      */
     private boolean moveSurvivor() {
         for (EtcdCluster etcd : way.judged()) {
-            boolean isDown = etcd.verdict() == Verdict.LOST && !way.account().mayServe(etcd);
+            boolean isDown = etcd.verdict() == Verdict.LOST && !way.serving(etcd).mayServe();
             for (Member member : etcd.members()) {
                 if (isDown && move(etcd, member.name())) {
                     return true;
@@ -371,7 +371,7 @@ record RestoreSteps(Way way, boolean mayStop) {
      * others, or much time has passed. Protokube lets no empty member in.
      */
     private boolean mayHaveServed(EtcdCluster etcd) {
-        if (!way.account().isServing(etcd) || etcd.generation() == Generation.PROTOKUBE) {
+        if (!way.serving(etcd).isServing() || etcd.generation() == Generation.PROTOKUBE) {
             return false;
         }
         Instant restored = Instant.MIN;
@@ -397,8 +397,8 @@ record RestoreSteps(Way way, boolean mayStop) {
         Optional<Instance> holder = member.volume().flatMap(way.facts()::holderOf);
         boolean isStopped = holder.filter(node -> node.state().equals("stopped")).isPresent();
         boolean isDoubtful = member.claims().size() > 1 || isStopped;
-        boolean runs = way.account().runsOnAnother(etcd, member.name());
-        return way.account().isServing(etcd) && !member.counted() && !isDoubtful && !runs;
+        boolean runs = way.serving(etcd).runsOnAnother(member.name());
+        return way.serving(etcd).isServing() && !member.counted() && !isDoubtful && !runs;
     }
 
     /**
@@ -447,6 +447,6 @@ record RestoreSteps(Way way, boolean mayStop) {
 
     private boolean mayServe(Set<String> etcds) {
         return way.judged().stream()
-                .anyMatch(etcd -> etcds.contains(etcd.etcd()) && way.account().mayServe(etcd));
+                .anyMatch(etcd -> etcds.contains(etcd.etcd()) && way.serving(etcd).mayServe());
     }
 }

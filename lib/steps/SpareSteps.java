@@ -44,7 +44,7 @@ record SpareSteps(Way way, boolean withRemoved) {
             List<Volume> held = spares(etcd);
             // stop_etcd finds the volumes by their etcd tag.
             held.removeIf(volume -> !way.ledger().isHeldByNode(volume) || !EtcdTag.isOn(volume));
-            held.removeIf(volume -> way.account().mayServe(etcd) && mayRunAnother(etcd, volume));
+            held.removeIf(volume -> way.serving(etcd).mayServe() && mayRunAnother(etcd, volume));
             if (!held.isEmpty() && !way.holdings().doesQuorumNeed(held)) {
                 List<String> nodes =
                         held.stream().flatMap(v -> v.attachedTo().stream()).sorted().toList();
@@ -64,7 +64,7 @@ record SpareSteps(Way way, boolean withRemoved) {
                 boolean isNewest = way.holdings().of(claim.volume()) == Standing.NEWEST;
                 Optional<String> tagged = Membership.claimed(claim.volume(), etcd.etcd());
                 boolean isMistagged = tagged.isPresent() && !tagged.get().equals(claim.member());
-                if (isNewest && isMistagged && !way.account().isServing(etcd)) {
+                if (isNewest && isMistagged && !way.serving(etcd).isServing()) {
                     way.end(way.question());
                     return true;
                 }
@@ -90,7 +90,7 @@ record SpareSteps(Way way, boolean withRemoved) {
 
     /** Whether the volume is free, and its member runs on another one alongside a quorum. */
     private boolean isReplaced(EtcdCluster etcd, Claim claim) {
-        return claim.volume().attachedTo().isEmpty() && etcd.isFilled(claim.member(), way.facts());
+        return claim.volume().attachedTo().isEmpty() && way.serving(etcd).isFilled(claim.member());
     }
 
     /** A node attaches a volume only while it runs none, so it runs the one it attached last. */
