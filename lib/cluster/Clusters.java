@@ -31,10 +31,11 @@ public final class Clusters {
     private final Map<String, List<Volume>> volumes = new HashMap<>();
     private final List<Volume> nobodys = new ArrayList<>();
     private final Map<String, List<Snapshot>> records = new HashMap<>();
+    private final Map<List<String>, List<Snapshot>> recordsByEtcd = new HashMap<>();
     private final Map<String, List<MemberSnapshot>> memberSnapshots = new HashMap<>();
     private final Map<List<String>, Integer> named = new HashMap<>();
     private final Recorded recorded = new Recorded();
-    private Instant lastSeen = Instant.MIN;
+    private Instant lastSeen = Instant.EPOCH;
 
     public Clusters(Facts facts) {
         this.facts = facts;
@@ -42,6 +43,8 @@ public final class Clusters {
             saw(snapshot.startAt());
             SnapshotRecord record = SnapshotRecord.of(snapshot);
             record.cluster().ifPresent(c -> records.computeIfAbsent(c, key -> new ArrayList<>()).add(snapshot));
+            record.cluster().flatMap(c -> record.etcd().map(etcd -> List.of(c, etcd)))
+                    .ifPresent(of -> recordsByEtcd.computeIfAbsent(of, key -> new ArrayList<>()).add(snapshot));
             recorded.add(snapshot, record);
             MemberSnapshot.of(snapshot, record)
                     .ifPresent(of -> memberSnapshots.computeIfAbsent(of.cluster(), key -> new ArrayList<>()).add(of));
@@ -105,7 +108,7 @@ public final class Clusters {
         if (of.isEmpty() && volume.attachedTo().isEmpty() && !isUnclaimed(volume)) {
             nobodys.add(volume);
         }
-        Optional<String> own = isUnclaimed(volume) ? recorded.ownerOf(volume).map(Recorded.Owner::cluster)
+        Optional<String> own = isUnclaimed(volume) ? recorded.ownerOf(volume.id()).map(Recorded.Owner::cluster)
                 : plurality(evidence, weight).or(() -> ofHolder(facts, volume));
         if (own.isPresent()) {
             of.add(own.get());
@@ -124,7 +127,7 @@ public final class Clusters {
     }
 
     /** The last time at which anything was made in the region. Now is no earlier. */
-    Instant lastSeen() {
+    public Instant lastSeen() {
         return lastSeen;
     }
 
@@ -141,6 +144,11 @@ public final class Clusters {
     /** The snapshots that were recorded for the cluster, as far as the facts hold them. */
     public List<Snapshot> records(String cluster) {
         return records.getOrDefault(cluster, List.of());
+    }
+
+    /** The same, for one etcd cluster. */
+    public List<Snapshot> records(String cluster, String etcd) {
+        return recordsByEtcd.getOrDefault(List.of(cluster, etcd), List.of());
     }
 
     /** The snapshots that name a member of the cluster, even if only by their Name tag. */
@@ -206,6 +214,11 @@ public final class Clusters {
         return cluster.equals(home.get(volume.id()));
     }
 
+    /** Whether the volume's tags name another cluster that exists. */
+    public boolean namesAnother(Volume volume, String cluster) {
+        return evidence(volume).stream().anyMatch(named -> !named.equals(cluster) && names.contains(named));
+    }
+
     /**
      * Volumes of pods carry the cluster's tags too. An etcd volume has an etcd tag, a parked etcd tag or the Name of one. Or it
      * lost every tag, and is where nodes attach etcd volumes.
@@ -222,17 +235,17 @@ public final class Clusters {
     public Optional<Membership> recordedMember(Volume volume, String cluster) {
         Optional<Membership> read = facts.memberByData(volume);
         if (read.isPresent()) {
-            return read.filter(of -> !Membership.claimed(volume, of.etcd()).equals(Optional.of(of.member())));
+            return read.filter(of -> !of.isClaimedBy(volume));
         }
-        Optional<Membership> said = recorded.ownerOf(volume).filter(of -> of.cluster().equals(cluster))
+        Optional<Membership> said = recorded.ownerOf(volume.id()).filter(of -> of.cluster().equals(cluster))
                 .map(Recorded.Owner::member);
-        Optional<Membership> named = VolumeName.of(volume).map(name -> new Membership(name.etcd(), name.member()));
+        Optional<Membership> named = VolumeName.of(volume).map(VolumeName::membership);
         boolean isAgainstName = named.isPresent() && !named.equals(said);
         boolean isAgainstTag = EtcdTag.isOn(volume) && !recorded.isConfirmed(volume);
         if (isAgainstName || isAgainstTag) {
             return Optional.empty();
         }
-        return said.filter(of -> !Membership.claimed(volume, of.etcd()).equals(Optional.of(of.member())));
+        return said.filter(of -> !of.isClaimedBy(volume));
     }
 
     /**
@@ -292,9 +305,11 @@ public final class Clusters {
     }
 
     private static boolean areOfNode(String cluster, Map<String, String> tags) {
-        boolean named = cluster.equals(tags.get(LiveTags.KUBERNETES_CLUSTER))
-                || tags.containsKey(LiveTags.clusterKey(cluster));
-        return hasRole(tags) && named;
+        return hasRole(tags) && nameCluster(cluster, tags);
+    }
+
+    private static boolean nameCluster(String cluster, Map<String, String> tags) {
+        return cluster.equals(tags.get(LiveTags.KUBERNETES_CLUSTER)) || tags.containsKey(LiveTags.clusterKey(cluster));
     }
 
     /**
@@ -321,8 +336,7 @@ public final class Clusters {
             }
         }
         for (Instance node : facts.instances().values()) {
-            boolean isNamed = cluster.equals(node.tags().get(LiveTags.KUBERNETES_CLUSTER));
-            if (isNamed || node.tags().containsKey(LiveTags.clusterKey(cluster))) {
+            if (nameCluster(cluster, node.tags())) {
                 traces.add(node.id());
             }
         }

@@ -23,7 +23,6 @@ import java.util.TreeMap;
  * members run, and whether those that count are a quorum.
  */
 final class EtcdJudgement {
-    private final Clusters clusters;
     private final Facts facts;
     private final Ledger ledger;
     private final String etcd;
@@ -36,14 +35,13 @@ final class EtcdJudgement {
 
     private final List<Volume> near = new ArrayList<>();
 
-    EtcdJudgement(Clusters clusters, Ledger ledger, MemberZones zones, String etcd) {
-        this.clusters = clusters;
-        this.facts = clusters.facts();
+    EtcdJudgement(Ledger ledger, MemberZones zones, String etcd) {
+        this.facts = ledger.facts();
         this.ledger = ledger;
         this.etcd = etcd;
         this.known = ledger.members(etcd);
         this.quorum = known.names().size() / 2 + 1;
-        this.reasons = new VolumeReasons(clusters, ledger, zones, etcd);
+        this.reasons = new VolumeReasons(ledger, zones, etcd);
     }
 
     EtcdCluster judge() {
@@ -69,8 +67,8 @@ final class EtcdJudgement {
                 atRisk.add(member.name());
             }
         }
-        Verdict verdict = verdict(members, atRisk.size());
         int counted = (int) members.stream().filter(Member::counted).count();
+        Verdict verdict = verdict(members, counted, atRisk.size());
         if (counted >= quorum && counted - displaced(members, nearMisses) < quorum) {
             verdict = verdict == Verdict.AMBIGUOUS ? verdict : Verdict.AT_RISK;
         }
@@ -114,23 +112,14 @@ final class EtcdJudgement {
 
     /** Whether the volume lost its etcd tag but kept its Name, or was retired. */
     private boolean isNearMiss(Volume volume) {
-        String key = EtcdTag.key(etcd);
-        if (volume.tag(key).isPresent()) {
+        if (volume.isTaggedFor(etcd)) {
             return false;
         }
-        if (volume.tag(OwnTags.parked(key)).isPresent()) {
-            return true;
-        }
-        return ledger.isNamed(volume, etcd) && !isOfAnotherEtcd(volume);
-    }
-
-    private static boolean isOfAnotherEtcd(Volume volume) {
-        for (String key : volume.tags().keySet()) {
-            if (EtcdTag.isKey(key) && !QuorumJudgement.isMistyped(volume, EtcdTag.etcdOfKey(key))) {
-                return true;
-            }
-        }
-        return false;
+        boolean isParked = volume.tag(OwnTags.parked(EtcdTag.key(etcd))).isPresent();
+        boolean isOfNoOther =
+                EtcdTag.etcdsOn(volume).stream()
+                        .allMatch(other -> QuorumJudgement.isMistyped(volume, other));
+        return isParked || isOfNoOther && ledger.isNamed(volume, etcd);
     }
 
     /**
@@ -145,18 +134,15 @@ final class EtcdJudgement {
 
     /** Of each member that one volume claims, or that a node runs on a volume that nearly does. */
     private Origins origins() {
-        List<Volume> untagged = ledger.untagged(etcd);
-        Origins origins = new Origins(clusters, ledger.cluster(), etcd, known.names(), untagged);
-        claiming.forEach(
-                (member, claims) -> {
-                    List<Volume> volumes = claims.isEmpty() ? heldNearMisses(member) : claims;
-                    if (volumes.size() == 1) {
-                        Volume volume = volumes.get(0);
-                        boolean runs = ledger.isHeldByNode(volume);
-                        origins.add(member, volume, runs, ledger.since(member));
-                    }
-                });
-        return origins;
+        Map<String, Volume> volumes = new TreeMap<>();
+        for (String member : claiming.keySet()) {
+            List<Volume> claims = claiming.get(member);
+            List<Volume> own = claims.isEmpty() ? heldNearMisses(member) : claims;
+            if (own.size() == 1) {
+                volumes.put(member, own.get(0));
+            }
+        }
+        return new Origins(ledger, etcd, volumes);
     }
 
     private List<Volume> heldNearMisses(String member) {
@@ -220,19 +206,17 @@ final class EtcdJudgement {
     private List<Member> members(
             Map<String, List<Claim>> claims, Map<String, Volume> running, Set<String> empty) {
         List<Member> members = new ArrayList<>();
-        claims.forEach(
-                (name, of) -> {
-                    Optional<Volume> volume =
-                            of.size() == 1 ? Optional.of(of.get(0).volume()) : Optional.empty();
-                    List<Reason> against = against(of);
-                    // equals() would make every start slower
-                    boolean runs = volume.isPresent() && volume.get() == running.get(name);
-                    boolean counts =
-                            !empty.contains(name)
-                                    && against.stream().allMatch(r -> counts(r, runs));
-                    String zone = volume.map(Volume::zone).orElse("");
-                    members.add(new Member(name, counts, zone, of, against));
-                });
+        for (String name : claims.keySet()) {
+            List<Claim> of = claims.get(name);
+            Optional<Volume> volume =
+                    of.size() == 1 ? Optional.of(of.get(0).volume()) : Optional.empty();
+            List<Reason> against = against(of);
+            // equals() would make every start slower
+            boolean runs = volume.isPresent() && volume.get() == running.get(name);
+            boolean counts =
+                    !empty.contains(name) && against.stream().allMatch(r -> counts(r, runs));
+            members.add(new Member(name, counts, volume.map(Volume::zone).orElse(""), of, against));
+        }
         return members;
     }
 
@@ -260,8 +244,7 @@ final class EtcdJudgement {
     /**
      * @param serving how many members have data, and run or are found by nodes though not by kops
      */
-    private Verdict verdict(List<Member> members, int serving) {
-        int counted = (int) members.stream().filter(Member::counted).count();
+    private Verdict verdict(List<Member> members, int counted, int serving) {
         int certain =
                 (int) members.stream().filter(m -> m.counted() && !isBesideUntagged(m)).count();
         boolean hasDuplicates = members.stream().anyMatch(m -> m.has(Code.DUPLICATE_MEMBER));
@@ -307,14 +290,14 @@ final class EtcdJudgement {
 
     /** Whether a restart takes an old copy, since the member's own volume has lost its tags. */
     private boolean isOutdated(Member member) {
-        Optional<Volume> free = member.volume().filter(volume -> volume.attachedTo().isEmpty());
+        Optional<Volume> free = member.volume().filter(Volume::isFree);
         return free.isPresent()
                 && ledger.isInTheWay(free.get(), new Membership(etcd, member.name()));
     }
 
     /** A node may have gone on with a volume that lost its tags, while an old copy has them. */
     private boolean isBesideUntagged(Member member) {
-        if (member.volume().filter(volume -> volume.attachedTo().isEmpty()).isEmpty()) {
+        if (member.volume().filter(Volume::isFree).isEmpty()) {
             return false;
         }
         for (Volume untagged : ledger.untagged(etcd)) {

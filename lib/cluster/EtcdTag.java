@@ -27,6 +27,11 @@ public record EtcdTag(String etcd, String member, List<String> members) {
         return volume.tags().keySet().stream().anyMatch(EtcdTag::isKey);
     }
 
+    /** The etcd clusters that the volume has such a tag of, sorted. */
+    public static List<String> etcdsOn(Volume volume) {
+        return volume.tags().keySet().stream().filter(EtcdTag::isKey).map(EtcdTag::etcdOfKey).sorted().toList();
+    }
+
     public static String key(String etcd) {
         return PREFIX + etcd;
     }

@@ -95,7 +95,7 @@ public final class Holdings {
     }
 
     private Optional<String> setOf(Volume volume) {
-        return facts.originOf(volume).map(SnapshotRecord::of).flatMap(SnapshotRecord::set);
+        return facts.recordOf(volume).flatMap(SnapshotRecord::set);
     }
 
     /** The source of the clone is gone, and a later snapshot of that source was not read. */

@@ -1,7 +1,10 @@
 package cluster;
 
+import cluster.Reason.Code;
+
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,26 +16,10 @@ import java.util.TreeMap;
 
 /**
  * What each volume of a kops cluster is, by one look at EC2. Commands ask here, and no other class
- * works it out from tags: {@link #roleOf} says what a volume is to an etcd cluster, {@link
- * #members} who its members are, and {@link #restores} which restore made or retired which volume.
+ * works it out from tags: {@link #excluded} says why a volume is no member's, {@link #members} who
+ * its members are, and {@link #restores} which restore made or retired which volume.
  */
 public final class Ledger {
-    /** What a volume is to an etcd cluster. What programs find comes before what restores did. */
-    public enum Role {
-        /** It claims a member that the etcd cluster has, or nearly does. */
-        LIVE,
-        /** A restore took its live tags away, and parked them on it. */
-        RETIRED,
-        /** Its member was removed, and no node holds it. */
-        LEFT_OVER,
-        /**
-         * A control-plane node holds or left it in the place of an etcd volume. No tag names it.
-         */
-        UNTAGGED,
-        /** No tag names it any more, and snapshots recorded it as the last volume of a member. */
-        UNCLAIMED
-    }
-
     private final Facts facts;
     private final Clusters clusters;
     private final String cluster;
@@ -69,6 +56,10 @@ public final class Ledger {
         return cluster;
     }
 
+    public Clusters clusters() {
+        return clusters;
+    }
+
     ControlPlane nodes() {
         return nodes;
     }
@@ -85,11 +76,7 @@ public final class Ledger {
     /** kops gives nodes the same tags as volumes, which may have lost theirs. */
     private Optional<Generation> newestOfLive() {
         List<Map<String, String>> live = new ArrayList<>();
-        for (Volume volume : volumes) {
-            if (EtcdTag.isOn(volume) && clusters.isHome(volume, cluster)) {
-                live.add(volume.tags());
-            }
-        }
+        atHome().stream().filter(EtcdTag::isOn).forEach(volume -> live.add(volume.tags()));
         facts.nodes(cluster).forEach(node -> live.add(node.tags()));
         return live.isEmpty() ? Optional.empty() : Optional.of(Generation.detect(cluster, live));
     }
@@ -97,6 +84,13 @@ public final class Ledger {
     /** The etcd volumes that name the cluster or are at home there, in the order of their ids. */
     List<Volume> volumes() {
         return volumes;
+    }
+
+    /** Those that belong to this cluster, and not to another one that they also name. */
+    List<Volume> atHome() {
+        List<Volume> own = new ArrayList<>(volumes);
+        own.removeIf(volume -> !clusters.isHome(volume, cluster));
+        return own;
     }
 
     /** How the data on the volumes compares. */
@@ -118,24 +112,27 @@ public final class Ledger {
     /** Who the members of the etcd cluster are, and what proves it. */
     public Members members(String etcd) {
         if (!members.containsKey(etcd)) {
-            members.put(etcd, new MemberProof(clusters, this, etcd).members());
+            members.put(etcd, new MemberProof(this, etcd).members());
         }
         return members.get(etcd);
     }
 
-    /** What the volume is to the etcd cluster. */
-    Role roleOf(Volume volume, String etcd) {
+    /**
+     * Why the volume claims no member of the etcd cluster; empty if it claims one, or nearly does.
+     * What programs find comes before what restores did.
+     */
+    Optional<Reason> excluded(Volume volume, String etcd) {
+        String key = EtcdTag.key(etcd);
         if (clusters.isUnclaimed(volume)) {
-            return Role.UNCLAIMED;
+            return Optional.of(Reason.of(Code.TAG_MISSING, key));
         }
         if (isUntagged(volume)) {
-            return Role.UNTAGGED;
+            return Optional.of(Reason.of(Code.UNTAGGED));
         }
-        boolean isTagged = volume.tag(EtcdTag.key(etcd)).isPresent();
-        if (!isTagged && volume.tag(OwnTags.parked(EtcdTag.key(etcd))).isPresent()) {
-            return Role.RETIRED;
+        if (!volume.isTaggedFor(etcd) && volume.tag(OwnTags.parked(key)).isPresent()) {
+            return Optional.of(Reason.of(Code.RETIRED));
         }
-        return isLeftOver(volume, etcd) ? Role.LEFT_OVER : Role.LIVE;
+        return isLeftOver(volume, etcd) ? Optional.of(Reason.of(Code.LEFT_OVER)) : Optional.empty();
     }
 
     private boolean isUntagged(Volume volume) {
@@ -195,7 +192,7 @@ public final class Ledger {
             if (other.id().equals(volume.id()) || !isMisnamed(other, member)) {
                 continue;
             }
-            if (OwnTags.isMadeEmpty(volume) && other.attachedTo().isEmpty()) {
+            if (OwnTags.isMadeEmpty(volume) && other.isFree()) {
                 continue; // it was made since that one cannot join any more
             }
             if (!mayHaveData(volume) || holdings().isOlderCopy(volume, other)) {
@@ -226,10 +223,8 @@ public final class Ledger {
      * another member. Its Name, a record or the data itself tells.
      */
     private boolean isMisnamed(Volume volume, Membership member) {
-        Optional<String> name = Optional.of(member.member());
-        boolean isNamed = Membership.claimed(volume, member.etcd()).equals(name);
-        if (isNamed && isFound(volume, member.etcd())
-                || !memberOf(volume, member.etcd()).equals(name)) {
+        boolean isRight = member.isClaimedBy(volume) && isFound(volume, member.etcd());
+        if (isRight || !memberOf(volume, member.etcd()).equals(Optional.of(member.member()))) {
             return false;
         }
         Trace trace = Trace.of(volume);
@@ -255,11 +250,8 @@ public final class Ledger {
 
     /** The volumes with a tag of this etcd cluster, whatever its value. */
     List<Volume> tagged(String etcd) {
-        if (!tagged.containsKey(etcd)) {
-            String key = EtcdTag.key(etcd);
-            tagged.put(etcd, volumes.stream().filter(v -> v.tag(key).isPresent()).toList());
-        }
-        return tagged.get(etcd);
+        return tagged.computeIfAbsent(
+                etcd, key -> volumes.stream().filter(v -> v.isTaggedFor(etcd)).toList());
     }
 
     /** The member by the etcd tag alone; empty if it names none. */
@@ -286,20 +278,17 @@ public final class Ledger {
      * run, and may add other etcd clusters later.
      */
     Instant since(String member) {
-        Instant since = Instant.MAX;
+        List<Instant> made = new ArrayList<>(List.of(Instant.MAX));
         for (String etcd : List.of("main", "events")) {
-            Instant newest = Instant.MIN; // the older ones may be copies that were left
-            for (Volume volume : tagged(etcd)) {
-                boolean isIts = claimedMember(volume, etcd).equals(member);
-                if (isIts && volume.createdAt().isAfter(newest)) {
-                    newest = volume.createdAt();
-                }
-            }
-            if (newest.isAfter(Instant.MIN) && newest.isBefore(since)) {
-                since = newest;
-            }
+            // The older ones may be copies that were left.
+            Times.latest(claiming(etcd, member), Volume::createdAt).ifPresent(made::add);
         }
-        return since;
+        return Collections.min(made);
+    }
+
+    /** The volumes whose etcd tag names the member. */
+    List<Volume> claiming(String etcd, String member) {
+        return tagged(etcd).stream().filter(new Membership(etcd, member)::isClaimedBy).toList();
     }
 
     /** Whether the volume has the Name of a volume of this etcd cluster. */
@@ -330,7 +319,7 @@ public final class Ledger {
             if (recorded.isPresent() && !isRecorded) {
                 continue;
             }
-            boolean isFree = volume.attachedTo().isEmpty();
+            boolean isFree = volume.isFree();
             if (isRecorded || (isFree ? lacksVolume(etcd, volume) : !holdsOlder(volume, etcd))) {
                 untagged.add(volume);
             }
@@ -364,7 +353,7 @@ public final class Ledger {
      * Whether no node tells which of the two it ran on last, and the one with tags is the older.
      */
     boolean mayBeOutdated(Volume tagged, Volume untagged) {
-        boolean areFree = tagged.attachedTo().isEmpty() && untagged.attachedTo().isEmpty();
+        boolean areFree = tagged.isFree() && untagged.isFree();
         boolean isOlder =
                 facts.copiedAt(tagged, untagged).isPresent()
                         || tagged.createdAt().isBefore(untagged.createdAt());
@@ -386,13 +375,7 @@ public final class Ledger {
     }
 
     private boolean holds(Optional<String> node, String etcd) {
-        for (Volume volume : volumes) {
-            boolean isOfEtcd = volume.tag(EtcdTag.key(etcd)).isPresent();
-            if (isOfEtcd && volume.attachedTo().equals(node)) {
-                return true;
-            }
-        }
-        return false;
+        return tagged(etcd).stream().anyMatch(volume -> volume.attachedTo().equals(node));
     }
 
     /** Whether a node holds more volumes without tags than it lacks of these etcd clusters. */
@@ -418,8 +401,6 @@ public final class Ledger {
      * volumes' zone.
      */
     public SortedSet<String> zonesOfNode(String etcd, String member) {
-        List<Volume> own = new ArrayList<>(volumes);
-        own.removeIf(volume -> !clusters.isHome(volume, cluster));
-        return new MovedNodes(nodes, own, etcd, members(etcd).names()).zonesFor(member);
+        return new MovedNodes(nodes, atHome(), etcd, members(etcd).names()).zonesFor(member);
     }
 }

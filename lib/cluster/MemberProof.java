@@ -24,15 +24,7 @@ import java.util.TreeSet;
  */
 final class MemberProof {
     /** A volume with a list of members that its own member stands in. */
-    private record Listed(Volume volume, EtcdTag tag) {
-        String member() {
-            return tag.member();
-        }
-
-        List<String> members() {
-            return tag.members();
-        }
-    }
+    private record Listed(Volume volume, String etcd, String member, List<String> members) {}
 
     private static final String OF_RECORD = "the other etcd clusters or snapshot tags";
 
@@ -46,9 +38,9 @@ final class MemberProof {
     private final String etcd;
     private final List<Listed> listed;
 
-    MemberProof(Clusters clusters, Ledger ledger, String etcd) {
-        this.facts = clusters.facts();
-        this.clusters = clusters;
+    MemberProof(Ledger ledger, String etcd) {
+        this.facts = ledger.facts();
+        this.clusters = ledger.clusters();
         this.ledger = ledger;
         this.holdings = ledger.holdings();
         this.cluster = ledger.cluster();
@@ -172,7 +164,7 @@ final class MemberProof {
     private boolean wereOthersRemoved(List<String> left) {
         boolean isAnyRemoved = false;
         for (Listed each : listedOfEveryEtcd()) {
-            boolean isOfAnother = !each.tag.etcd().equals(etcd) && ledger.isHeldByNode(each.volume);
+            boolean isOfAnother = !each.etcd().equals(etcd) && ledger.isHeldByNode(each.volume);
             isAnyRemoved |= isOfAnother && each.members().equals(left);
         }
         for (Listed each : listed) {
@@ -210,12 +202,10 @@ final class MemberProof {
     /** The volumes of the cluster with a well-formed list. */
     private List<Listed> listed(String ofEtcd) {
         List<Listed> found = new ArrayList<>();
-        for (Volume volume : ledger.volumes()) {
+        for (Volume volume : ledger.atHome()) {
             Optional<EtcdTag> tag = EtcdTag.listed(volume, ofEtcd);
-            if (tag.isPresent()
-                    && !isMistyped(volume, tag.get())
-                    && clusters.isHome(volume, cluster)) {
-                found.add(new Listed(volume, tag.get()));
+            if (tag.isPresent() && !isMistyped(volume, tag.get())) {
+                found.add(new Listed(volume, ofEtcd, tag.get().member(), tag.get().members()));
             }
         }
         return found;
@@ -228,12 +218,9 @@ final class MemberProof {
     }
 
     private List<Listed> listedOfEveryEtcd() {
-        SortedSet<String> keys = new TreeSet<>();
-        ledger.volumes().forEach(volume -> keys.addAll(volume.tags().keySet()));
-        keys.removeIf(key -> !EtcdTag.isKey(key));
-        List<Listed> found = new ArrayList<>();
-        keys.forEach(key -> found.addAll(listed(EtcdTag.etcdOfKey(key))));
-        return found;
+        SortedSet<String> etcds = new TreeSet<>();
+        ledger.volumes().forEach(volume -> etcds.addAll(EtcdTag.etcdsOn(volume)));
+        return etcds.stream().flatMap(each -> listed(each).stream()).toList();
     }
 
     /** Those that running nodes hold. Where none runs, those that wait on stopped nodes. */
@@ -312,14 +299,7 @@ final class MemberProof {
      */
     private boolean isOutdated(Listed restored) {
         Optional<Snapshot> origin = facts.originOf(restored.volume);
-        for (Listed each : listed) {
-            boolean isUnknown = !restored.members().contains(each.member());
-            Instant since = each.volume.createdAt();
-            if (isUnknown && origin.filter(s -> s.startAt().isBefore(since)).isPresent()) {
-                return true;
-            }
-        }
-        return false;
+        return origin.isPresent() && wasAnyAdded(restored.members(), origin.get());
     }
 
     private Members undecided(List<String> most, Set<List<String>> others) {
@@ -358,7 +338,7 @@ final class MemberProof {
             Set<String> etcds = new HashSet<>();
             for (Listed each : everywhere) {
                 if (each.members().equals(list)) {
-                    etcds.add(each.tag.etcd());
+                    etcds.add(each.etcd());
                 }
             }
             if (etcds.size() > 1 && mayBeLast(list, everywhere)) {
@@ -375,7 +355,7 @@ final class MemberProof {
     private boolean mayBeLast(List<String> list, List<Listed> all) {
         for (Listed each : all) {
             boolean isAnother = list.contains(each.member()) && !each.members().equals(list);
-            if (isAnother && Reader.KOPS_UPDATE.finds(each.volume, cluster, each.tag.etcd())) {
+            if (isAnother && Reader.KOPS_UPDATE.finds(each.volume, cluster, each.etcd())) {
                 return false;
             }
         }
@@ -388,40 +368,32 @@ final class MemberProof {
      * younger one may not have been read.
      */
     private Optional<List<String>> newestRecord(Set<List<String>> possible) {
+        if (possible.isEmpty()) {
+            return Optional.empty();
+        }
         Set<String> members = new HashSet<>();
         possible.forEach(members::addAll);
-        Instant newest = Instant.MIN;
-        List<String> recorded = List.of();
-        for (Snapshot snapshot : members.isEmpty() ? List.<Snapshot>of() : records()) {
-            if (!isOfAny(members, snapshot) || !snapshot.startAt().isAfter(newest)) {
-                continue;
-            }
-            List<String> list = recordedList(snapshot);
-            if (!list.isEmpty()) {
-                newest = snapshot.startAt();
-                recorded = list;
-            }
-        }
-        for (Listed each : listed) {
-            boolean isUnknown = !recorded.contains(each.member());
-            if (isUnknown && each.volume.createdAt().isAfter(newest)) {
-                return Optional.empty();
-            }
-        }
-        boolean isLast = possible.contains(recorded) && mayBeLast(recorded, listed);
-        return isLast ? Optional.of(recorded) : Optional.empty();
+        return records(members).stream()
+                .filter(snapshot -> !recordedList(snapshot).isEmpty())
+                .max(Comparator.comparing(Snapshot::startAt))
+                .filter(newest -> !wasAnyAdded(recordedList(newest), newest))
+                .map(this::recordedList)
+                .filter(recorded -> possible.contains(recorded) && mayBeLast(recorded, listed));
     }
 
-    private List<Snapshot> records() {
-        List<Snapshot> records = new ArrayList<>(clusters.records(cluster));
+    /** Whether a member that the list lacks has a volume that is younger than the snapshot. */
+    private boolean wasAnyAdded(List<String> list, Snapshot snapshot) {
+        return listed.stream()
+                .filter(each -> !list.contains(each.member()))
+                .anyMatch(each -> each.volume.createdAt().isAfter(snapshot.startAt()));
+    }
+
+    /** The snapshots of these members whose age is known. */
+    private List<Snapshot> records(Set<String> members) {
+        List<Snapshot> records = new ArrayList<>(clusters.records(cluster, etcd));
         records.removeIf(SnapshotRecord::hidesItsAge);
+        records.removeIf(s -> SnapshotRecord.of(s).member().filter(members::contains).isEmpty());
         return records;
-    }
-
-    private boolean isOfAny(Set<String> members, Snapshot snapshot) {
-        SnapshotRecord record = SnapshotRecord.of(snapshot);
-        boolean isOfEtcd = record.etcd().filter(etcd::equals).isPresent();
-        return isOfEtcd && record.member().filter(members::contains).isPresent();
     }
 
     /**
@@ -457,22 +429,10 @@ final class MemberProof {
      * member was lost before, as where a restore has brought back a quorum and no more.
      */
     private boolean isOutlived(String member) {
-        Optional<Instant> last = Optional.empty();
-        for (Snapshot snapshot : records()) {
-            boolean isNewer = last.isEmpty() || snapshot.startAt().isAfter(last.get());
-            if (isNewer && isOfAny(Set.of(member), snapshot)) {
-                last = Optional.of(snapshot.startAt());
-            }
-        }
-        if (last.isEmpty()) {
-            return false;
-        }
-        for (Listed each : listed) {
-            if (each.members().contains(member) && each.volume.createdAt().isAfter(last.get())) {
-                return true;
-            }
-        }
-        return false;
+        Instant last = Times.latest(records(Set.of(member)), Snapshot::startAt).orElse(Instant.MAX);
+        return listed.stream()
+                .filter(each -> each.members().contains(member))
+                .anyMatch(each -> each.volume.createdAt().isAfter(last));
     }
 
     /** Every member that a volume of this etcd cluster names, else of any etcd cluster. */
@@ -494,12 +454,10 @@ final class MemberProof {
     /** The members that snapshots recorded of volumes that have lost their tags since. */
     private SortedSet<String> recorded() {
         SortedSet<String> recorded = new TreeSet<>();
-        for (Snapshot snapshot : clusters.records(cluster)) {
-            SnapshotRecord record = SnapshotRecord.of(snapshot);
+        for (Snapshot snapshot : clusters.records(cluster, etcd)) {
             Optional<Volume> source = facts.volume(SnapshotRecord.sourceVolume(snapshot));
-            boolean isLeft = source.filter(clusters::isUnclaimed).isPresent();
-            if (isLeft && record.etcd().equals(Optional.of(etcd))) {
-                recorded.addAll(record.members().orElse(List.of()));
+            if (source.filter(clusters::isUnclaimed).isPresent()) {
+                SnapshotRecord.of(snapshot).members().ifPresent(recorded::addAll);
             }
         }
         return recorded;
@@ -508,11 +466,8 @@ final class MemberProof {
     private SortedSet<String> namedAnywhere() {
         SortedSet<String> named = new TreeSet<>();
         for (Volume volume : ledger.volumes()) {
-            for (String key : volume.tags().keySet()) {
-                if (EtcdTag.isKey(key)) {
-                    EtcdTag.listed(volume, EtcdTag.etcdOfKey(key))
-                            .ifPresent(tag -> named.addAll(tag.members()));
-                }
+            for (String each : EtcdTag.etcdsOn(volume)) {
+                EtcdTag.listed(volume, each).ifPresent(tag -> named.addAll(tag.members()));
             }
         }
         return named;

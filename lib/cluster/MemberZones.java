@@ -15,6 +15,11 @@ import java.util.Set;
  * that the member moved.
  */
 final class MemberZones {
+    /**
+     * @param isWhereNodeIs whether the member's node holds it, or waits for it in the same zone
+     * @param isMixed whether the only node of its zone holds it beside a volume of another member.
+     *     One of the two is not what its tag says, so neither tells where other volumes belong
+     */
     private record Sighting(String member, Volume volume, boolean isWhereNodeIs, boolean isMixed) {
         boolean isOf(Volume other) {
             return volume.id().equals(other.id());
@@ -25,21 +30,62 @@ final class MemberZones {
         }
     }
 
+    private final Ledger ledger;
     private final List<Sighting> sightings = new ArrayList<>();
 
-    /**
-     * @param isWhereNodeIs whether the member's node holds it, or waits for it in the same zone
-     * @param isMixed whether the only node of its zone holds it beside a volume of another member.
-     *     One of the two is not what its tag says, so neither tells where other volumes belong
-     */
-    void saw(String member, Volume volume, boolean isWhereNodeIs, boolean isMixed) {
-        sightings.add(new Sighting(member, volume, isWhereNodeIs, isMixed));
+    /** Looks at the volumes of all these etcd clusters. */
+    MemberZones(Ledger ledger, Set<String> etcds) {
+        this.ledger = ledger;
+        for (String etcd : etcds) {
+            for (Volume volume : ledger.tagged(etcd)) {
+                String member = Ledger.claimedMember(volume, etcd);
+                boolean isHeld = ledger.isHeldByNode(volume);
+                boolean isMixed = isHeld && isBesideAnother(volume, member);
+                boolean isWhereNodeIs = isHeld || OwnTags.isMadeEmpty(volume);
+                sightings.add(new Sighting(member, volume, isWhereNodeIs, isMixed));
+            }
+        }
+    }
+
+    private boolean isBesideAnother(Volume held, String member) {
+        for (Volume other : ledger.volumes()) {
+            boolean isBeside = other.attachedTo().equals(held.attachedTo()) && EtcdTag.isOn(other);
+            if (isBeside && !Membership.isOfMember(other, member)) {
+                return ledger.nodes().runningByZone().get(held.zone()) == 1;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the node of the volume's member cannot attach it. Nodes tell before volumes do. */
+    boolean isWrong(Volume volume, String etcd) {
+        Optional<Instance> holder = ledger.facts().holderOf(volume);
+        if (holder.isPresent() && !holder.get().zone().equals(volume.zone())) {
+            return true;
+        }
+        if (isNodeForEachIn(volume, etcd)) {
+            return false;
+        }
+        String member = Ledger.claimedMember(volume, etcd);
+        Set<String> ofNode = ledger.zonesOfNode(etcd, member);
+        if (!ofNode.isEmpty()) {
+            return !ofNode.contains(volume.zone()); // the node's group may have moved
+        }
+        return volume.isTaggedFor(etcd) && isOutlier(member, volume);
     }
 
     /**
-     * @param recorded the zone on the record of the snapshot that the volume came from
+     * Whether a restore made the volume in a zone that has a running node for each of its volumes.
+     * A node takes any of them.
      */
-    boolean isWrong(String member, Volume volume, Optional<String> recorded) {
+    private boolean isNodeForEachIn(Volume made, String etcd) {
+        List<Volume> there = new ArrayList<>(ledger.tagged(etcd));
+        there.removeIf(volume -> !volume.zone().equals(made.zone()) || !volume.isReadable());
+        int nodes = ledger.nodes().runningByZone().getOrDefault(made.zone(), 0);
+        return Trace.of(made).step() == Trace.Step.LIVE && there.size() <= nodes;
+    }
+
+    private boolean isOutlier(String member, Volume volume) {
         Set<String> proven = new HashSet<>();
         int here = 0;
         int elsewhere = 0;
@@ -62,8 +108,7 @@ final class MemberZones {
         if (proven.size() == 1) {
             return !proven.contains(volume.zone());
         }
-        boolean leftRecord = recorded.isPresent() && !recorded.get().equals(volume.zone());
-        if (here == 1 && leftRecord) {
+        if (here == 1 && ledger.facts().hasLeftZone(volume)) {
             return true;
         }
         boolean isTie = elsewhere > 0 && elsewhere == here;

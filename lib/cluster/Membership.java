@@ -12,6 +12,11 @@ public record Membership(String etcd, String member) {
         return volume.tag(EtcdTag.key(etcd)).map(EtcdTag::identity);
     }
 
+    /** Whether the volume's etcd tag names this member. */
+    public boolean isClaimedBy(Volume volume) {
+        return claimed(volume, etcd).equals(Optional.of(member));
+    }
+
     /** By the etcd tag, else by the Name: for volumes that lost their etcd tag. */
     public static Optional<String> claimedOrNamed(Volume volume, String etcd) {
         return claimed(volume, etcd).or(() -> VolumeName.of(volume).map(VolumeName::member));

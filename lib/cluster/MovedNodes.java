@@ -16,24 +16,11 @@ import java.util.TreeSet;
  * Where the node of a member is, also when its group moved to another zone and the volumes stayed
  * behind. The name of the group tells. Where it does not, the nodes of each zone are counted
  * against the members whose volumes are there.
+ *
+ * @param volumes those at home in the kops cluster
+ * @param members of the etcd cluster
  */
-final class MovedNodes {
-    private final ControlPlane nodes;
-    private final List<Volume> volumes;
-    private final String etcd;
-    private final List<String> members;
-
-    /**
-     * @param volumes those at home in the kops cluster
-     * @param members of the etcd cluster
-     */
-    MovedNodes(ControlPlane nodes, List<Volume> volumes, String etcd, List<String> members) {
-        this.nodes = nodes;
-        this.volumes = volumes;
-        this.etcd = etcd;
-        this.members = members;
-    }
-
+record MovedNodes(ControlPlane nodes, List<Volume> volumes, String etcd, List<String> members) {
     /**
      * The zone of the member's node. Where its name does not tell, a zone that has a node too many,
      * if the member's own zone lacks one; else none.
@@ -123,7 +110,7 @@ final class MovedNodes {
 
     private List<Volume> ofEtcd(String member) {
         List<Volume> own = new ArrayList<>(volumes);
-        own.removeIf(v -> !Membership.claimed(v, etcd).equals(Optional.of(member)));
+        own.removeIf(v -> !new Membership(etcd, member).isClaimedBy(v));
         return own;
     }
 

@@ -49,7 +49,7 @@ final class NewerData {
      */
     private void inSnapshotOfSuccessor(Claim claim) {
         Volume volume = claim.volume();
-        boolean mayBeOld = volume.attachedTo().isEmpty() || isUnusedClone(volume);
+        boolean mayBeOld = volume.isFree() || isUnusedClone(volume);
         if (!mayBeOld || !volume.isReadable()) {
             return;
         }
@@ -78,8 +78,7 @@ final class NewerData {
     private boolean isOfMember(Snapshot snapshot, Membership member) {
         SnapshotRecord record = SnapshotRecord.of(snapshot);
         if (record.cluster().equals(Optional.of(etcd.cluster()))) {
-            return record.etcd().equals(Optional.of(member.etcd()))
-                    && record.member().equals(Optional.of(member.member()));
+            return record.membership().equals(Optional.of(member));
         }
         return facts.volume(SnapshotRecord.sourceVolume(snapshot))
                 .filter(source -> Clusters.evidence(source).contains(etcd.cluster()))

@@ -89,48 +89,34 @@ final class Origins {
     /** Volumes that lost their tags, while nodes went on with them. */
     private final List<Volume> untagged;
 
-    Origins(
-            Clusters clusters,
-            String cluster,
-            String etcd,
-            List<String> members,
-            List<Volume> untagged) {
-        this.untagged = untagged;
-        this.facts = clusters.facts();
-        this.lastSeen = clusters.lastSeen();
-        this.firstMade = firstOfRemoved(clusters, cluster, etcd, members);
-        this.cluster = cluster;
-        this.etcd = etcd;
-        for (Snapshot snapshot : clusters.records(cluster)) {
-            SnapshotRecord record = SnapshotRecord.of(snapshot);
-            if (record.etcd().equals(Optional.of(etcd))) {
-                String member = record.member().orElse("");
-                this.records.computeIfAbsent(member, key -> new ArrayList<>()).add(snapshot);
-            }
-        }
-    }
-
-    private static Instant firstOfRemoved(
-            Clusters clusters, String cluster, String etcd, List<String> members) {
-        Instant first = Instant.MAX;
-        for (Volume volume : clusters.volumes(cluster)) {
-            Membership of = Trace.of(volume).of();
-            boolean isRemoved = of.etcd().equals(etcd) && !members.contains(of.member());
-            if (isRemoved
-                    && clusters.isHome(volume, cluster)
-                    && volume.createdAt().isBefore(first)) {
-                first = volume.createdAt();
-            }
-        }
-        return first;
-    }
-
     /**
-     * @param runs whether a running control-plane node holds the volume
-     * @param memberSince when the oldest volume of the member was made, of whatever etcd cluster
+     * @param volumes by member, its only volume
      */
-    void add(String member, Volume volume, boolean runs, Instant memberSince) {
-        origins.add(new Origin(member, volume, facts.originOf(volume), runs, memberSince));
+    Origins(Ledger ledger, String etcd, Map<String, Volume> volumes) {
+        this.untagged = ledger.untagged(etcd);
+        this.facts = ledger.facts();
+        this.lastSeen = ledger.clusters().lastSeen();
+        this.firstMade = firstOfRemoved(ledger, etcd);
+        this.cluster = ledger.cluster();
+        this.etcd = etcd;
+        for (Snapshot snapshot : ledger.clusters().records(cluster, etcd)) {
+            String member = SnapshotRecord.of(snapshot).member().orElse("");
+            records.computeIfAbsent(member, key -> new ArrayList<>()).add(snapshot);
+        }
+        for (String member : volumes.keySet()) {
+            Volume volume = volumes.get(member);
+            boolean runs = ledger.isHeldByNode(volume);
+            origins.add(
+                    new Origin(member, volume, facts.originOf(volume), runs, ledger.since(member)));
+        }
+    }
+
+    private static Instant firstOfRemoved(Ledger ledger, String etcd) {
+        List<Volume> removed = ledger.atHome();
+        List<String> members = ledger.members(etcd).names();
+        removed.removeIf(volume -> !Trace.of(volume).of().etcd().equals(etcd));
+        removed.removeIf(volume -> members.contains(Trace.of(volume).of().member()));
+        return Times.earliest(removed, Volume::createdAt).orElse(Instant.MAX);
     }
 
     private List<Snapshot> recordsOf(Origin o) {
@@ -173,13 +159,8 @@ final class Origins {
      * wrote down is no mismatch.
      */
     private boolean isRecordedForSomethingElse(Origin o) {
-        if (o.snapshot.isEmpty()) {
-            return false;
-        }
-        SnapshotRecord record = SnapshotRecord.of(o.snapshot.get());
-        boolean isOfCluster = record.cluster().orElse(cluster).equals(cluster);
-        boolean isOfEtcd = record.etcd().orElse(etcd).equals(etcd);
-        return !isOfCluster || !isOfEtcd || !record.member().orElse(o.member).equals(o.member);
+        Optional<SnapshotRecord> record = o.snapshot.map(SnapshotRecord::of);
+        return record.isPresent() && record.get().contradicts(cluster, etcd, o.member);
     }
 
     /**

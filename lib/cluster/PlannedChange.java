@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -89,10 +88,7 @@ public record PlannedChange(
                 continue;
             }
             Membership of = read.member().get();
-            boolean isRight = Membership.claimed(volume, of.etcd()).equals(Optional.of(of.member()));
-            boolean wasRight = before.volume(volume.id()).flatMap(v -> Membership.claimed(v, of.etcd()))
-                    .equals(Optional.of(of.member()));
-            if (isRight && !wasRight) {
+            if (of.isClaimedBy(volume) && before.volume(volume.id()).filter(of::isClaimedBy).isEmpty()) {
                 contents.put(volume.id(), read.fitting());
             }
         }

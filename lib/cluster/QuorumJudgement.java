@@ -45,11 +45,10 @@ public final class QuorumJudgement {
 
     static final int SETTLED_BY_DATA = 3;
 
-    private final Clusters clusters;
     private final String cluster;
     private final Optional<Generation> asked;
     private final Ledger ledger;
-    private final MemberZones zones = new MemberZones();
+    private final MemberZones zones;
     private final SortedSet<String> etcds;
     private final Map<String, EtcdCluster> judged = new HashMap<>();
 
@@ -61,23 +60,22 @@ public final class QuorumJudgement {
      *     volume shows
      */
     public QuorumJudgement(Clusters clusters, String cluster, Optional<Generation> asked) {
-        this.clusters = clusters;
         this.cluster = cluster;
         this.asked = asked;
         this.ledger = new Ledger(clusters, cluster, asked);
         this.etcds = etcds();
-        etcds.forEach(this::seeZones);
+        this.zones = new MemberZones(ledger, etcds);
     }
 
     /** The same cluster at another look. */
     public QuorumJudgement at(Facts facts) {
-        return facts == clusters.facts()
+        return facts == ledger.facts()
                 ? this
                 : new QuorumJudgement(new Clusters(facts), cluster, asked);
     }
 
     public Clusters clusters() {
-        return clusters;
+        return ledger.clusters();
     }
 
     public Ledger ledger() {
@@ -91,11 +89,9 @@ public final class QuorumJudgement {
 
     /** The etcd clusters of one kops cluster that leave any trace, and main. */
     public static List<String> etcds(Facts facts, String cluster) {
-        List<String> etcds =
-                new ArrayList<>(
-                        new QuorumJudgement(new Clusters(facts), cluster, Optional.empty()).etcds);
-        etcds.sort(byEtcd(etcd -> etcd));
-        return etcds;
+        QuorumJudgement judgement =
+                new QuorumJudgement(new Clusters(facts), cluster, Optional.empty());
+        return judgement.etcds.stream().sorted(byEtcd(etcd -> etcd)).toList();
     }
 
     /** Judges one kops cluster, where no other is looked at. */
@@ -127,7 +123,7 @@ public final class QuorumJudgement {
     }
 
     private EtcdCluster judge(String etcd) {
-        return new EtcdJudgement(clusters, ledger, zones, etcd).judge();
+        return new EtcdJudgement(ledger, zones, etcd).judge();
     }
 
     /** The order of reports: main, events, cilium, leases, then others by name. */
@@ -154,16 +150,11 @@ public final class QuorumJudgement {
      */
     private SortedSet<String> etcds() {
         SortedSet<String> etcds = new TreeSet<>(Set.of("main"));
-        etcds.addAll(clusters.facts().specified().keySet());
-        etcds.addAll(clusters.recordedEtcds(cluster));
-        for (Volume volume : ledger.volumes()) {
-            if (!clusters.isHome(volume, cluster)) {
-                continue;
-            }
+        etcds.addAll(ledger.facts().specified().keySet());
+        etcds.addAll(clusters().recordedEtcds(cluster));
+        for (Volume volume : ledger.atHome()) {
             Optional<String> named = VolumeName.of(volume).map(VolumeName::etcd);
-            if (named.isPresent() && KNOWN_ETCDS.contains(named.get())) {
-                etcds.add(named.get());
-            }
+            named.filter(KNOWN_ETCDS::contains).ifPresent(etcds::add);
             for (String key : volume.tags().keySet()) {
                 if (EtcdTag.isKey(key) && !isMistyped(volume, EtcdTag.etcdOfKey(key))) {
                     etcds.add(EtcdTag.etcdOfKey(key));
@@ -184,24 +175,5 @@ public final class QuorumJudgement {
     static boolean isMistyped(Volume volume, String etcd) {
         Optional<String> named = VolumeName.of(volume).map(VolumeName::etcd);
         return !KNOWN_ETCDS.contains(etcd) && named.isPresent() && !named.get().equals(etcd);
-    }
-
-    private void seeZones(String etcd) {
-        for (Volume volume : ledger.tagged(etcd)) {
-            String member = Ledger.claimedMember(volume, etcd);
-            boolean isHeld = ledger.isHeldByNode(volume);
-            boolean isMixed = isHeld && isBesideAnother(volume, member);
-            zones.saw(member, volume, isHeld || OwnTags.isMadeEmpty(volume), isMixed);
-        }
-    }
-
-    private boolean isBesideAnother(Volume held, String member) {
-        for (Volume other : ledger.volumes()) {
-            boolean isBeside = other.attachedTo().equals(held.attachedTo()) && EtcdTag.isOn(other);
-            if (isBeside && !Membership.isOfMember(other, member)) {
-                return ledger.nodes().runningByZone().get(held.zone()) == 1;
-            }
-        }
-        return false;
     }
 }

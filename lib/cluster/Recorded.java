@@ -28,17 +28,16 @@ final class Recorded {
     private final Map<String, String> zones = new HashMap<>();
 
     void add(Snapshot snapshot, SnapshotRecord record) {
-        boolean isWhole = record.etcd().isPresent() && record.member().isPresent();
-        if (record.cluster().isEmpty() || !isWhole) {
+        if (record.cluster().isEmpty() || record.membership().isEmpty()) {
             return;
         }
-        Membership member = new Membership(record.etcd().get(), record.member().get());
+        Membership member = record.membership().get();
         Owner owner = new Owner(record.cluster().get(), member);
         String volume = SnapshotRecord.sourceVolume(snapshot);
         Optional<VolumeName> name =
                 Optional.ofNullable(snapshot.tags().get(LiveTags.NAME)).flatMap(VolumeName::parse);
         if (name.isPresent()) {
-            if (!new Membership(name.get().etcd(), name.get().member()).equals(member)) {
+            if (!name.get().membership().equals(member)) {
                 return; // the tags were wrong then, and the record repeats one of them
             }
             confirmed.add(volume);
@@ -55,14 +54,12 @@ final class Recorded {
      * The volume was made of another one, and may have been used in its place, in the same zone.
      */
     void addCopy(Volume copy, String source) {
-        Set<Owner> owners = ownersOf.getOrDefault(source, Set.of());
+        Optional<Owner> owner = ownerOf(source);
         boolean isElsewhere = !zones.getOrDefault(source, copy.zone()).equals(copy.zone());
-        if (owners.size() != 1 || isElsewhere) {
-            return;
+        if (owner.isPresent() && !isElsewhere) {
+            ownersOf.put(copy.id(), Set.of(owner.get()));
+            last.merge(owner.get(), new Last(copy.id(), copy.createdAt()), Recorded::later);
         }
-        Owner owner = owners.iterator().next();
-        ownersOf.put(copy.id(), Set.of(owner));
-        last.merge(owner, new Last(copy.id(), copy.createdAt()), Recorded::later);
     }
 
     private static Last later(Last one, Last other) {
@@ -70,8 +67,8 @@ final class Recorded {
     }
 
     /** The member; empty where snapshots recorded none, or several. */
-    Optional<Owner> ownerOf(Volume volume) {
-        Set<Owner> owners = ownersOf.getOrDefault(volume.id(), Set.of());
+    Optional<Owner> ownerOf(String volume) {
+        Set<Owner> owners = ownersOf.getOrDefault(volume, Set.of());
         return owners.size() == 1 ? Optional.of(owners.iterator().next()) : Optional.empty();
     }
 
@@ -81,7 +78,7 @@ final class Recorded {
 
     /** Whether no snapshot shows another volume in the place of this one since. */
     boolean isLast(Volume volume) {
-        Optional<Last> seen = ownerOf(volume).map(last::get);
+        Optional<Last> seen = ownerOf(volume.id()).map(last::get);
         return seen.isPresent() && seen.get().volume.equals(volume.id());
     }
 }

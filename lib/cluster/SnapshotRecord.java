@@ -32,7 +32,10 @@ public record SnapshotRecord(
     private static final Predicate<String> IS_SET_NAME = Pattern.compile(SET_NAME).asMatchPredicate();
 
     public static SnapshotRecord of(Snapshot snapshot) {
-        Map<String, String> tags = snapshot.tags();
+        return of(snapshot.tags());
+    }
+
+    public static SnapshotRecord of(Map<String, String> tags) {
         Optional<String> live = isOurs(tags) ? Optional.empty() : etcdKey(tags);
         return new SnapshotRecord(
                 tag(tags, OwnTags.SET).filter(IS_SET_NAME),
@@ -42,6 +45,17 @@ public record SnapshotRecord(
                 members(tags, live),
                 tag(tags, OwnTags.ZONE),
                 tag(tags, OwnTags.KMS_KEY));
+    }
+
+    /** Empty unless both the etcd cluster and the member were recorded. */
+    public Optional<Membership> membership() {
+        return etcd.flatMap(of -> member.map(name -> new Membership(of, name)));
+    }
+
+    /** A part that nobody recorded contradicts nothing. */
+    public boolean contradicts(String ofCluster, String ofEtcd, String ofMember) {
+        boolean isOfCluster = cluster.orElse(ofCluster).equals(ofCluster);
+        return !isOfCluster || !etcd.orElse(ofEtcd).equals(ofEtcd) || !member.orElse(ofMember).equals(ofMember);
     }
 
     private static Optional<String> copiedMember(Map<String, String> tags, Optional<String> etcdKey) {

@@ -37,10 +37,8 @@ public record Trace(Volume volume, Membership of, String madeBy, Step step, Stri
     /** A volume that lost all other tags is known by its Name. */
     private static Membership memberOf(Volume volume) {
         Membership recorded = Membership.recorded(volume);
-        Optional<VolumeName> name = VolumeName.of(volume);
-        return recorded.etcd().isEmpty() && name.isPresent()
-                ? new Membership(name.get().etcd(), name.get().member())
-                : recorded;
+        Optional<Membership> named = VolumeName.of(volume).map(VolumeName::membership);
+        return recorded.etcd().isEmpty() ? named.orElse(recorded) : recorded;
     }
 
     private static Step stepOf(Volume volume) {

@@ -41,6 +41,10 @@ public record Volume(
         return value.equals(tags.get(key));
     }
 
+    public boolean isTaggedFor(String etcd) {
+        return tags.containsKey(EtcdTag.key(etcd));
+    }
+
     /** The same volume with other tags. */
     public Volume withTags(Map<String, String> all) {
         return new Volume(id, state, zone, createdAt, sizeGib, type, iops, throughput, encrypted, kmsKey, snapshot,
@@ -62,6 +66,10 @@ public record Volume(
     /** The instance that holds it, also while attaching or detaching. */
     public Optional<String> attachedTo() {
         return held().map(Attachment::instance);
+    }
+
+    public boolean isFree() {
+        return held().isEmpty();
     }
 
     /** Since when its instance holds it; empty where it is free, or EC2 does not tell. */

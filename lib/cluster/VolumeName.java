@@ -31,6 +31,10 @@ public record VolumeName(String member, String etcd, String cluster) {
         return etcd.equals(ofEtcd) && cluster.equals(ofCluster);
     }
 
+    public Membership membership() {
+        return new Membership(etcd, member);
+    }
+
     /** The Name of a volume that nobody may find yet: no longer of the form that kops looks for. */
     public String inert() {
         return "inert." + this;

@@ -14,7 +14,6 @@ import java.util.Set;
 /** What speaks against one volume of an etcd cluster: its tags, its place and its state. */
 final class VolumeReasons {
     private final Facts facts;
-    private final Clusters clusters;
     private final Ledger ledger;
     private final String cluster;
     private final MemberZones zones;
@@ -22,9 +21,8 @@ final class VolumeReasons {
     private final String key;
     private final Members known;
 
-    VolumeReasons(Clusters clusters, Ledger ledger, MemberZones zones, String etcd) {
-        this.facts = clusters.facts();
-        this.clusters = clusters;
+    VolumeReasons(Ledger ledger, MemberZones zones, String etcd) {
+        this.facts = ledger.facts();
         this.ledger = ledger;
         this.cluster = ledger.cluster();
         this.zones = zones;
@@ -37,14 +35,7 @@ final class VolumeReasons {
      * @param ofOrigin what the volume's origin tells of its data
      */
     Claim claim(Volume volume, List<Reason> ofOrigin) {
-        Optional<Reason> instead =
-                switch (ledger.roleOf(volume, etcd)) {
-                    case LIVE -> Optional.empty();
-                    case RETIRED -> Optional.of(Reason.of(Code.RETIRED));
-                    case LEFT_OVER -> Optional.of(Reason.of(Code.LEFT_OVER));
-                    case UNTAGGED -> Optional.of(Reason.of(Code.UNTAGGED));
-                    case UNCLAIMED -> Optional.of(Reason.of(Code.TAG_MISSING, key));
-                };
+        Optional<Reason> instead = ledger.excluded(volume, etcd);
         String member =
                 ledger.memberOf(volume, etcd)
                         .or(() -> Membership.claimedOrNamed(volume, etcd))
@@ -75,7 +66,7 @@ final class VolumeReasons {
         } else if (disagrees(tag.get())) {
             reasons.add(Reason.of(Code.MEMBER_LIST_DISAGREES, key));
         }
-        if (volume.tags().keySet().stream().filter(EtcdTag::isKey).count() > 1) {
+        if (EtcdTag.etcdsOn(volume).size() > 1) {
             reasons.add(Reason.of(Code.TWO_ETCD_TAGS));
         }
         return reasons;
@@ -104,7 +95,8 @@ final class VolumeReasons {
         if (namesAnotherCluster(volume)) {
             reasons.add(Reason.of(Code.FOREIGN_CLUSTER));
         }
-        if (isNameTaken(volume)) {
+        if (volume.hasTag(LiveTags.KUBERNETES_CLUSTER, cluster)
+                && ledger.clusters().isNameTaken(volume)) {
             reasons.add(Reason.of(Code.DUPLICATE_NAME));
         }
         return reasons;
@@ -120,16 +112,7 @@ final class VolumeReasons {
                 return true;
             }
         }
-        for (String named : Clusters.evidence(volume)) {
-            if (!named.equals(cluster) && clusters.names().contains(named)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean isNameTaken(Volume volume) {
-        return volume.hasTag(LiveTags.KUBERNETES_CLUSTER, cluster) && clusters.isNameTaken(volume);
+        return ledger.clusters().namesAnother(volume, cluster);
     }
 
     private List<Reason> ofPlace(Volume volume) {
@@ -147,41 +130,13 @@ final class VolumeReasons {
         if (isForeign) {
             reasons.add(Reason.of(Code.FOREIGN_ATTACHMENT));
         }
-        if (isInWrongZone(volume, holder)) {
+        if (zones.isWrong(volume, etcd)) {
             reasons.add(Reason.of(Code.WRONG_ZONE));
         }
         if (ledger.isHeldByNode(volume) && isBesideAnotherMember(volume)) {
             reasons.add(Reason.of(Code.TWO_MEMBERS_ONE_NODE));
         }
         return reasons;
-    }
-
-    private boolean isInWrongZone(Volume volume, Optional<Instance> holder) {
-        if (holder.isPresent() && !holder.get().zone().equals(volume.zone())) {
-            return true;
-        }
-        if (isNodeForEachIn(volume)) {
-            return false;
-        }
-        String member = Ledger.claimedMember(volume, etcd);
-        Set<String> ofNode = ledger.zonesOfNode(etcd, member);
-        if (!ofNode.isEmpty()) {
-            return !ofNode.contains(volume.zone()); // the node's group may have moved
-        }
-        Optional<String> recorded =
-                facts.originOf(volume).flatMap(snapshot -> SnapshotRecord.of(snapshot).zone());
-        return volume.tag(key).isPresent() && zones.isWrong(member, volume, recorded);
-    }
-
-    /**
-     * Whether a restore made the volume in a zone that has a running node for each of its volumes.
-     * A node takes any of them.
-     */
-    private boolean isNodeForEachIn(Volume made) {
-        List<Volume> there = new ArrayList<>(ledger.tagged(etcd));
-        there.removeIf(volume -> !volume.zone().equals(made.zone()) || !volume.isReadable());
-        int nodes = ledger.nodes().runningByZone().getOrDefault(made.zone(), 0);
-        return Trace.of(made).step() == Trace.Step.LIVE && there.size() <= nodes;
     }
 
     private boolean isBesideAnotherMember(Volume volume) {

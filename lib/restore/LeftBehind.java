@@ -49,12 +49,8 @@ final class LeftBehind {
         this.etcd = etcd;
         this.set = set;
         etcd.claims().forEach(claim -> family.add(claim.volume().id()));
-        for (Snapshot snapshot : facts.snapshots().values()) {
-            SnapshotRecord record = SnapshotRecord.of(snapshot);
-            boolean isOfCluster = record.cluster().equals(Optional.of(etcd.cluster()));
-            if (isOfCluster && record.etcd().equals(Optional.of(etcd.etcd()))) {
-                family.add(SnapshotRecord.sourceVolume(snapshot));
-            }
+        for (Snapshot snapshot : ledger.clusters().records(etcd.cluster(), etcd.etcd())) {
+            family.add(SnapshotRecord.sourceVolume(snapshot));
         }
         addRelatives();
         for (Part part : set.parts()) {

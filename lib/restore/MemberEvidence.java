@@ -1,11 +1,12 @@
 package restore;
 
+import cluster.Content;
 import cluster.EtcdTag;
+import cluster.Ledger;
 import cluster.Membership;
 import cluster.ProblemCode;
 import cluster.Reason.Code;
 import cluster.ReportCode;
-import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
 import cluster.VolumeName;
@@ -15,8 +16,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.BiPredicate;
 
 /**
  * What says which member a volume holds: its etcd tags, its Name, and the record on the snapshot it
@@ -63,42 +62,29 @@ final class MemberEvidence {
     private final Volume volume;
     private final Optional<SnapshotRecord> record;
     private final Source own;
-    private final Set<String> etcdKeys = new TreeSet<>();
     private final List<Said> said = new ArrayList<>();
 
     /**
-     * @param own what snapshots of the volume tell, where its tags say less or another thing
-     * @param isRead whether their data tells it, and not their record
-     * @param isMember whether an etcd cluster has a member of this name
+     * @param lists tells which names are those of members
      */
-    MemberEvidence(
-            String cluster,
-            Volume volume,
-            Optional<Snapshot> origin,
-            Optional<Membership> own,
-            boolean isRead,
-            BiPredicate<String, String> isMember) {
-        this.cluster = cluster;
+    MemberEvidence(Ledger ledger, Volume volume, MemberLists lists) {
+        this.cluster = ledger.cluster();
         this.volume = volume;
-        this.record = origin.map(SnapshotRecord::of);
-        etcdKeys.addAll(volume.tags().keySet());
-        etcdKeys.removeIf(key -> !EtcdTag.isKey(key));
-        for (String key : etcdKeys) {
-            String member = EtcdTag.identity(volume.tags().get(key));
-            say(Source.TAG, new Membership(EtcdTag.etcdOfKey(key), member));
+        this.record = ledger.facts().recordOf(volume);
+        for (String etcd : EtcdTag.etcdsOn(volume)) {
+            say(Source.TAG, new Membership(etcd, Membership.claimed(volume, etcd).orElseThrow()));
         }
         Optional<VolumeName> name = VolumeName.of(volume);
         if (name.isPresent() && name.get().cluster().equals(cluster)) {
-            say(Source.NAME, new Membership(name.get().etcd(), name.get().member()));
+            say(Source.NAME, name.get().membership());
         }
-        this.own = isRead ? Source.DATA : Source.OWN_RECORD;
-        own.ifPresent(member -> say(this.own, member));
-        said.removeIf(s -> !isMember.test(s.membership.etcd(), s.membership.member()));
-        Optional<String> etcd = record.flatMap(SnapshotRecord::etcd);
-        String member = record.flatMap(SnapshotRecord::member).orElse("");
-        if (etcd.isPresent() && !member.isEmpty()) {
-            say(Source.RECORD, new Membership(etcd.get(), member));
-        }
+        Content read = ledger.facts().contents().get(volume.id());
+        this.own = read == null ? Source.OWN_RECORD : Source.DATA;
+        Optional<Membership> told =
+                read == null ? ledger.clusters().recordedMember(volume, cluster) : read.member();
+        told.ifPresent(member -> say(own, member));
+        said.removeIf(s -> !lists.isMember(s.membership.etcd(), s.membership.member()));
+        record.flatMap(SnapshotRecord::membership).ifPresent(member -> say(Source.RECORD, member));
     }
 
     private void say(Source source, Membership membership) {
@@ -126,7 +112,7 @@ final class MemberEvidence {
         if (recorded.isPresent() && named.size() > 1 && count(recorded.get()) == 1) {
             return Finding.unproven(Code.RECORD_MISMATCH, "the sources conflict: " + said);
         }
-        if (etcdKeys.size() > 1) {
+        if (EtcdTag.etcdsOn(volume).size() > 1) {
             return ofTwoTags(recorded);
         }
         Optional<Membership> known = recorded.or(() -> of(own));

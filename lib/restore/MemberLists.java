@@ -1,16 +1,15 @@
 package restore;
 
 import cluster.EtcdCluster;
-import cluster.EtcdCluster.Claim;
 import cluster.EtcdTag;
-import cluster.Facts;
+import cluster.Ledger;
 import cluster.ProblemCode;
-import cluster.Reason;
 import cluster.Reason.Code;
 import cluster.ReportCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,8 +32,8 @@ final class MemberLists {
 
     private final Map<String, Proof> byEtcd = new HashMap<>();
 
-    MemberLists(Facts facts, List<EtcdCluster> judged) {
-        judged.forEach(etcd -> byEtcd.put(etcd.etcd(), proof(facts, judged, etcd)));
+    MemberLists(Ledger ledger, List<EtcdCluster> judged) {
+        judged.forEach(etcd -> byEtcd.put(etcd.etcd(), proof(ledger, judged, etcd)));
     }
 
     Proof of(String etcd) {
@@ -46,19 +45,20 @@ final class MemberLists {
         return of(etcd).members().contains(member);
     }
 
-    private static Proof proof(Facts facts, List<EtcdCluster> judged, EtcdCluster etcd) {
+    private static Proof proof(Ledger ledger, List<EtcdCluster> judged, EtcdCluster etcd) {
         if (etcd.agreed()) {
             return new Proof(etcd.membersExpected(), etcd.provenBy(), Optional.empty());
         }
         if (!etcd.membersPossible().isEmpty()) {
             return Proof.missing(etcd, ProblemCode.MEMBERS_UNPROVEN);
         }
-        if (doListsDisagree(etcd)) {
+        if (etcd.claims().stream().anyMatch(claim -> claim.has(Code.MEMBER_LIST_DISAGREES))) {
             return Proof.missing(etcd, Code.MEMBER_LIST_DISAGREES);
         }
         // No volume has a list any more. The newest snapshot may have recorded one. kops gives the
         // etcd clusters of one cluster the same members.
-        Set<List<String>> lists = new HashSet<>(newestRecord(facts, etcd).stream().toList());
+        Set<List<String>> lists =
+                new HashSet<>(newestRecord(ledger, etcd.etcd()).stream().toList());
         for (EtcdCluster other : judged) {
             if (other.agreed()) {
                 lists.add(other.membersExpected());
@@ -69,43 +69,20 @@ final class MemberLists {
         }
         List<String> list = lists.iterator().next();
         // kops gives each member a node. A set that was taken after volumes were lost names only
-        // the
-        // members that were left, and one from before members were removed names too many.
-        int nodes = facts.runningNodes(etcd.cluster()).size();
+        // the members that were left, and one from before members were removed names too many.
+        int nodes = ledger.facts().runningNodes(etcd.cluster()).size();
         boolean fits = nodes == 0 || nodes <= list.size() && nodes > list.size() / 2;
         return fits && list.containsAll(etcd.membersExpected())
                 ? new Proof(list, "the other etcd clusters or snapshot tags", Optional.empty())
                 : Proof.missing(etcd, ProblemCode.MEMBERS_UNPROVEN);
     }
 
-    private static boolean doListsDisagree(EtcdCluster etcd) {
-        for (Claim claim : etcd.claims()) {
-            for (Reason reason : claim.reasons()) {
-                if (reason.code() == Code.MEMBER_LIST_DISAGREES) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
     /** A snapshot of volumes that had lost their tags names only the members that were left. */
-    private static Optional<List<String>> newestRecord(Facts facts, EtcdCluster etcd) {
-        Optional<Snapshot> newest = Optional.empty();
-        for (Snapshot snapshot : facts.snapshots().values()) {
-            boolean isNewer =
-                    newest.isEmpty() || snapshot.startAt().isAfter(newest.get().startAt());
-            String listed = snapshot.tags().getOrDefault(EtcdTag.key(etcd.etcd()), "");
-            boolean hadList = EtcdTag.parse(etcd.etcd(), listed).isPresent();
-            if (isNewer && hadList && isOf(SnapshotRecord.of(snapshot), etcd)) {
-                newest = Optional.of(snapshot);
-            }
-        }
-        return newest.flatMap(snapshot -> SnapshotRecord.of(snapshot).members());
-    }
-
-    private static boolean isOf(SnapshotRecord record, EtcdCluster etcd) {
-        return record.cluster().equals(Optional.of(etcd.cluster()))
-                && record.etcd().equals(Optional.of(etcd.etcd()));
+    private static Optional<List<String>> newestRecord(Ledger ledger, String etcd) {
+        String key = EtcdTag.key(etcd);
+        return ledger.clusters().records(ledger.cluster(), etcd).stream()
+                .filter(s -> EtcdTag.parse(etcd, s.tags().getOrDefault(key, "")).isPresent())
+                .max(Comparator.comparing(Snapshot::startAt))
+                .flatMap(snapshot -> SnapshotRecord.of(snapshot).members());
     }
 }

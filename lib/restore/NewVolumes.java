@@ -1,7 +1,7 @@
 package restore;
 
 import cluster.EtcdCluster;
-import cluster.Facts;
+import cluster.Ledger;
 import cluster.LiveTags;
 import cluster.OwnTags;
 import cluster.Volume;
@@ -25,24 +25,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /** What the new volumes of a restore are made of: zone, size, type, encryption and first tags. */
-final class NewVolumes {
+record NewVolumes(Ledger ledger, NodeZones zones, EtcdCluster judged, RestoreRequest request) {
     /** The discovery tags other than Name, which the volume gets when it goes live. */
     private static final int ADDED_LATER = 5;
 
-    private final Facts facts;
-    private final EtcdCluster judged;
-    private final RestoreRequest request;
-    private final NodeZones zones;
-
-    NewVolumes(Facts facts, NodeZones zones, EtcdCluster judged, RestoreRequest request) {
-        this.facts = facts;
-        this.zones = zones;
-        this.judged = judged;
-        this.request = request;
-    }
-
     NewVolume of(Piece piece) {
-        VolumeLabels labels = VolumeLabels.of(facts, request, piece);
+        VolumeLabels labels = VolumeLabels.of(ledger, request.etcd(), piece);
         Map<String, String> tags = new LinkedHashMap<>(inertTags(piece));
         tags.putAll(labels.all());
         List<String> overLimit = Labels.trim(tags, Labels.MOST_TAGS - ADDED_LATER);

@@ -13,6 +13,7 @@ import cluster.Trace;
 import cluster.Volume;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -156,10 +157,7 @@ final class NodeZones {
 
     /** Whether somebody else made it from a snapshot, in another zone than that of its source. */
     private boolean isStrayClone(Volume volume) {
-        Optional<String> recorded =
-                facts.originOf(volume).flatMap(snapshot -> SnapshotRecord.of(snapshot).zone());
-        boolean isElsewhere = recorded.isPresent() && !recorded.get().equals(volume.zone());
-        return isElsewhere && volume.attachedTo().isEmpty() && Trace.of(volume).madeBy().isEmpty();
+        return facts.hasLeftZone(volume) && volume.isFree() && Trace.of(volume).madeBy().isEmpty();
     }
 
     private boolean isOfCluster(Volume volume) {
@@ -168,20 +166,13 @@ final class NodeZones {
 
     /** What the newest snapshot of the member says that has a record. */
     private Optional<String> recorded(String member) {
-        Optional<Snapshot> newest = Optional.empty();
-        for (Snapshot snapshot : facts.snapshots().values()) {
-            SnapshotRecord record = SnapshotRecord.of(snapshot);
-            boolean isOfMember =
-                    record.cluster().equals(Optional.of(ledger.cluster()))
-                            && record.member().equals(Optional.of(member))
-                            && record.zone().isPresent();
-            boolean isNewer =
-                    newest.isEmpty() || snapshot.startAt().isAfter(newest.get().startAt());
-            if (isOfMember && isNewer) {
-                newest = Optional.of(snapshot);
-            }
-        }
-        return newest.flatMap(snapshot -> SnapshotRecord.of(snapshot).zone());
+        return ledger.clusters().records(ledger.cluster()).stream()
+                .filter(
+                        snapshot ->
+                                SnapshotRecord.of(snapshot).member().equals(Optional.of(member)))
+                .filter(snapshot -> SnapshotRecord.of(snapshot).zone().isPresent())
+                .max(Comparator.comparing(Snapshot::startAt))
+                .flatMap(snapshot -> SnapshotRecord.of(snapshot).zone());
     }
 
     /** The zones of running control-plane nodes that hold no etcd volume. */

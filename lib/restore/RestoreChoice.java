@@ -2,7 +2,6 @@ package restore;
 
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
-import cluster.EtcdTag;
 import cluster.Generation;
 import cluster.Ledger;
 import cluster.LiveTags;
@@ -236,7 +235,7 @@ final class RestoreChoice {
         List<Instant> times = new ArrayList<>();
         for (Trace trace : ledger.restores().traces()) {
             Volume volume = trace.volume();
-            boolean isLive = volume.tag(EtcdTag.key(set.etcd())).isPresent() && !trace.isRetired();
+            boolean isLive = volume.isTaggedFor(set.etcd()) && !trace.isRetired();
             if (isLive && volume.snapshot().equals(part.snapshot().id())) {
                 times.add(volume.createdAt());
             }

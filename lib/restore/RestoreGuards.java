@@ -118,7 +118,7 @@ final class RestoreGuards {
         Reason.Code code = Reason.Code.UNTAGGED;
         for (Claim claim : plan.judged().nearMisses()) {
             // A living quorum has all writes. But a node may run the member on such a volume.
-            boolean isFree = claim.volume().attachedTo().isEmpty();
+            boolean isFree = claim.volume().isFree();
             if (claim.has(code) && !(isFree && request.isOfEmptyVolumes())) {
                 String id = claim.volume().id();
                 refuse(

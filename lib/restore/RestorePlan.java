@@ -51,7 +51,7 @@ final class RestorePlan {
         this.judged = judged;
         this.request = request;
         this.zones = new NodeZones(ledger, judged);
-        this.news = new NewVolumes(ledger.facts(), zones, judged, request);
+        this.news = new NewVolumes(ledger, zones, judged, request);
         request.staged().forEach(piece -> made.put(piece, madeFor(piece)));
         made.values().forEach(volume -> volume.ifPresent(zones::proves));
         for (Claim claim : judged.claimsNotRetired()) {
@@ -108,7 +108,7 @@ final class RestorePlan {
     }
 
     private boolean isLive(Volume volume) {
-        return volume.tag(EtcdTag.key(request.etcd())).isPresent();
+        return volume.isTaggedFor(request.etcd());
     }
 
     /**

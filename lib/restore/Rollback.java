@@ -65,7 +65,7 @@ public final class Rollback {
         Instant begun = Instant.MAX;
         for (Trace made : ledger.restores().madeBy(restore)) {
             Volume volume = made.volume();
-            if (volume.tag(EtcdTag.key(etcd)).isPresent()) {
+            if (volume.isTaggedFor(etcd)) {
                 return Set.of();
             }
             begun = volume.createdAt().isBefore(begun) ? volume.createdAt() : begun;
@@ -74,7 +74,7 @@ public final class Rollback {
         Set<Membership> running = new HashSet<>();
         for (Trace trace : ledger.restores().traces()) {
             Volume volume = trace.volume();
-            if (volume.tag(EtcdTag.key(etcd)).isEmpty()) {
+            if (!volume.isTaggedFor(etcd)) {
                 continue;
             }
             if (volume.snapshot().isEmpty() && volume.createdAt().isAfter(begun)) {

@@ -121,7 +121,7 @@ final class RollbackGuards {
 
     private boolean isLiveInAny(Set<String> etcds, Volume volume) {
         return volume.hasTag(LiveTags.KUBERNETES_CLUSTER, cluster)
-                && etcds.stream().anyMatch(etcd -> volume.tag(EtcdTag.key(etcd)).isPresent());
+                && etcds.stream().anyMatch(etcd -> volume.isTaggedFor(etcd));
     }
 
     private static Optional<String> rollBackFirst(Trace trace) {

@@ -25,7 +25,7 @@ final class SnapshotSource {
         }
         Optional<SnapshotRecord> ofVolume =
                 facts.volume(snapshot.volume())
-                        .map(volume -> SnapshotRecord.of(withTagsOf(volume, snapshot)))
+                        .map(volume -> SnapshotRecord.of(tagsOf(volume)))
                         .filter(record -> record.etcd().isPresent());
         return ofVolume.or(() -> ofSibling(snapshot, facts))
                 .map(other -> completed(own, other))
@@ -43,35 +43,20 @@ final class SnapshotSource {
                 own.kmsKey().or(other::kmsKey));
     }
 
-    /** With the tags of its volume, also where a restore has parked them. */
-    private static Snapshot withTagsOf(Volume volume, Snapshot s) {
+    /** The tags of the volume, also where a restore has parked them. */
+    private static Map<String, String> tagsOf(Volume volume) {
         Map<String, String> tags = new TreeMap<>();
-        volume.tags()
-                .forEach(
-                        (key, value) ->
-                                tags.put(OwnTags.isParked(key) ? OwnTags.unpark(key) : key, value));
-        return new Snapshot(
-                s.id(),
-                s.volume(),
-                s.state(),
-                s.progress(),
-                s.startAt(),
-                s.sizeGib(),
-                s.encrypted(),
-                s.kmsKey(),
-                s.tier(),
-                s.account(),
-                tags);
+        for (Map.Entry<String, String> tag : volume.tags().entrySet()) {
+            String key = tag.getKey();
+            tags.put(OwnTags.isParked(key) ? OwnTags.unpark(key) : key, tag.getValue());
+        }
+        return tags;
     }
 
     private static Optional<SnapshotRecord> ofSibling(Snapshot snapshot, Facts facts) {
-        for (Snapshot other : facts.snapshots().values()) {
-            SnapshotRecord record = SnapshotRecord.of(other);
-            boolean isOfVolume = SnapshotRecord.sourceVolume(other).equals(snapshot.volume());
-            if (isOfVolume && record.etcd().isPresent()) {
-                return Optional.of(record);
-            }
-        }
-        return Optional.empty();
+        return facts.snapshotsOf(snapshot.volume()).stream()
+                .map(SnapshotRecord::of)
+                .filter(record -> record.etcd().isPresent())
+                .findFirst();
     }
 }

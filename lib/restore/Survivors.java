@@ -158,7 +158,7 @@ final class Survivors {
                 SnapshotRecord.sourceVolume(snapshot).equals(SnapshotRecord.sourceVolume(origin));
         return isOfSource
                 && snapshot.startAt().isAfter(origin.startAt())
-                && clone.attachedTo().isEmpty()
+                && clone.isFree()
                 && !facts.wasOnNode(clone);
     }
 

@@ -1,14 +1,12 @@
 package restore;
 
 import cluster.Clusters;
-import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Generation;
-import cluster.Instance;
 import cluster.Ledger;
 import cluster.LiveTags;
 import cluster.Membership;
@@ -84,7 +82,7 @@ public final class TagFixes {
         this.byHand = byHand;
         this.wanted = wanted;
         this.before = judgement.judge(Set.of());
-        this.lists = new MemberLists(facts, before);
+        this.lists = new MemberLists(ledger, before);
         if (byHand.isPresent()) {
             fixNamed(byHand.get());
         } else {
@@ -251,15 +249,7 @@ public final class TagFixes {
     }
 
     private Finding evidence(Volume volume) {
-        Content read = facts.contents().get(volume.id());
-        MemberEvidence evidence =
-                new MemberEvidence(
-                        cluster,
-                        volume,
-                        facts.originOf(volume),
-                        read == null ? clusters.recordedMember(volume, cluster) : read.member(),
-                        read != null,
-                        lists::isMember);
+        MemberEvidence evidence = new MemberEvidence(ledger, volume, lists);
         if (byHand.isPresent()) {
             ByHand named = byHand.get();
             return evidence.byHand(new Membership(named.etcd(), named.member()));
@@ -351,8 +341,7 @@ public final class TagFixes {
     private void refuseForCluster(Volume volume) {
         List<String> named = Clusters.evidence(volume);
         boolean isAtHome = clusters.isHome(volume, cluster);
-        boolean namesAnother =
-                named.stream().anyMatch(c -> !c.equals(cluster) && clusters.names().contains(c));
+        boolean namesAnother = clusters.namesAnother(volume, cluster);
         if (namesAnother || !named.isEmpty() && !isAtHome) {
             refuse(Reason.of(Code.FOREIGN_CLUSTER), volume.id(), "not exclusive to " + cluster);
         } else if (!isAtHome && byHand.isEmpty()) {
@@ -618,10 +607,8 @@ public final class TagFixes {
      */
     private boolean isOutOfReach(Reason reason, Claim claim) {
         Volume volume = claim.volume();
-        for (Instance node : facts.nodes(cluster)) {
-            if (node.zone().equals(volume.zone())) {
-                return false;
-            }
+        if (facts.hasNodeIn(cluster, volume.zone())) {
+            return false;
         }
         boolean isOfPlace = Set.of(Code.WRONG_ZONE, Code.BEHIND_QUORUM).contains(reason.code());
         return isOfPlace && claim.has(Code.WRONG_ZONE) && facts.memberByData(volume).isPresent();

@@ -87,12 +87,7 @@ final class VolumeGuards {
     private void snapshot(Piece piece, Snapshot snapshot) {
         unusable(snapshot).ifPresent(refusals::add);
         SnapshotRecord record = SnapshotSource.of(snapshot, facts);
-        String cluster = record.cluster().orElse(request.cluster());
-        String etcd = record.etcd().orElse(request.etcd());
-        String member = record.member().orElse(piece.member());
-        boolean isOfCluster = cluster.equals(request.cluster());
-        boolean isOfMember = etcd.equals(request.etcd()) && member.equals(piece.member());
-        if (!isOfCluster || !isOfMember) {
+        if (record.contradicts(request.cluster(), request.etcd(), piece.member())) {
             refuse(
                     Reason.Code.RECORD_MISMATCH,
                     snapshot.id(),
@@ -221,7 +216,7 @@ final class VolumeGuards {
     /** The commands of the runbooks are for etcd main unless ETCD names another. */
     private static String etcdForCommands(Volume volume) {
         for (String etcd : List.of("events", "cilium", "leases")) {
-            if (volume.tag(EtcdTag.key(etcd)).isPresent()) {
+            if (volume.isTaggedFor(etcd)) {
                 return "ETCD=" + etcd + " ";
             }
         }

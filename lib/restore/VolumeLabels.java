@@ -1,7 +1,7 @@
 package restore;
 
 import cluster.EtcdTag;
-import cluster.Facts;
+import cluster.Ledger;
 import cluster.Membership;
 import cluster.OwnTags;
 import cluster.Snapshot;
@@ -27,17 +27,17 @@ import java.util.TreeSet;
  * @param doubtful the keys that are not among the cluster's current labels
  */
 record VolumeLabels(Map<String, String> all, Set<String> doubtful) {
-    static VolumeLabels of(Facts facts, RestoreRequest request, Piece piece) {
-        Map<String, String> current = Labels.current(facts, request.cluster());
+    static VolumeLabels of(Ledger ledger, String etcd, Piece piece) {
+        Map<String, String> current = Labels.current(ledger.facts(), ledger.cluster());
         Map<String, String> all = new LinkedHashMap<>(current);
-        List<Volume> volumes = Labels.references(facts, request.cluster());
+        List<Volume> volumes = Labels.references(ledger.facts(), ledger.cluster());
         for (Volume volume : volumes) {
-            if (Membership.claimed(volume, request.etcd()).equals(Optional.of(piece.member()))) {
+            if (new Membership(etcd, piece.member()).isClaimedBy(volume)) {
                 Labels.addMissing(all, Labels.of(volume.tags()));
             }
         }
         piece.snapshot()
-                .or(() -> newestSnapshot(facts, request, piece.member()))
+                .or(() -> newestSnapshot(ledger, etcd, piece.member()))
                 .ifPresent(snapshot -> Labels.addMissing(all, recorded(snapshot, current)));
         Labels.addMissing(all, onEveryVolume(volumes));
         Set<String> doubtful = new TreeSet<>(all.keySet());
@@ -45,17 +45,12 @@ record VolumeLabels(Map<String, String> all, Set<String> doubtful) {
         return new VolumeLabels(all, doubtful);
     }
 
-    private static Optional<Snapshot> newestSnapshot(
-            Facts facts, RestoreRequest request, String member) {
-        return facts.snapshots().values().stream()
-                .filter(snapshot -> isOf(SnapshotRecord.of(snapshot), request, member))
+    private static Optional<Snapshot> newestSnapshot(Ledger ledger, String etcd, String member) {
+        return ledger.clusters().records(ledger.cluster(), etcd).stream()
+                .filter(
+                        snapshot ->
+                                SnapshotRecord.of(snapshot).member().equals(Optional.of(member)))
                 .max(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id));
-    }
-
-    private static boolean isOf(SnapshotRecord record, RestoreRequest request, String member) {
-        return record.cluster().equals(Optional.of(request.cluster()))
-                && record.etcd().equals(Optional.of(request.etcd()))
-                && record.member().equals(Optional.of(member));
     }
 
     /**

@@ -12,6 +12,7 @@ import cluster.Snapshot;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.SnapshotRecord;
+import cluster.Membership;
 
 /**
  * What lies in the Recycle Bin and is missing to a cluster. The bin shows no tags. Snapshots recorded which volume was which
@@ -28,10 +29,11 @@ public record DeletedData(Deleted deleted, String etcd, String member, boolean i
         List<DeletedData> found = new ArrayList<>();
         for (EtcdCluster etcd : judged) {
             for (Member member : etcd.members()) {
+                Membership of = new Membership(etcd.etcd(), member.name());
                 for (Deleted deleted : member.claims().isEmpty() ? bin : List.<Deleted>of()) {
                     Optional<SnapshotRecord> record = Optional.ofNullable(records.get(deleted.id()));
                     boolean isInZone = record.isEmpty() && deleted.zone().equals(member.zone());
-                    boolean isRecorded = record.filter(r -> isOf(r, etcd.etcd(), member.name())).isPresent();
+                    boolean isRecorded = record.flatMap(SnapshotRecord::membership).filter(of::equals).isPresent();
                     if (deleted.isVolume() && (isInZone || isRecorded)) {
                         found.add(new DeletedData(deleted, etcd.etcd(), member.name(), isRecorded));
                     }
@@ -44,10 +46,6 @@ public record DeletedData(Deleted deleted, String etcd, String member, boolean i
             }
         }
         return found;
-    }
-
-    private static boolean isOf(SnapshotRecord record, String etcd, String member) {
-        return record.etcd().equals(Optional.of(etcd)) && record.member().equals(Optional.of(member));
     }
 
     public String id() {

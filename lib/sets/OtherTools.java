@@ -90,13 +90,12 @@ final class OtherTools {
         Map<Membership, Set<String>> volumes = new HashMap<>();
         for (Snapshot snapshot : snapshots) {
             SnapshotRecord record = SnapshotRecord.of(snapshot);
-            boolean isTold = record.etcd().isPresent() && record.member().isPresent();
             boolean isOurs = record.cluster().equals(Optional.of(cluster));
-            if (!isTold || !isOurs || record.set().isPresent()) {
+            if (record.membership().isEmpty() || !isOurs || record.set().isPresent()) {
                 continue;
             }
-            String etcd = record.etcd().get();
-            Membership member = new Membership(etcd, record.member().get());
+            Membership member = record.membership().get();
+            String etcd = member.etcd();
             volumes.computeIfAbsent(member, key -> new HashSet<>()).add(snapshot.volume());
             if (volumes.get(member).size() > 1) {
                 continue; // nobody knows which is right; the newest is the first

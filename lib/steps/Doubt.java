@@ -3,7 +3,7 @@ package steps;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
-import cluster.Instance;
+import cluster.Facts;
 import cluster.Membership;
 import cluster.Reason.Code;
 import cluster.Trace;
@@ -48,7 +48,7 @@ record Doubt(Account account, EtcdCluster etcd) {
     private boolean isDispensable(Claim claim) {
         return hasRival(claim)
                 ? account.serving(etcd).isFilled(claim.member())
-                : claim.volume().attachedTo().isEmpty();
+                : claim.volume().isFree();
     }
 
     private boolean isPlain(Claim claim) {
@@ -75,8 +75,9 @@ record Doubt(Account account, EtcdCluster etcd) {
 
     /** Whether all nodes are in other zones, as after an instance group has moved. */
     private boolean isOutOfReach(Volume volume) {
-        List<Instance> nodes = account.facts().nodes(account.cluster());
-        return !nodes.isEmpty() && nodes.stream().noneMatch(n -> n.zone().equals(volume.zone()));
+        Facts facts = account.facts();
+        return !facts.nodes(etcd.cluster()).isEmpty()
+                && !facts.hasNodeIn(etcd.cluster(), volume.zone());
     }
 
     private boolean isNamedAlike(Claim claim) {

@@ -1,6 +1,5 @@
 package steps;
 
-import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Generation;
 import cluster.Instance;
@@ -69,7 +68,7 @@ final class Nodes {
 
     private static boolean holds(Instance node, String etcd, List<Volume> volumes) {
         for (Volume volume : volumes) {
-            boolean isOfEtcd = volume.tag(EtcdTag.key(etcd)).isPresent();
+            boolean isOfEtcd = volume.isTaggedFor(etcd);
             if (isOfEtcd && volume.attachedTo().equals(Optional.of(node.id()))) {
                 return true;
             }
@@ -82,8 +81,7 @@ final class Nodes {
         List<Volume> volumes = new ArrayList<>();
         for (Volume volume : facts.volumes()) {
             boolean isHeld = volume.attachedTo().filter(nodes::contains).isPresent();
-            boolean isOfEtcd =
-                    etcds.stream().anyMatch(etcd -> volume.tag(EtcdTag.key(etcd)).isPresent());
+            boolean isOfEtcd = etcds.stream().anyMatch(etcd -> volume.isTaggedFor(etcd));
             volumes.add(isHeld && isOfEtcd ? volume.free() : volume);
         }
         return facts.withVolumes(volumes);
@@ -106,7 +104,7 @@ final class Nodes {
     private void take(Instance node, String etcd, List<Volume> volumes, Instant now) {
         for (int n = 0; n < volumes.size(); n++) {
             Volume volume = volumes.get(n);
-            boolean isFree = volume.exists() && volume.attachedTo().isEmpty();
+            boolean isFree = volume.exists() && volume.isFree();
             if (isFree && volume.zone().equals(node.zone()) && finds(volume, etcd)) {
                 volumes.set(n, volume.heldBy(node.id(), DEVICE, now));
                 return;

@@ -45,15 +45,13 @@ final class Saved {
      * left behind in another zone goes on from the snapshot, which must hold all of it.
      */
     boolean isAll() {
-        Set<String> zones = new HashSet<>();
-        account.facts().nodes(account.cluster()).forEach(node -> zones.add(node.zone()));
         Set<Volume> leftBehind = new HashSet<>();
         for (EtcdCluster etcd : judged) {
             for (EtcdCluster.Claim claim : etcd.claims()) {
-                boolean isFree = claim.volume().attachedTo().isEmpty();
-                boolean isAlone = isFree && !zones.contains(claim.volume().zone());
-                if (isAlone && claim.has(Reason.Code.WRONG_ZONE)) {
-                    leftBehind.add(claim.volume());
+                Volume volume = claim.volume();
+                boolean isStranded = volume.isFree() && claim.has(Reason.Code.WRONG_ZONE);
+                if (isStranded && !account.facts().hasNodeIn(etcd.cluster(), volume.zone())) {
+                    leftBehind.add(volume);
                 }
             }
         }
@@ -118,8 +116,7 @@ final class Saved {
 
     /** Whether a restore made it from a snapshot, and little or nothing was written since. */
     private boolean isNew(Volume volume) {
-        Optional<String> set =
-                account.facts().originOf(volume).flatMap(origin -> SnapshotRecord.of(origin).set());
+        Optional<String> set = account.facts().recordOf(volume).flatMap(SnapshotRecord::set);
         boolean isMade = set.isPresent() || volume.hasTag(OwnTags.STATE, OwnTags.LIVE);
         return isMade && volume.createdAt().isAfter(account.now().minus(RECENT));
     }

@@ -90,7 +90,7 @@ record SpareSteps(Way way, boolean withRemoved) {
 
     /** Whether the volume is free, and its member runs on another one alongside a quorum. */
     private boolean isReplaced(EtcdCluster etcd, Claim claim) {
-        return claim.volume().attachedTo().isEmpty() && way.serving(etcd).isFilled(claim.member());
+        return claim.volume().isFree() && way.serving(etcd).isFilled(claim.member());
     }
 
     /** A node attaches a volume only while it runs none, so it runs the one it attached last. */
