@@ -116,6 +116,13 @@ public record EtcdCluster(
             return claims.size() == 1 ? Optional.of(claims.get(0).volume()) : Optional.empty();
         }
 
+        /** Whether the member has no volume, or none that its node could use. */
+        public boolean lacksVolume() {
+            return claims.isEmpty()
+                    || volume().filter(Volume::isInError).isPresent()
+                    || has(Code.WRONG_ZONE, Code.BEHIND_QUORUM);
+        }
+
         /**
          * Whether nothing but the Name keeps the member from counting. Nodes never read it (kops
          * 1.36, pkg/model/components/etcdmanager/model.go), and kops update does.
@@ -137,11 +144,6 @@ public record EtcdCluster(
         return known.areProven();
     }
 
-    /** What proves who the members are, in words. */
-    public String provenBy() {
-        return known.by();
-    }
-
     public List<String> membersExpected() {
         return known.names();
     }
@@ -161,6 +163,20 @@ public record EtcdCluster(
 
     public int counted() {
         return (int) members.stream().filter(Member::counted).count();
+    }
+
+    public Optional<Member> member(String name) {
+        return members.stream().filter(member -> member.name().equals(name)).findFirst();
+    }
+
+    /** The volumes of the members that have exactly one. */
+    public List<Volume> volumes() {
+        return members.stream().flatMap(member -> member.volume().stream()).toList();
+    }
+
+    /** A member as messages name it. */
+    public String describe(String member) {
+        return etcd + "/" + member + " of " + cluster;
     }
 
     /** Whether every member counts and runs, and no node could take what a removed one has left. */
@@ -198,17 +214,15 @@ public record EtcdCluster(
 
     /** The snapshots with all of a volume that is not in its node's zone, the newest first. */
     public List<Snapshot> wholeOfStranded(String name, Facts facts) {
-        List<Snapshot> whole = new ArrayList<>();
-        for (Member member : members) {
-            boolean isStranded =
-                    member.name().equals(name) && member.hasOnly(Reason.Code.WRONG_ZONE);
-            if (isStranded && member.volume().isPresent()) {
-                whole.addAll(facts.snapshots().values());
-                whole.removeIf(s -> !Clusters.holdsAll(facts, cluster, s, member.volume().get()));
-            }
+        Optional<Volume> stranded =
+                member(name).filter(m -> m.hasOnly(Code.WRONG_ZONE)).flatMap(Member::volume);
+        if (stranded.isEmpty()) {
+            return List.of();
         }
-        whole.sort(Comparator.comparing(Snapshot::startAt).reversed());
-        return whole;
+        return facts.snapshots().values().stream()
+                .filter(snapshot -> Clusters.holdsAll(facts, cluster, snapshot, stranded.get()))
+                .sorted(Comparator.comparing(Snapshot::startAt).reversed())
+                .toList();
     }
 
     /** Whether more volumes than this one claim its member. */
@@ -235,7 +249,7 @@ public record EtcdCluster(
 
     /** Whether the member counts, so that its volume has data or is being filled. */
     public boolean hasData(String member) {
-        return members.stream().anyMatch(m -> m.name().equals(member) && m.counted());
+        return member(member).filter(Member::counted).isPresent();
     }
 
     /**
@@ -268,10 +282,14 @@ public record EtcdCluster(
         return new StartFirst(facts, this).members();
     }
 
+    /** Every volume that claims a member. */
+    public List<Claim> claimsOfMembers() {
+        return members.stream().flatMap(member -> member.claims().stream()).toList();
+    }
+
     /** Every volume that claims a member or is a near miss, each once. */
     public List<Claim> claims() {
-        List<Claim> claims = new ArrayList<>();
-        members.forEach(member -> claims.addAll(member.claims()));
+        List<Claim> claims = new ArrayList<>(claimsOfMembers());
         claims.addAll(nearMisses);
         return claims;
     }

@@ -331,7 +331,7 @@ final class EtcdJudgement {
         Set<String> untold = new HashSet<>(suspectByAge);
         running.forEach(
                 (member, volume) -> {
-                    if (!facts.isKnown(volume, Content.Kind.BLANK)) {
+                    if (!facts.isBlank(volume.id())) {
                         untold.add(member);
                     }
                 });

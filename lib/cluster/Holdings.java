@@ -1,5 +1,7 @@
 package cluster;
 
+import cluster.EtcdCluster.Claim;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -229,9 +231,13 @@ public final class Holdings {
     }
 
     /** Whether all were just read, and too few of them are behind to elect a leader. */
-    static boolean doesEveryQuorumHaveAll(Facts facts, List<Volume> voters, int quorum) {
+    static boolean doesEveryQuorumHaveAll(Facts facts, EtcdCluster etcd) {
         List<Content> logs = new ArrayList<>();
-        for (Volume voter : voters) {
+        for (Claim claim : etcd.claimsOfMembers()) {
+            Volume voter = claim.volume();
+            if (voter.isInError()) {
+                continue;
+            }
             Content log = facts.contents().get(voter.id());
             if (!facts.isKnown(voter, Content.Kind.SOUND) || log.index() == 0 || !log.isCurrent()) {
                 return false;
@@ -239,7 +245,7 @@ public final class Holdings {
             logs.add(log);
         }
         Predicate<Content> isBehind = log -> logs.stream().anyMatch(its -> its.isNewerThan(log));
-        return logs.stream().filter(isBehind).count() < quorum;
+        return logs.stream().filter(isBehind).count() < etcd.quorum();
     }
 
     /** Whether nodes hold a quorum by the data, and would not without these volumes. */

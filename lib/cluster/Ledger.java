@@ -210,7 +210,7 @@ public final class Ledger {
         if (facts.holderOf(volume).isEmpty() || nodes.holds(volume)) {
             return false;
         }
-        if (facts.isKnown(volume, Content.Kind.BLANK) || holdings().isSpare(volume)) {
+        if (facts.isBlank(volume.id()) || holdings().isSpare(volume)) {
             return true;
         }
         return volumes.stream()
@@ -330,7 +330,7 @@ public final class Ledger {
     /** Whether a member may need what it holds. EC2 cannot bring a volume in error back. */
     private boolean mayHaveData(Volume volume) {
         return !volume.isInError()
-                && !facts.isKnown(volume, Content.Kind.BLANK)
+                && !facts.isBlank(volume.id())
                 && holdings().of(volume) != Holdings.Standing.OUTDATED;
     }
 

@@ -53,11 +53,11 @@ final class NewerData {
         if (!mayBeOld || !volume.isReadable()) {
             return;
         }
+        String because = "the snapshot is from a lost volume";
         facts.snapshots().values().stream()
                 .filter(snapshot -> isOfSuccessor(snapshot, claim))
                 .max(Comparator.comparing(Snapshot::startAt))
-                .ifPresent(
-                        newest -> warn(newest.id(), "the snapshot is from a lost volume", claim));
+                .ifPresent(newest -> warn(newest.id(), because, claim));
     }
 
     private boolean isOfSuccessor(Snapshot snapshot, Claim claim) {
@@ -204,9 +204,8 @@ final class NewerData {
         String who = etcd.etcd() + "/" + older.member() + " of " + etcd.cluster();
         String named = resource.startsWith("snap-") ? " " + resource : "";
         warnings.add(
-                new Problem(
-                        ProblemCode.NEWEST_SET.word(),
-                        Problem.Severity.WARNING,
+                Problem.warning(
+                        ProblemCode.NEWEST_SET,
                         resource,
                         who
                                 + ": "

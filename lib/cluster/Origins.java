@@ -188,7 +188,7 @@ final class Origins {
     }
 
     private Suspicion judged(Origin o) {
-        if (facts.isKnown(o.volume, Content.Kind.BLANK)) {
+        if (facts.isBlank(o.volume.id())) {
             return Suspicion.OF_RECORD;
         }
         if (!isUnproven(o)) {
@@ -426,7 +426,7 @@ final class Origins {
         for (Origin s : origins) {
             boolean wasThere =
                     s.wasMadeEmpty() ? s.madeAt().isBefore(latest) : s.wentOnAt(until.get());
-            boolean hasData = !facts.isKnown(s.volume, Content.Kind.BLANK) && !isReplaced(s);
+            boolean hasData = !facts.isBlank(s.volume.id()) && !isReplaced(s);
             if (s.runs && wasThere && hasData) {
                 wentOn++;
             }

@@ -25,6 +25,14 @@ public record Problem(String code, Severity severity, String resource, String su
         return new Problem(code.word(), Severity.WARNING, resource, summary, code.remedy());
     }
 
+    public static Problem warning(ReportCode code, String resource, String summary, String hint) {
+        return new Problem(code.word(), Severity.WARNING, resource, summary, hint);
+    }
+
+    public static Problem note(ReportCode code, String resource, String summary, String hint) {
+        return new Problem(code.word(), Severity.NOTE, resource, summary, hint);
+    }
+
     /** A note about no resource, in the words of its code. */
     public static Problem note(ReportCode code, String hint) {
         return new Problem(code.word(), Severity.NOTE, "", code.sentence(), hint);
@@ -34,5 +42,10 @@ public record Problem(String code, Severity severity, String resource, String su
     public String id() {
         return Arrays.stream(ProblemCode.values()).filter(known -> known.word().equals(code)).map(Enum::name).findFirst()
                 .orElse(code.matches("[A-Z]+(_[A-Z]+)*(:.*)?") ? code.split(":", 2)[0] : "");
+    }
+
+    /** Whether it has any of these codes. */
+    public boolean is(ReportCode... codes) {
+        return Arrays.stream(codes).map(ReportCode::word).anyMatch(code::equals);
     }
 }

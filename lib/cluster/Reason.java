@@ -6,7 +6,7 @@ import java.util.Comparator;
  * Why a volume does not count, or counts with a warning. A code carries the tag key where there is
  * one. Reports write {@code CODE} or {@code CODE:key}.
  */
-public record Reason(Code code, String key) implements Comparable<Reason> {
+public record Reason(Code code, String key) implements ReportCode, Comparable<Reason> {
 
     /** Whether a member counts whose volume has this reason. */
     public enum Counts {
@@ -263,7 +263,18 @@ public record Reason(Code code, String key) implements Comparable<Reason> {
         return new Reason(code, key);
     }
 
+    @Override
+    public String word() {
+        return toString();
+    }
+
+    @Override
+    public String remedy() {
+        return code.remedy;
+    }
+
     /** The sentence with the key in its place. */
+    @Override
     public String sentence() {
         return code.sentence.formatted(key);
     }

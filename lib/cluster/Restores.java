@@ -1,5 +1,6 @@
 package cluster;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -44,6 +45,11 @@ public final class Restores {
     /** Every volume of the cluster that is there, in the order of ids. */
     public List<Trace> traces() {
         return traces;
+    }
+
+    /** Those of one etcd cluster. */
+    public List<Trace> traces(String etcd) {
+        return traces.stream().filter(trace -> trace.of().etcd().equals(etcd)).toList();
     }
 
     /** What a restore was made from. */
@@ -180,6 +186,16 @@ public final class Restores {
         return made;
     }
 
+    /** Those of one etcd cluster. */
+    public List<Trace> madeBy(String restore, String etcd) {
+        return madeBy(restore).stream().filter(trace -> trace.of().etcd().equals(etcd)).toList();
+    }
+
+    /** When the restore made the first of the volumes that are left. */
+    public Optional<Instant> begunAt(String restore) {
+        return Times.earliest(madeBy(restore), Trace::madeAt);
+    }
+
     /**
      * The volumes that our own tags say were made for this member. A volume in error is of no use,
      * and another is made.
@@ -194,16 +210,6 @@ public final class Restores {
             }
         }
         return made;
-    }
-
-    /** The restore that made the volume, as long as our own tags are on it. */
-    public Optional<String> makerOf(Volume volume) {
-        for (Trace trace : traces) {
-            if (trace.volume().equals(volume) && !trace.madeBy().isEmpty()) {
-                return Optional.of(trace.madeBy());
-            }
-        }
-        return Optional.empty();
     }
 
     /** The etcd clusters on which the restore worked, as far as any tag tells. */

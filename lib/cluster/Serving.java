@@ -39,7 +39,7 @@ public record Serving(Facts facts, EtcdCluster etcd) {
         members.forEach(member -> claims.addAll(member.claims()));
         claims.removeIf(claim -> claim.has(Code.FOREIGN_ATTACHMENT));
         etcd.nearMisses().stream().filter(this::mayRun).forEach(claims::add);
-        claims.removeIf(claim -> facts.isKnown(claim.volume(), Content.Kind.BLANK));
+        claims.removeIf(claim -> facts.isBlank(claim.volume().id()));
         Set<String> nodes = new HashSet<>();
         claims.forEach(claim -> facts.runningHolderOf(claim.volume()).ifPresent(nodes::add));
         // If nothing proves the members, one of them may be all there are.
@@ -100,7 +100,7 @@ public record Serving(Facts facts, EtcdCluster etcd) {
     }
 
     private boolean isBlank(Member member) {
-        return facts.isKnown(member.volume().orElseThrow(), Content.Kind.BLANK);
+        return facts.isBlank(member.volume().orElseThrow().id());
     }
 
     /**

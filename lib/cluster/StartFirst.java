@@ -13,7 +13,7 @@ import java.util.Optional;
  * long as nobody has read the logs, EC2 only suggests it: by what runs, by what went on while the
  * snapshots were taken, by the order of the restore, and by the StartTime of the snapshots.
  */
-final class StartFirst {
+record StartFirst(Facts facts, EtcdCluster etcd) {
     /** A member that has data. An older data set starts later. */
     private record Start(String member, boolean wentOn, Instant madeAt, Instant dataOf) {}
 
@@ -24,18 +24,10 @@ final class StartFirst {
                     .thenComparing(Comparator.comparing(Start::dataOf).reversed())
                     .thenComparing(Start::member);
 
-    private final Facts facts;
-    private final EtcdCluster etcd;
-
-    StartFirst(Facts facts, EtcdCluster etcd) {
-        this.facts = facts;
-        this.etcd = etcd;
-    }
-
     /** A quorum, sorted by name. Empty where any order is safe, or when too few have data. */
     List<String> members() {
         Optional<Instant> newest = newestSnapshot();
-        if (newest.isEmpty() || doesEveryQuorumHaveAll()) {
+        if (newest.isEmpty() || Holdings.doesEveryQuorumHaveAll(facts, etcd)) {
             return List.of();
         }
         List<String> running = etcd.running(facts).stream().map(Member::name).toList();
@@ -56,19 +48,10 @@ final class StartFirst {
         return starts.subList(0, etcd.quorum()).stream().map(Start::member).sorted().toList();
     }
 
-    private boolean doesEveryQuorumHaveAll() {
-        List<Volume> voters = new ArrayList<>();
-        etcd.members().forEach(m -> m.claims().forEach(claim -> voters.add(claim.volume())));
-        voters.removeIf(Volume::isInError);
-        return Holdings.doesEveryQuorumHaveAll(facts, voters, etcd.quorum());
-    }
-
     private Optional<Instant> newestSnapshot() {
-        List<Instant> times = new ArrayList<>();
-        for (Member member : etcd.members()) {
-            member.volume().flatMap(facts::beganWith).ifPresent(times::add);
-        }
-        return times.stream().max(Comparator.naturalOrder());
+        return etcd.volumes().stream()
+                .flatMap(volume -> facts.beganWith(volume).stream())
+                .max(Comparator.naturalOrder());
     }
 
     private Optional<Start> start(String member, Volume volume, Instant newest) {

@@ -1,5 +1,6 @@
 package cluster;
 
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -48,6 +49,10 @@ public record Trace(Volume volume, Membership of, String madeBy, Step step, Stri
             case OwnTags.ROLLED_BACK -> Step.ROLLED_BACK;
             default -> Step.NONE;
         };
+    }
+
+    public Instant madeAt() {
+        return volume.createdAt();
     }
 
     public boolean isMadeBy(String restore) {

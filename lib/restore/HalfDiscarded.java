@@ -1,8 +1,8 @@
 package restore;
 
+import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
-import cluster.EtcdCluster.Member;
 import cluster.Facts;
 import cluster.Instance;
 import cluster.Ledger;
@@ -13,6 +13,7 @@ import cluster.QuorumJudgement;
 import cluster.Restores;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Times;
 import cluster.Trace;
 import cluster.Volume;
 
@@ -21,7 +22,6 @@ import sets.SetProof;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,23 +35,13 @@ import java.util.TreeSet;
  * <p>Versions before {@code --discard-survivors} always gave the survivors up, and wrote nothing
  * about it. So a restore is judged by what it did to the volumes, where its own tags do not tell.
  */
-public final class HalfDiscarded {
+record HalfDiscarded(Ledger ledger, EtcdCluster judged) {
     private static final Duration START_OF_A_NODE = Duration.ofMinutes(1);
-
-    private final Ledger ledger;
-    private final Facts facts;
-    private final EtcdCluster judged;
-
-    public HalfDiscarded(Ledger ledger, EtcdCluster judged) {
-        this.ledger = ledger;
-        this.facts = ledger.facts();
-        this.judged = judged;
-    }
 
     /** The name of the restore; empty where none was stopped like that. */
     public Optional<String> restore() {
         for (String restore : restoresThatRetired()) {
-            List<Trace> made = madeBy(restore);
+            List<Trace> made = ledger.restores().madeBy(restore, judged.etcd());
             List<Trace> waiting = waiting(made);
             if (waiting.isEmpty() || isOver(restore, made, waiting)) {
                 continue;
@@ -63,22 +53,14 @@ public final class HalfDiscarded {
         return Optional.empty();
     }
 
-    private boolean isOfEtcd(Trace trace) {
-        return trace.of().etcd().equals(judged.etcd());
-    }
-
     private Set<String> restoresThatRetired() {
         Set<String> restores = new TreeSet<>();
-        for (Trace trace : ledger.restores().traces()) {
-            if (trace.isRetired() && isOfEtcd(trace)) {
+        for (Trace trace : ledger.restores().traces(judged.etcd())) {
+            if (trace.isRetired()) {
                 restores.add(trace.retiredBy());
             }
         }
         return restores;
-    }
-
-    private List<Trace> madeBy(String restore) {
-        return ledger.restores().madeBy(restore).stream().filter(this::isOfEtcd).toList();
     }
 
     /**
@@ -126,13 +108,6 @@ public final class HalfDiscarded {
         return !others.isEmpty() && others.stream().allMatch(v -> v.createdAt().isAfter(begun));
     }
 
-    private static Instant firstMade(List<Trace> traces) {
-        return traces.stream()
-                .map(trace -> trace.volume().createdAt())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
-    }
-
     /**
      * Whether nodes have started from what the restore brought, and it was making more when it was
      * stopped.
@@ -150,7 +125,7 @@ public final class HalfDiscarded {
         }
         int running = 0;
         for (Trace trace : live) {
-            if (facts.holderOf(trace.volume()).filter(Instance::isRunning).isPresent()) {
+            if (ledger.facts().holderOf(trace.volume()).filter(Instance::isRunning).isPresent()) {
                 running++;
             }
         }
@@ -163,11 +138,7 @@ public final class HalfDiscarded {
      */
     private List<Volume> liveWithout(String restore, List<Trace> made) {
         List<Volume> live = new ArrayList<>();
-        for (Member member : judged.members()) {
-            for (Claim claim : member.claims()) {
-                live.add(claim.volume());
-            }
-        }
+        judged.claimsOfMembers().forEach(claim -> live.add(claim.volume()));
         for (Claim claim : judged.nearMisses()) {
             if (claim.isUntold() && ledger.isHeldByNode(claim.volume())) {
                 live.add(claim.volume());
@@ -178,6 +149,10 @@ public final class HalfDiscarded {
         return live;
     }
 
+    private static Instant firstMade(List<Trace> traces) {
+        return Times.earliest(traces, Trace::madeAt).orElseThrow();
+    }
+
     private static boolean wasAskedTo(List<Trace> made) {
         return made.stream().anyMatch(Trace::isOfDiscard);
     }
@@ -186,20 +161,20 @@ public final class HalfDiscarded {
     private boolean tookAwayData(String restore) {
         Set<String> etcd = Set.of(judged.etcd());
         Rollback rollback = new Rollback(ledger, restore, etcd);
-        Facts before = PlannedChange.applied(rollback.plan().changes(), facts);
-        Ledger then = Ledger.of(before, ledger.cluster());
-        EtcdCluster was =
-                QuorumJudgement.judge(before, ledger.cluster(), Optional.empty(), etcd).get(0);
-        Set<String> withWrites =
-                new Survivors(then, was, snapshotsOf(restore), SetProof.UNREAD, true).withWrites();
+        Facts before = PlannedChange.applied(rollback.plan().changes(), ledger.facts());
+        QuorumJudgement then =
+                new QuorumJudgement(new Clusters(before), ledger.cluster(), Optional.empty());
+        EtcdCluster was = then.judge(etcd).get(0);
+        Survivors left =
+                new Survivors(then.ledger(), was, snapshotsOf(restore), SetProof.UNREAD, true);
         return ledger.restores().retiredBy(restore).stream()
-                .anyMatch(old -> withWrites.contains(old.volume().id()));
+                .anyMatch(old -> left.withWrites().contains(old.volume().id()));
     }
 
     private Set<String> snapshotsOf(String restore) {
         Optional<String> set = Optional.of(Restores.source(restore));
         Set<String> ids = new HashSet<>();
-        for (Snapshot snapshot : facts.snapshots().values()) {
+        for (Snapshot snapshot : ledger.facts().snapshots().values()) {
             if (SnapshotRecord.of(snapshot).set().equals(set)) {
                 ids.add(snapshot.id());
             }

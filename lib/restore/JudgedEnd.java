@@ -6,7 +6,6 @@ import cluster.EtcdCluster.Member;
 import cluster.Facts;
 import cluster.OwnTags;
 import cluster.Problem;
-import cluster.Problem.Severity;
 import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.Reason.Data;
@@ -28,12 +27,10 @@ import java.util.Set;
  * makes live.
  */
 final class JudgedEnd {
-    private final String cluster;
     private final Facts facts;
     private final List<EtcdCluster> after;
 
-    /** By etcd cluster and member. */
-    private final Map<String, Member> before = new HashMap<>();
+    private final Map<String, EtcdCluster> before = new HashMap<>();
 
     /** Volumes that no tag brings nearer to their nodes. */
     private final Set<String> elsewhere = new HashSet<>();
@@ -42,30 +39,23 @@ final class JudgedEnd {
      * @param judged what the plan changes, as it was judged before
      */
     JudgedEnd(List<EtcdCluster> judged, Facts after, String cluster) {
-        Set<String> etcds = new HashSet<>();
         for (EtcdCluster etcd : judged) {
-            etcds.add(etcd.etcd());
-            etcd.members().forEach(member -> before.put(nameOf(etcd, member), member));
+            before.put(etcd.etcd(), etcd);
             for (Claim claim : etcd.claims()) {
                 if (claim.has(Reason.Code.WRONG_ZONE)) {
                     elsewhere.add(claim.volume().id());
                 }
             }
         }
-        this.cluster = cluster;
         this.facts = after;
-        this.after = QuorumJudgement.judge(after, cluster, Optional.empty(), etcds);
-    }
-
-    private static String nameOf(EtcdCluster etcd, Member member) {
-        return etcd.etcd() + "/" + member.name();
+        this.after = QuorumJudgement.judge(after, cluster, Optional.empty(), before.keySet());
     }
 
     List<Problem> refusals() {
         List<Problem> refusals = new ArrayList<>();
         for (EtcdCluster etcd : after) {
             for (Member member : etcd.members()) {
-                Optional<Member> was = Optional.ofNullable(before.get(nameOf(etcd, member)));
+                Optional<Member> was = before.get(etcd.etcd()).member(member.name());
                 Set<String> known = new HashSet<>();
                 was.ifPresent(m -> m.claims().forEach(claim -> known.add(claim.volume().id())));
                 for (Claim claim : member.claims()) {
@@ -124,14 +114,13 @@ final class JudgedEnd {
     }
 
     private Problem refusal(EtcdCluster etcd, String member, Volume volume, Reason reason) {
-        String who = etcd.etcd() + "/" + member + " of " + cluster;
+        String who = etcd.describe(member);
         String named = "--etcd " + etcd.etcd() + " --member " + member;
-        return new Problem(
-                reason.toString(),
-                Severity.ERROR,
+        return Problem.error(
+                reason,
                 volume.id(),
                 who + " would fail a check afterwards: " + reason.sentence(),
-                reason.code().remedy().replace("--member MEMBER", named));
+                reason.remedy().replace("--member MEMBER", named));
     }
 
     /**

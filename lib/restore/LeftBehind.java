@@ -9,6 +9,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Times;
 import cluster.Trace;
 import cluster.Volume;
 
@@ -18,6 +19,7 @@ import sets.SnapshotSet.Part;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -41,7 +43,7 @@ final class LeftBehind {
     private final Set<String> family = new HashSet<>();
 
     /** Up to when the set has the writes for certain. */
-    private Instant until = Instant.MIN;
+    private final Instant until;
 
     LeftBehind(Ledger ledger, EtcdCluster etcd, SnapshotSet set) {
         this.ledger = ledger;
@@ -53,10 +55,7 @@ final class LeftBehind {
             family.add(SnapshotRecord.sourceVolume(snapshot));
         }
         addRelatives();
-        for (Part part : set.parts()) {
-            Instant moment = momentOf(part);
-            until = moment.isAfter(until) ? moment : until;
-        }
+        this.until = Times.latest(set.parts(), this::momentOf).orElse(Instant.MIN);
     }
 
     private void addRelatives() {
@@ -79,17 +78,15 @@ final class LeftBehind {
         if (source.isEmpty() || !SnapshotRecord.isOfVolumeAtRest(part.snapshot(), source.get())) {
             return part.snapshot().startAt();
         }
-        Instant seen =
-                facts.originOf(source.get())
-                        .map(Snapshot::startAt)
-                        .orElse(source.get().createdAt());
-        for (Snapshot other : facts.snapshots().values()) {
-            if (SnapshotRecord.isOfVolumeOnNode(other, source.get())
-                    && other.startAt().isAfter(seen)) {
-                seen = other.startAt();
+        Volume volume = source.get();
+        List<Instant> seen = new ArrayList<>();
+        seen.add(facts.originOf(volume).map(Snapshot::startAt).orElse(volume.createdAt()));
+        for (Snapshot other : facts.snapshotsOf(volume.id())) {
+            if (SnapshotRecord.isOfVolumeOnNode(other, volume)) {
+                seen.add(other.startAt());
             }
         }
-        return seen.plus(Content.ONE_SET);
+        return Collections.max(seen).plus(Content.ONE_SET);
     }
 
     /**
@@ -103,17 +100,13 @@ final class LeftBehind {
         }
         List<Snapshot> oldestFirst = new ArrayList<>(facts.snapshots().values());
         oldestFirst.sort(Comparator.comparing(Snapshot::startAt));
-        set.parts().forEach(part -> oldestFirst.remove(part.snapshot()));
+        oldestFirst.removeAll(set.snapshots());
         for (Snapshot snapshot : oldestFirst) {
             String source = SnapshotRecord.sourceVolume(snapshot);
             boolean isGone = facts.isGone(source);
             // Of two volumes that were saved together, either may have been the member's.
-            boolean isInSet =
-                    set.parts().stream().anyMatch(part -> part.sourceVolume().equals(source));
-            boolean isNewer =
-                    snapshot.startAt()
-                            .plus(isInSet ? Duration.ZERO : Content.ONE_SET)
-                            .isAfter(until);
+            Duration margin = set.partOf(source).isPresent() ? Duration.ZERO : Content.ONE_SET;
+            boolean isNewer = snapshot.startAt().plus(margin).isAfter(until);
             if (isGone && isNewer && family.contains(source)) {
                 String of =
                         SnapshotRecord.of(snapshot)
@@ -135,13 +128,11 @@ final class LeftBehind {
     private boolean isAside(Volume volume) {
         boolean isOfEtcd = family.contains(volume.id()) || isCloneOfNode(volume);
         boolean isClaimed =
-                etcd.members().stream()
-                        .flatMap(member -> member.claims().stream())
-                        .anyMatch(claim -> claim.volume().id().equals(volume.id()));
+                etcd.claimsOfMembers().stream().anyMatch(claim -> claim.volume().equals(volume));
         return isOfEtcd
                 && (!isClaimed || ledger.holdings().isRemoved(volume))
                 && volume.isReadable()
-                && !facts.isKnown(volume, Content.Kind.BLANK);
+                && !facts.isBlank(volume.id());
     }
 
     private boolean isCloneOfNode(Volume volume) {
@@ -149,10 +140,9 @@ final class LeftBehind {
     }
 
     private boolean mayBeNewer(Volume volume) {
-        for (Part part : set.parts()) {
-            if (part.sourceVolume().equals(volume.id())) {
-                return !SnapshotRecord.isOfVolumeAtRest(part.snapshot(), volume); // it went on
-            }
+        Optional<Part> saved = set.partOf(volume.id());
+        if (saved.isPresent()) {
+            return !SnapshotRecord.isOfVolumeAtRest(saved.get().snapshot(), volume); // it went on
         }
         if (Trace.of(volume).isInert()) {
             return false;

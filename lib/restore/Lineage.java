@@ -1,9 +1,7 @@
 package restore;
 
-import cluster.Facts;
 import cluster.Ledger;
 import cluster.Problem;
-import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import cluster.Restores;
 import cluster.Snapshot;
@@ -15,7 +13,6 @@ import sets.SnapshotSet;
 import sets.SnapshotSet.Part;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,21 +25,10 @@ import java.util.TreeMap;
  * back behind it. After such a restore the members write on from older data. So a snapshot of
  * before can hold writes that a survivor never had. etcd starts with both, and never serves (seen
  * with etcd 3.4).
+ *
+ * @param sets all sets of the cluster
  */
-final class Lineage {
-    private final Ledger ledger;
-    private final Facts facts;
-    private final List<SnapshotSet> sets;
-
-    /**
-     * @param sets all sets of the cluster
-     */
-    Lineage(Ledger ledger, List<SnapshotSet> sets) {
-        this.ledger = ledger;
-        this.facts = ledger.facts();
-        this.sets = sets;
-    }
-
+record Lineage(Ledger ledger, List<SnapshotSet> sets) {
     /** Warns where a restore gave up what was written until the set was taken. */
     Optional<Problem> givenUp(String name) {
         for (SnapshotSet set : sets) {
@@ -57,9 +43,8 @@ final class Lineage {
     }
 
     private static Problem givenUp(String set, String restore) {
-        return new Problem(
-                ProblemCode.GIVEN_UP.word(),
-                Severity.WARNING,
+        return Problem.warning(
+                ProblemCode.GIVEN_UP,
                 set,
                 "restore "
                         + restore
@@ -102,16 +87,12 @@ final class Lineage {
      */
     Map<String, Problem> against(SnapshotSet set, Map<String, Volume> survivors) {
         Map<String, Problem> against = new TreeMap<>();
-        survivors.forEach(
-                (member, volume) -> {
-                    if (!isPastOf(member, volume, set)) {
-                        set.parts()
-                                .forEach(
-                                        p ->
-                                                against.put(
-                                                        p.snapshot().id(), noPast(set, p, volume)));
-                    }
-                });
+        for (String member : survivors.keySet()) {
+            Volume volume = survivors.get(member);
+            if (!isPastOf(member, volume, set)) {
+                set.parts().forEach(p -> against.put(p.snapshot().id(), noPast(set, p, volume)));
+            }
+        }
         return against;
     }
 
@@ -127,8 +108,7 @@ final class Lineage {
     }
 
     private boolean isPastOf(String member, Volume survivor, SnapshotSet set) {
-        List<Part> own = new ArrayList<>(set.parts());
-        own.removeIf(part -> !part.member().equals(member));
+        List<Part> own = set.partsOf(member);
         if (own.isEmpty()) {
             return set.parts().stream().noneMatch(part -> isBehind(survivor, part));
         }
@@ -157,7 +137,7 @@ final class Lineage {
 
     /** What the volume was made from, if that is no older than this time. */
     private Optional<Snapshot> originSince(Instant time, Volume volume) {
-        return facts.originOf(volume).filter(origin -> !origin.startAt().isBefore(time));
+        return ledger.facts().originOf(volume).filter(origin -> !origin.startAt().isBefore(time));
     }
 
     /**
@@ -177,7 +157,7 @@ final class Lineage {
             if (source.equals(Optional.of(part.sourceVolume()))) {
                 return true; // also where that volume is gone
             }
-            Optional<Volume> before = source.flatMap(facts::volume);
+            Optional<Volume> before = source.flatMap(ledger.facts()::volume);
             if (before.isEmpty() || !seen.add(volume.id())) {
                 return false;
             }

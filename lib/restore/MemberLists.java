@@ -47,7 +47,7 @@ final class MemberLists {
 
     private static Proof proof(Ledger ledger, List<EtcdCluster> judged, EtcdCluster etcd) {
         if (etcd.agreed()) {
-            return new Proof(etcd.membersExpected(), etcd.provenBy(), Optional.empty());
+            return new Proof(etcd.membersExpected(), etcd.known().by(), Optional.empty());
         }
         if (!etcd.membersPossible().isEmpty()) {
             return Proof.missing(etcd, ProblemCode.MEMBERS_UNPROVEN);

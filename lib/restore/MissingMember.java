@@ -17,19 +17,17 @@ import java.util.Set;
  * @param instead the command that gives the member an empty volume, unless it would be refused
  */
 public record MissingMember(Problem refusal, Optional<Proposal> instead) {
-    private static final Set<String> NOTHING_TO_RESTORE =
-            Set.of(ProblemCode.NOTHING_LOST.word(), ProblemCode.NO_RESTORABLE_SET.word());
 
     static Optional<MissingMember> of(
             Problem refusal, List<EtcdCluster> judged, Set<String> etcds, Proposals proposals) {
         boolean haveQuorum =
                 judged.stream().allMatch(etcd -> etcd.verdict().compareTo(Verdict.DEGRADED) <= 0);
-        if (!haveQuorum || !NOTHING_TO_RESTORE.contains(refusal.code())) {
+        if (!haveQuorum || !refusal.is(ProblemCode.NOTHING_LOST, ProblemCode.NO_RESTORABLE_SET)) {
             return Optional.empty();
         }
         for (EtcdCluster etcd : judged) {
             for (EtcdCluster.Member member : etcd.members()) {
-                if (RestoreChoice.lacks(etcd, member.name())) {
+                if (member.lacksVolume()) {
                     Proposal empty = proposals.ofNothing(etcds, member.name());
                     return Optional.of(of(refusal, etcd, member.name(), empty));
                 }

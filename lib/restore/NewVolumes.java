@@ -8,13 +8,11 @@ import cluster.Volume;
 import cluster.VolumeName;
 
 import restore.Restore.NewVolume;
-import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Piece;
 import restore.RestoreRequest.Stage;
 
 import sets.Labels;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -43,7 +41,7 @@ record NewVolumes(Ledger ledger, NodeZones zones, EtcdCluster judged, RestoreReq
         if (piece.snapshot().isPresent()) {
             return VolumeSpec.of(piece.snapshot().get(), zone, like, request.wish());
         }
-        return VolumeSpec.emptyLike(like.orElse(nothingKnown()), zone, request.wish());
+        return VolumeSpec.emptyLike(like, zone, request.wish());
     }
 
     /** Where the member's node is. Where nothing tells, it comes back to the zone of its volume. */
@@ -54,24 +52,6 @@ record NewVolumes(Ledger ledger, NodeZones zones, EtcdCluster judged, RestoreReq
         }
         SortedSet<String> possible = zones.of(piece.member());
         return possible.size() == 1 ? possible.first() : "";
-    }
-
-    /** kops' own default, where neither the member's old volume nor a sibling is left. */
-    private static Volume nothingKnown() {
-        return new Volume(
-                "",
-                "",
-                "",
-                Instant.EPOCH,
-                20,
-                "gp3",
-                3000,
-                125,
-                false,
-                "",
-                "",
-                List.of(),
-                Map.of());
     }
 
     /** The member's old volume, else another volume of the etcd cluster. */
@@ -97,8 +77,7 @@ record NewVolumes(Ledger ledger, NodeZones zones, EtcdCluster judged, RestoreReq
         tags.put(OwnTags.CLUSTER, request.cluster());
         tags.put(OwnTags.ETCD, request.etcd());
         tags.put(OwnTags.MEMBER, piece.member());
-        boolean discards = request.overrides().contains(GuardOverride.DISCARD_SURVIVORS);
-        if (discards && request.stage() != Stage.REST) {
+        if (request.discards() && request.stage() != Stage.REST) {
             tags.put(OwnTags.DISCARD_SURVIVORS, "true");
         }
         return tags;

@@ -4,6 +4,7 @@ import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.Problem;
+import cluster.ReportCode;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,6 +33,10 @@ public record Proposal(
         this(facts, cluster, plan, refusals, List.of(), Optional.empty());
     }
 
+    Proposal(Facts facts, String cluster, Plan plan, List<Problem> refusals, List<String> words) {
+        this(facts, cluster, plan, refusals, words, Optional.empty());
+    }
+
     /** The same, with something more that speaks against it. */
     public Proposal refusing(List<Problem> more) {
         List<Problem> all = new ArrayList<>(refusals);
@@ -42,6 +47,11 @@ public record Proposal(
     /** Whether the command would change something. */
     public boolean helps() {
         return refusals.isEmpty() && !plan.open(facts).isEmpty();
+    }
+
+    /** Whether it is refused with any of these codes. */
+    public boolean isRefusedFor(ReportCode... codes) {
+        return refusals.stream().anyMatch(refusal -> refusal.is(codes));
     }
 
     /**

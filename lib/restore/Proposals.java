@@ -89,7 +89,7 @@ public final class Proposals {
 
     private static Facts withSnapshots(Facts facts, List<SnapshotSet> sets) {
         List<Snapshot> snapshots = new ArrayList<>();
-        sets.forEach(set -> set.parts().forEach(part -> snapshots.add(part.snapshot())));
+        sets.forEach(set -> snapshots.addAll(set.snapshots()));
         return facts.withSnapshots(snapshots);
     }
 
@@ -190,18 +190,17 @@ public final class Proposals {
 
     /** {@code restore-volume --rollback}. */
     public Proposal ofRollback(String restore, Set<String> etcds) {
-        Rollback rollback = new Rollback(facts, cluster, restore, etcds);
+        Rollback rollback = new Rollback(judgement.ledger(), restore, etcds);
         List<String> words = restoreWords(etcds, "--rollback", restore);
         if (!rollback.isKnown()) {
             return impossible(unknown(restore), words);
         }
-        return new Proposal(
-                facts, cluster, rollback.plan(), rollback.refusals(), words, Optional.empty());
+        return new Proposal(facts, cluster, rollback.plan(), rollback.refusals(), words);
     }
 
     /** A rollback that is under way. Once a retired spare has its tags back, no trace is left. */
     public Proposal ofBegunRollback(String restore, Set<String> etcds) {
-        return new Rollback(facts, cluster, restore, etcds).isKnown()
+        return new Rollback(judgement.ledger(), restore, etcds).isKnown()
                 ? ofRollback(restore, etcds)
                 : new Proposal(facts, cluster, new Plan(List.of()), List.of());
     }
@@ -221,8 +220,7 @@ public final class Proposals {
         SpareVolume spare = new SpareVolume(judgement, volume);
         List<String> words =
                 List.of("fix-tags", "--cluster", cluster, "--volume", volume, "--retire");
-        return new Proposal(
-                facts, cluster, spare.plan(), spare.refusals(), words, Optional.empty());
+        return new Proposal(facts, cluster, spare.plan(), spare.refusals(), words);
     }
 
     /**
@@ -241,13 +239,7 @@ public final class Proposals {
 
     /** The same, where the fixes are known. */
     public static Proposal ofTags(TagFixes fixes) {
-        return new Proposal(
-                fixes.facts(),
-                fixes.cluster(),
-                fixes.plan(),
-                fixes.refusals(),
-                fixes.words(),
-                Optional.empty());
+        return fixes.proposal();
     }
 
     private RestoreChoice choice(Set<String> etcds) {
@@ -268,7 +260,6 @@ public final class Proposals {
     }
 
     private Proposal impossible(Problem refusal, List<String> words) {
-        Plan nothing = new Plan(List.of());
-        return new Proposal(facts, cluster, nothing, List.of(refusal), words, Optional.empty());
+        return new Proposal(facts, cluster, new Plan(List.of()), List.of(refusal), words);
     }
 }

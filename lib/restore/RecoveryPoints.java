@@ -1,14 +1,13 @@
 package restore;
 
-import cluster.Facts;
 import cluster.OwnTags;
 import cluster.Restores;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Times;
 import cluster.Volume;
 
 import restore.RestorePlan.Old;
-import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Piece;
 import restore.RestoreRequest.Stage;
 
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,12 +29,10 @@ import java.util.function.Predicate;
 public final class RecoveryPoints {
     private final RestorePlan plan;
     private final RestoreRequest request;
-    private final Facts facts;
 
-    private RecoveryPoints(RestorePlan plan, Facts facts) {
+    private RecoveryPoints(RestorePlan plan) {
         this.plan = plan;
         this.request = plan.request();
-        this.facts = facts;
     }
 
     /**
@@ -46,7 +44,7 @@ public final class RecoveryPoints {
             return List.of();
         }
         return proposal.restore().get().plans().stream()
-                .map(plan -> new RecoveryPoints(plan, proposal.facts()).point())
+                .map(plan -> new RecoveryPoints(plan).point())
                 .toList();
     }
 
@@ -57,11 +55,9 @@ public final class RecoveryPoints {
      * @param isRecent whether a volume was created during this incident
      */
     public static boolean wentBack(List<Volume> volumes, Predicate<Volume> isRecent) {
-        Optional<Instant> begun =
-                volumes.stream()
-                        .filter(volume -> isRecent.test(volume) && !volume.snapshot().isEmpty())
-                        .map(Volume::createdAt)
-                        .min(Comparator.naturalOrder());
+        List<Volume> restored =
+                volumes.stream().filter(v -> isRecent.test(v) && !v.snapshot().isEmpty()).toList();
+        Optional<Instant> begun = Times.earliest(restored, Volume::createdAt);
         return begun.isPresent() && volumes.stream().noneMatch(v -> survived(v, begun.get()));
     }
 
@@ -101,8 +97,7 @@ public final class RecoveryPoints {
     }
 
     private Optional<Source> source() {
-        List<Snapshot> snapshots = new ArrayList<>();
-        request.staged().forEach(piece -> piece.snapshot().ifPresent(snapshots::add));
+        List<Snapshot> snapshots = new ArrayList<>(request.stagedSnapshots());
         if (snapshots.isEmpty()) {
             return Optional.empty();
         }
@@ -116,27 +111,22 @@ public final class RecoveryPoints {
 
     private List<String> survivors() {
         Instant begun = plan.begunAt().orElse(Instant.MAX);
-        Set<String> members = new TreeSet<>();
-        request.survivors()
-                .kept()
-                .forEach(
-                        (member, volume) -> {
-                            if (survived(volume, begun)) {
-                                members.add(member);
-                            }
-                        });
+        Map<String, Volume> kept = request.survivors().kept();
+        Set<String> members = new TreeSet<>(kept.keySet());
+        members.removeIf(member -> !survived(kept.get(member), begun));
         request.staged().stream().filter(this::movesSurvivor).forEach(p -> members.add(p.member()));
         return List.copyOf(members);
     }
 
     /** Whether the snapshot has all data of a surviving volume that is in the wrong zone. */
     private boolean movesSurvivor(Piece piece) {
-        List<Snapshot> complete = plan.judged().wholeOfStranded(piece.member(), facts);
+        List<Snapshot> complete =
+                plan.judged().wholeOfStranded(piece.member(), plan.ledger().facts());
         return piece.snapshot().filter(complete::contains).isPresent();
     }
 
     private List<String> discarded() {
-        if (!request.overrides().contains(GuardOverride.DISCARD_SURVIVORS)) {
+        if (!request.discards()) {
             return List.of();
         }
         Set<String> withWrites = request.survivors().withWrites();

@@ -8,7 +8,6 @@ import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
 import cluster.Problem;
-import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.Restores;
@@ -19,7 +18,6 @@ import cluster.VolumeName;
 
 import restore.RestorePlan.Old;
 import restore.RestoreRequest.GuardOverride;
-import restore.RestoreRequest.Piece;
 import restore.RestoreRequest.Stage;
 
 import sets.Labels;
@@ -91,18 +89,12 @@ public final class Restore {
         Map<String, String> versions = new LinkedHashMap<>();
         for (RestoreRequest request : requests()) {
             versions.put(request.etcd(), "");
-            for (Snapshot snapshot : snapshots(request.staged())) {
+            for (Snapshot snapshot : request.stagedSnapshots()) {
                 String version = SnapshotRecord.etcdVersion(snapshot).orElse("");
                 versions.replace(request.etcd(), "", version);
             }
         }
         return versions;
-    }
-
-    private static List<Snapshot> snapshots(List<Piece> pieces) {
-        List<Snapshot> snapshots = new ArrayList<>();
-        pieces.forEach(piece -> piece.snapshot().ifPresent(snapshots::add));
-        return snapshots;
     }
 
     /** The set that was proposed, as words for the command line that carries the restore out. */
@@ -197,14 +189,14 @@ public final class Restore {
     public List<Problem> givenUp(Instant now) {
         List<Problem> givenUp = new ArrayList<>();
         for (RestorePlan plan : plans) {
-            boolean discards = plan.request().overrides().contains(GuardOverride.DISCARD_SURVIVORS);
-            for (Volume volume : discards ? plan.live() : List.<Volume>of()) {
-                givenUp.add(restoredBefore(volume));
+            if (plan.request().discards()) {
+                plan.live().forEach(volume -> givenUp.add(restoredBefore(volume)));
             }
         }
         for (RestoreRequest request : requests()) {
             Optional<Instant> newest =
-                    snapshots(request.pieces()).stream()
+                    request.pieces().stream()
+                            .flatMap(piece -> piece.snapshot().stream())
                             .map(Snapshot::startAt)
                             .max(Comparator.naturalOrder());
             givenUp.addAll(request.survivors().givenUp(request.etcd(), newest, now));
@@ -213,9 +205,8 @@ public final class Restore {
     }
 
     private Problem restoredBefore(Volume volume) {
-        return new Problem(
-                ProblemCode.RESTORED_BEFORE.word(),
-                Severity.WARNING,
+        return Problem.warning(
+                ProblemCode.RESTORED_BEFORE,
                 volume.id(),
                 volume.id()
                         + " was already restored from this snapshot set and keeps its later writes",
@@ -230,7 +221,7 @@ public final class Restore {
         List<Problem> problems = new ArrayList<>();
         for (RestorePlan plan : plans) {
             Set<String> sources = new TreeSet<>();
-            for (Snapshot snapshot : snapshots(plan.request().staged())) {
+            for (Snapshot snapshot : plan.request().stagedSnapshots()) {
                 sources.add(SnapshotRecord.sourceVolume(snapshot));
             }
             for (Old old : plan.olds()) {
@@ -281,9 +272,8 @@ public final class Restore {
         String cluster = plans.get(0).request().cluster();
         VolumeName name = new VolumeName(change.member(), change.etcd(), cluster);
         String address = name.inTerraform();
-        return new Problem(
-                ProblemCode.TERRAFORM.word(),
-                Severity.NOTE,
+        return Problem.note(
+                ProblemCode.TERRAFORM,
                 change.resource(),
                 "if you use Terraform, import the new "
                         + change.etcd()
@@ -315,9 +305,8 @@ public final class Restore {
         String first = String.join(" and ", request.startFirst());
         String proof = request.isProved() ? ". Their WALs were read" : "";
         String better = request.isProved() ? "" : ". To find the newest WAL, add --inspect";
-        return new Problem(
-                ProblemCode.START_ORDER.word(),
-                Severity.NOTE,
+        return Problem.note(
+                ProblemCode.START_ORDER,
                 request.etcd(),
                 request.etcd()
                         + ": "
@@ -348,7 +337,7 @@ public final class Restore {
     private List<Problem> atItsEnd(boolean isPossible) {
         Ledger ledger = plans.get(0).ledger();
         Facts before = ledger.facts();
-        Facts after = after(before, lastSeen(before).plusSeconds(1));
+        Facts after = after(before, ledger.clusters().lastSeen().plusSeconds(1));
         List<EtcdCluster> judged = plans.stream().map(RestorePlan::judged).toList();
         JudgedEnd end = new JudgedEnd(judged, after, ledger.cluster());
         Set<String> published = new TreeSet<>();
@@ -365,24 +354,13 @@ public final class Restore {
             refusals.addAll(end.refusals());
         }
         if (requests().get(0).overrides().contains(GuardOverride.INTO_LIVE_QUORUM)) {
-            refusals.removeIf(p -> p.code().equals(Reason.Code.BEHIND_QUORUM.word()));
+            refusals.removeIf(p -> p.is(Reason.Code.BEHIND_QUORUM));
         }
         return refusals;
     }
 
     private String idOf(PlannedChange change) {
         return change.resource().isEmpty() ? change.target() + " of " + id() : change.resource();
-    }
-
-    private static Instant lastSeen(Facts facts) {
-        Instant last = Instant.EPOCH;
-        for (Volume volume : facts.volumes()) {
-            last = volume.createdAt().isAfter(last) ? volume.createdAt() : last;
-        }
-        for (Snapshot snapshot : facts.snapshots().values()) {
-            last = snapshot.startAt().isAfter(last) ? snapshot.startAt() : last;
-        }
-        return last;
     }
 
     /** Whether a second command must bring the rest of a set. */

@@ -10,11 +10,12 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Reason;
+import cluster.Reason.Code;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Times;
 import cluster.Trace;
 import cluster.Verdict;
-import cluster.Volume;
 
 import restore.Proposals.Options;
 import restore.RestoreRequest.GuardOverride;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Chooses what is restored from what: for each etcd cluster the pieces that volumes can be made
@@ -147,9 +149,7 @@ final class RestoreChoice {
         List<Problem> givenUp = new ArrayList<>(lineage.givenUp(name).stream().toList());
         for (SnapshotSet set : sets) {
             if (set.set().equals(name) && lost().contains(set.etcd())) {
-                givenUp.addAll(
-                        new LeftBehind(ledger, of(set.etcd()).orElseThrow(), set)
-                                .warnings(twins(set)));
+                givenUp.addAll(new LeftBehind(ledger, of(set.etcd()), set).warnings(twins(set)));
             }
         }
         return givenUp;
@@ -221,9 +221,7 @@ final class RestoreChoice {
     /** Whether a volume of the set is live, or this restore has made one. */
     private boolean isBegun(SnapshotSet set, String restore) {
         for (Part part : set.parts()) {
-            Membership member = new Membership(set.etcd(), part.member());
-            boolean isMade = !ledger.restores().madeFor(restore, member).isEmpty();
-            if (isMade || liveSince(set, part).isPresent()) {
+            if (hasMade(restore, set.etcd(), part.member()) || liveSince(set, part).isPresent()) {
                 return true;
             }
         }
@@ -232,15 +230,19 @@ final class RestoreChoice {
 
     /** When the live volume was made that came from the snapshot. */
     private Optional<Instant> liveSince(SnapshotSet set, Part part) {
-        List<Instant> times = new ArrayList<>();
-        for (Trace trace : ledger.restores().traces()) {
-            Volume volume = trace.volume();
-            boolean isLive = volume.isTaggedFor(set.etcd()) && !trace.isRetired();
-            if (isLive && volume.snapshot().equals(part.snapshot().id())) {
-                times.add(volume.createdAt());
-            }
-        }
-        return times.stream().min(Comparator.naturalOrder());
+        List<Trace> live = madeFrom(part).filter(t -> t.volume().isTaggedFor(set.etcd())).toList();
+        return Times.earliest(live, Trace::madeAt);
+    }
+
+    /** The volumes that came from the snapshot, and are not retired. */
+    private Stream<Trace> madeFrom(Part part) {
+        return ledger.restores().traces().stream()
+                .filter(t -> !t.isRetired() && t.volume().snapshot().equals(part.snapshot().id()));
+    }
+
+    /** Whether the restore has made a volume for the member. */
+    private boolean hasMade(String restore, String etcd, String member) {
+        return !ledger.restores().madeFor(restore, new Membership(etcd, member)).isEmpty();
     }
 
     /**
@@ -249,19 +251,15 @@ final class RestoreChoice {
      */
     Restore ofSnapshot(Snapshot snapshot, String etcd, String member) {
         String zone = SnapshotRecord.of(snapshot).zone().orElse("");
-        List<String> expected = expected(etcd);
+        List<String> expected = of(etcd).membersExpected();
         List<String> members = expected.isEmpty() ? List.of(member) : expected;
-        Part part = new Part(member, zone, snapshot);
-        SetProof proof =
-                options.proofs()
-                        .apply(
-                                new SnapshotSet(
-                                        snapshot.id(), cluster, etcd, members, List.of(part)));
+        List<Part> parts = List.of(new Part(member, zone, snapshot));
+        SnapshotSet alone = new SnapshotSet(snapshot.id(), cluster, etcd, members, parts);
+        SetProof proof = options.proofs().apply(alone);
         Piece piece = new Piece(member, zone, Optional.of(snapshot));
         String restore = ledger.restores().current(snapshot.id(), Set.of(etcd));
         // What was begun before anybody asked for the volumes that are left is brought to its end.
-        boolean isBegun =
-                !ledger.restores().madeFor(restore, new Membership(etcd, member)).isEmpty();
+        boolean isBegun = hasMade(restore, etcd, member);
         Survivors survivors =
                 members.size() > 1 || isBegun
                         ? Survivors.NONE
@@ -288,17 +286,12 @@ final class RestoreChoice {
                         : ledger.restores().current(source, named);
         List<RestorePlan> plans = new ArrayList<>();
         for (EtcdCluster etcd : judged) {
-            Membership of = new Membership(etcd.etcd(), member);
-            boolean isBegun = !ledger.restores().madeFor(restore, of).isEmpty();
-            if (!named.isEmpty() || isBegun || lacks(etcd, member)) {
-                plans.add(
-                        ofOne(
-                                etcd.etcd(),
-                                etcd.membersExpected(),
-                                piece,
-                                List.of(),
-                                Survivors.NONE,
-                                restore));
+            boolean isBegun = hasMade(restore, etcd.etcd(), member);
+            if (!named.isEmpty()
+                    || isBegun
+                    || etcd.member(member).filter(Member::lacksVolume).isPresent()) {
+                List<String> members = etcd.membersExpected();
+                plans.add(ofOne(etcd.etcd(), members, piece, List.of(), Survivors.NONE, restore));
             }
         }
         return plans.isEmpty() ? Optional.empty() : Optional.of(new Restore(plans, List.of()));
@@ -308,28 +301,12 @@ final class RestoreChoice {
     private boolean isOutOfReach(String source, String name) {
         String restore = ledger.restores().current(source, named);
         for (EtcdCluster etcd : judged) {
-            for (Member member : etcd.members()) {
-                boolean isMoved = member.name().equals(name) && member.has(Reason.Code.WRONG_ZONE);
-                Optional<Trace> made = member.volume().map(Trace::of);
-                if (isMoved && made.filter(trace -> trace.isMadeBy(restore)).isPresent()) {
-                    return true;
-                }
+            Optional<Member> moved = etcd.member(name).filter(m -> m.has(Code.WRONG_ZONE));
+            if (moved.flatMap(Member::volume)
+                    .filter(v -> Trace.of(v).isMadeBy(restore))
+                    .isPresent()) {
+                return true;
             }
-        }
-        return false;
-    }
-
-    /** Whether the member has no volume, or none that its node could use. */
-    static boolean lacks(EtcdCluster etcd, String name) {
-        for (Member member : etcd.members()) {
-            if (!member.name().equals(name)) {
-                continue;
-            }
-            boolean isInError = member.volume().filter(Volume::isInError).isPresent();
-            return member.claims().isEmpty()
-                    || isInError
-                    || member.has(Reason.Code.WRONG_ZONE)
-                    || member.has(Reason.Code.BEHIND_QUORUM);
         }
         return false;
     }
@@ -341,10 +318,6 @@ final class RestoreChoice {
                 member,
                 "every etcd cluster of " + cluster + " has a volume for " + member,
                 "to replace it anyway, specify the etcd cluster: --etcd NAME");
-    }
-
-    private List<String> expected(String etcd) {
-        return of(etcd).map(EtcdCluster::membersExpected).orElse(List.of());
     }
 
     /**
@@ -376,11 +349,11 @@ final class RestoreChoice {
     }
 
     private RestorePlan plan(RestoreRequest request) {
-        return new RestorePlan(ledger, of(request.etcd()).orElseThrow(), request);
+        return new RestorePlan(ledger, of(request.etcd()), request);
     }
 
-    private Optional<EtcdCluster> of(String etcd) {
-        return judged.stream().filter(e -> e.etcd().equals(etcd)).findFirst();
+    private EtcdCluster of(String etcd) {
+        return judged.stream().filter(e -> e.etcd().equals(etcd)).findFirst().orElseThrow();
     }
 
     /** What survivors have stays as it is, and the set brings the other members. */
@@ -399,7 +372,9 @@ final class RestoreChoice {
             }
         }
         List<String> members =
-                set.membersExpected().isEmpty() ? expected(set.etcd()) : set.membersExpected();
+                set.membersExpected().isEmpty()
+                        ? of(set.etcd()).membersExpected()
+                        : set.membersExpected();
         List<String> lost = new ArrayList<>(members);
         lost.removeAll(survivors.members());
         return new RestoreRequest(
@@ -429,7 +404,7 @@ final class RestoreChoice {
      */
     private Survivors survivors(String etcd, Set<String> pieces, SetProof read) {
         boolean areKept = !options.overrides().contains(GuardOverride.DISCARD_SURVIVORS);
-        return new Survivors(ledger, of(etcd).orElseThrow(), pieces, read, areKept);
+        return new Survivors(ledger, of(etcd), pieces, read, areKept);
     }
 
     /**
@@ -477,15 +452,7 @@ final class RestoreChoice {
             boolean hasNode =
                     survivors.members().contains(part.member())
                             || nodes.remove(zones.size() == 1 ? zones.first() : part.zone());
-            boolean isMade =
-                    ledger.restores().traces().stream()
-                            .anyMatch(
-                                    trace ->
-                                            !trace.isRetired()
-                                                    && !trace.isRolledBack()
-                                                    && trace.volume()
-                                                            .snapshot()
-                                                            .equals(part.snapshot().id()));
+            boolean isMade = madeFrom(part).anyMatch(trace -> !trace.isRolledBack());
             boolean isNewest = proof.place(part.snapshot()) == Collections.min(places);
             if (hasNode || isMade || isNewest) {
                 first.add(part);
@@ -498,13 +465,10 @@ final class RestoreChoice {
     }
 
     /** How many snapshots of a member the set holds, without those that are known to be useless. */
-    private static int partsOf(SnapshotSet set, SetProof proof, String member) {
-        int parts = 0;
-        for (Part part : set.parts()) {
-            boolean isRefuted = proof.against().containsKey(part.snapshot().id());
-            parts += part.member().equals(member) && !isRefuted ? 1 : 0;
-        }
-        return parts;
+    private static long partsOf(SnapshotSet set, SetProof proof, String member) {
+        return set.partsOf(member).stream()
+                .filter(part -> !proof.against().containsKey(part.snapshot().id()))
+                .count();
     }
 
     /** Why members of a set have no piece. */
@@ -515,7 +479,7 @@ final class RestoreChoice {
             VolumeGuards.unusable(part.snapshot())
                     .or(() -> Optional.ofNullable(proof.against().get(id)))
                     .ifPresent(unusable::add);
-            int parts = partsOf(set, proof, part.member());
+            long parts = partsOf(set, proof, part.member());
             if (parts > 1) {
                 String who = set.etcd() + "/" + part.member();
                 unusable.add(
@@ -529,7 +493,7 @@ final class RestoreChoice {
         }
         for (String member : members) {
             String who = set.etcd() + "/" + member;
-            if (set.parts().stream().noneMatch(part -> part.member().equals(member))) {
+            if (set.partsOf(member).isEmpty()) {
                 unusable.add(
                         Problem.error(
                                 ProblemCode.NO_SNAPSHOT,
@@ -550,7 +514,7 @@ final class RestoreChoice {
             return options.generation().get();
         }
         List<Snapshot> all = new ArrayList<>(snapshots);
-        sets.forEach(set -> set.parts().forEach(part -> all.add(part.snapshot())));
+        sets.forEach(set -> all.addAll(set.snapshots()));
         Set<Generation> shown = new TreeSet<>();
         ledger.shownGeneration().ifPresent(shown::add);
         for (Snapshot snapshot : all) {

@@ -131,14 +131,9 @@ final class RestoreGuards {
         if (request.isOfEmptyVolumes()) {
             return;
         }
-        plan.ledger()
-                .unclaimedSources(request.etcd())
-                .forEach(
-                        (member, volume) -> {
-                            if (!plan.judged().hasData(member)) {
-                                refuseUnclaimed(member, volume);
-                            }
-                        });
+        Map<String, Volume> unclaimed = plan.ledger().unclaimedSources(request.etcd());
+        unclaimed.keySet().removeIf(plan.judged()::hasData);
+        unclaimed.forEach(this::refuseUnclaimed);
     }
 
     private void refuseUnclaimed(String member, Volume volume) {
@@ -197,7 +192,7 @@ final class RestoreGuards {
      */
     private boolean isUndecided() {
         EtcdCluster judged = plan.judged();
-        if (judged.agreed() || request.overrides().contains(GuardOverride.DISCARD_SURVIVORS)) {
+        if (judged.agreed() || request.discards()) {
             return false;
         }
         return !judged.membersPossible().isEmpty()
@@ -242,8 +237,7 @@ final class RestoreGuards {
 
     /** Whoever names one snapshot for one member gives up the member's old volume, too. */
     private boolean endsWhatWasBegun(String restore) {
-        boolean discards =
-                request.overrides().contains(GuardOverride.DISCARD_SURVIVORS) || !request.isOfSet();
+        boolean discards = request.discards() || !request.isOfSet();
         return discards && Restores.source(restore).equals(Restores.source(request.restore()));
     }
 
@@ -402,7 +396,7 @@ final class RestoreGuards {
             boolean isOfAnother =
                     !volume.snapshot().isEmpty()
                             && request.pieces().stream()
-                                    .noneMatch(piece -> piece.isFrom(volume.snapshot()));
+                                    .noneMatch(p -> p.isFrom(volume.snapshot()));
             boolean stays =
                     !request.survivors().isKept(volume)
                             && plan.olds().stream().noneMatch(old -> old.volume().equals(volume));
@@ -413,15 +407,15 @@ final class RestoreGuards {
     }
 
     private void refuseLater(Volume volume) {
-        Optional<String> maker = plan.ledger().restores().makerOf(volume);
+        String maker = Trace.of(volume).madeBy();
         refuse(
                 ProblemCode.LATER_RESTORE,
                 volume.id(),
                 "the volume was created from another snapshot set after restore "
                         + request.restore()
                         + " began",
-                maker.isPresent()
-                        ? "roll that restore back first: restore-volume --rollback " + maker.get()
+                !maker.isEmpty()
+                        ? "roll that restore back first: restore-volume --rollback " + maker
                         : "use a snapshot set taken since then");
     }
 }

@@ -11,7 +11,8 @@ import cluster.OwnTags;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
-import cluster.Reason;
+import cluster.Reason.Code;
+import cluster.Times;
 import cluster.Trace;
 import cluster.Volume;
 import cluster.VolumeName;
@@ -57,10 +58,9 @@ final class RestorePlan {
         for (Claim claim : judged.claimsNotRetired()) {
             Volume volume = claim.volume();
             String member = request.memberOf(volume);
-            boolean isUntagged = claim.reasons().contains(Reason.of(Reason.Code.UNTAGGED));
             boolean isNew = made.containsValue(Optional.of(volume));
             boolean isKept = request.isOfSet() && request.survivors().isKept(volume);
-            boolean stays = isUntagged || isNew || isKept;
+            boolean stays = claim.has(Code.UNTAGGED) || isNew || isKept;
             if (!stays && isInScope(member)) {
                 olds.add(new Old(volume, member, claim));
             }
@@ -143,11 +143,8 @@ final class RestorePlan {
 
     /** When the restore made its first volume. */
     Optional<Instant> begunAt() {
-        List<Instant> times = new ArrayList<>();
-        for (Piece piece : request.pieces()) {
-            madeFor(piece).ifPresent(volume -> times.add(volume.createdAt()));
-        }
-        return times.stream().min(Comparator.naturalOrder());
+        List<Volume> all = request.pieces().stream().flatMap(p -> madeFor(p).stream()).toList();
+        return Times.earliest(all, Volume::createdAt);
     }
 
     List<Old> olds() {
@@ -199,20 +196,23 @@ final class RestorePlan {
     }
 
     List<PlannedChange> creations() {
-        List<PlannedChange> creations = new ArrayList<>();
-        made.forEach(
-                (piece, volume) ->
-                        creations.add(
-                                new PlannedChange(
-                                        Action.CREATE_VOLUME,
-                                        target(piece),
-                                        volume.map(Volume::id).orElse(""),
-                                        request.etcd(),
-                                        piece.member(),
-                                        "",
-                                        Map.of(),
-                                        news.spec(piece).facts())));
-        return creations;
+        return made.keySet().stream().map(this::creation).toList();
+    }
+
+    private PlannedChange creation(Piece piece) {
+        return change(Action.CREATE_VOLUME, piece, "", Map.of(), news.spec(piece).facts());
+    }
+
+    /** A change of the new volume of a piece, which has no id until it is made. */
+    private PlannedChange change(
+            Action action,
+            Piece piece,
+            String reason,
+            Map<String, String> before,
+            Map<String, String> after) {
+        String id = made.get(piece).map(Volume::id).orElse("");
+        return new PlannedChange(
+                action, target(piece), id, request.etcd(), piece.member(), reason, before, after);
     }
 
     /** Volumes that an earlier, interrupted run retired already are in the list too. */
@@ -240,9 +240,7 @@ final class RestorePlan {
 
     /** In the order in which the members are to start. */
     List<PlannedChange> publications() {
-        List<PlannedChange> publications = new ArrayList<>();
-        made.forEach((piece, volume) -> publications.add(publication(piece, volume)));
-        return publications;
+        return made.keySet().stream().map(this::publication).toList();
     }
 
     /**
@@ -269,7 +267,8 @@ final class RestorePlan {
         return LiveTags.required(request.generation(), request.cluster(), tag);
     }
 
-    private PlannedChange publication(Piece piece, Optional<Volume> volume) {
+    private PlannedChange publication(Piece piece) {
+        Optional<Volume> volume = made.get(piece);
         Map<String, String> after = new TreeMap<>(liveTags(piece.member()));
         Map<String, String> before = new TreeMap<>();
         if (volume.isEmpty() || taggedFor(piece).contains(volume.get())) {
@@ -278,14 +277,6 @@ final class RestorePlan {
             before.put(OwnTags.STATE, OwnTags.INERT);
             before.put(LiveTags.NAME, name.inert());
         }
-        return new PlannedChange(
-                Action.TAG,
-                target(piece),
-                volume.map(Volume::id).orElse(""),
-                request.etcd(),
-                piece.member(),
-                "RESTORED",
-                before,
-                after);
+        return change(Action.TAG, piece, "RESTORED", before, after);
     }
 }

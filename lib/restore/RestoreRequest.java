@@ -113,6 +113,16 @@ public record RestoreRequest(
         return staged().stream().anyMatch(piece -> piece.member().equals(member));
     }
 
+    /** The snapshots that this stage makes volumes from. */
+    List<Snapshot> stagedSnapshots() {
+        return staged().stream().flatMap(piece -> piece.snapshot().stream()).toList();
+    }
+
+    /** Whether the operator gives up the volumes that are left. */
+    boolean discards() {
+        return overrides.contains(GuardOverride.DISCARD_SURVIVORS);
+    }
+
     /** Whether sound volumes make a quorum, so that nothing is lost but time. */
     boolean hasQuorumLeft() {
         return survivors.members().size() >= quorum();

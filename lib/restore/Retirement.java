@@ -11,6 +11,7 @@ import cluster.PlannedChange.Action;
 import cluster.LiveTags;
 import cluster.Membership;
 import cluster.OwnTags;
+import sets.Labels;
 
 /**
  * How an old volume loses its live tags, and how it gets back every one of them. The tags are first parked on the volume
@@ -19,7 +20,6 @@ import cluster.OwnTags;
 final class Retirement {
     private static final String RETIRED_NAME = "retired.";
     /** EC2 takes keys up to 128 and values up to 256 characters, 50 tags a resource (user guide, tag restrictions). */
-    private static final int MOST_TAGS = 50;
     private static final int LONGEST_KEY = 128;
     private static final int LONGEST_VALUE = 256;
 
@@ -58,7 +58,7 @@ final class Retirement {
     Optional<String> impossible() {
         long after = volume.tags().keySet().stream().filter(k -> !k.startsWith("aws:")).count() + originals().size() + 1
                 + (volume.tag(LiveTags.NAME).isPresent() ? 0 : 1);
-        if (!isOf(volume, restore) && after > MOST_TAGS) {
+        if (!isOf(volume, restore) && after > Labels.MOST_TAGS) {
             return Optional.of("stashing the discovery tags would exceed the EC2 limit of 50 tags per volume");
         }
         boolean tooLong = originals().keySet().stream().anyMatch(k -> OwnTags.parked(k).length() > LONGEST_KEY)

@@ -62,14 +62,11 @@ public final class Rollback {
      * quorum runs on the old ones. That quorum fills them, and their old volumes stay retired.
      */
     static Set<Membership> madeAnew(Ledger ledger, String restore, String etcd) {
-        Instant begun = Instant.MAX;
-        for (Trace made : ledger.restores().madeBy(restore)) {
-            Volume volume = made.volume();
-            if (volume.isTaggedFor(etcd)) {
-                return Set.of();
-            }
-            begun = volume.createdAt().isBefore(begun) ? volume.createdAt() : begun;
+        if (ledger.restores().madeBy(restore).stream()
+                .anyMatch(t -> t.volume().isTaggedFor(etcd))) {
+            return Set.of();
         }
+        Instant begun = ledger.restores().begunAt(restore).orElse(Instant.MAX);
         Set<Membership> anew = new HashSet<>();
         Set<Membership> running = new HashSet<>();
         for (Trace trace : ledger.restores().traces()) {

@@ -2,7 +2,6 @@ package restore;
 
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
-import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.LiveTags;
@@ -12,6 +11,10 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Reason;
+import cluster.Reason.Code;
+import cluster.ReportCode;
+import cluster.Restores;
+import cluster.Times;
 import cluster.Trace;
 import cluster.Volume;
 
@@ -56,14 +59,21 @@ final class RollbackGuards {
      */
     private void madeSince() {
         Set<String> etcds = waitingForTheirTags();
-        Optional<Instant> begun = begunAt();
-        for (Trace trace : rollback.ledger().restores().traces()) {
+        Restores restores = rollback.ledger().restores();
+        // If all new volumes are gone, the restore began after the old ones were created.
+        Optional<Instant> begun =
+                restores.begunAt(restore).or(() -> Times.latest(rollback.retired(), Trace::madeAt));
+        for (Trace trace : restores.traces()) {
             Volume volume = trace.volume();
             boolean isLater = begun.isPresent() && volume.createdAt().isAfter(begun.get());
             if (isLater && !isOfRestore(trace) && isLiveInAny(etcds, volume)) {
                 refuseMadeSince(trace);
             }
         }
+    }
+
+    private void refuse(ReportCode code, String volume, String summary, String hint) {
+        refusals.add(Problem.error(code, volume, summary, hint));
     }
 
     private void refuseMadeSince(Trace trace) {
@@ -73,16 +83,15 @@ final class RollbackGuards {
                         + id
                         + " --tags Key="
                         + EtcdTag.key(trace.of().etcd());
-        refusals.add(
-                Problem.error(
-                        ProblemCode.MADE_SINCE,
-                        id,
-                        id
-                                + " of "
-                                + trace.of()
-                                + " was created after the restore, so its data is"
-                                + " incompatible with the old volumes",
-                        rollBackFirst(trace).orElse(untagIt)));
+        refuse(
+                ProblemCode.MADE_SINCE,
+                id,
+                id
+                        + " of "
+                        + trace.of()
+                        + " was created after the restore, so its data is"
+                        + " incompatible with the old volumes",
+                rollBackFirst(trace).orElse(untagIt));
     }
 
     /** The etcd clusters of which an old volume has not got its etcd tag back. */
@@ -96,23 +105,6 @@ final class RollbackGuards {
             }
         }
         return etcds;
-    }
-
-    /** When the restore made its first volume. Where all are gone, it was after the old ones. */
-    private Optional<Instant> begunAt() {
-        Optional<Instant> first = Optional.empty();
-        for (Trace trace : rollback.ledger().restores().madeBy(restore)) {
-            Instant madeAt = trace.volume().createdAt();
-            if (first.isEmpty() || madeAt.isBefore(first.get())) {
-                first = Optional.of(madeAt);
-            }
-        }
-        if (first.isPresent()) {
-            return first;
-        }
-        return rollback.retired().stream()
-                .map(old -> old.volume().createdAt())
-                .max(Instant::compareTo);
     }
 
     private boolean isOfRestore(Trace trace) {
@@ -138,12 +130,11 @@ final class RollbackGuards {
                 .map(holder -> VolumeGuards.stillAttached(made.volume(), whose, holder))
                 .ifPresent(refusals::add);
         if (made.isRetired()) {
-            refusals.add(
-                    Problem.error(
-                            ProblemCode.LATER_RESTORE,
-                            made.volume().id(),
-                            whose + " was retired by restore " + made.retiredBy(),
-                            "roll back that restore first"));
+            refuse(
+                    ProblemCode.LATER_RESTORE,
+                    made.volume().id(),
+                    whose + " was retired by restore " + made.retiredBy(),
+                    "roll back that restore first");
         }
     }
 
@@ -153,23 +144,21 @@ final class RollbackGuards {
      */
     private void membersRemoved() {
         Set<String> made = ids(rollback.made());
-        Reason leftOver = Reason.of(Reason.Code.LEFT_OVER);
-        for (EtcdCluster etcd : QuorumJudgement.judge(facts, cluster, Optional.empty(), Set.of())) {
+        for (EtcdCluster etcd : judge(Set.of())) {
             for (Claim claim : etcd.nearMisses()) {
                 String id = claim.volume().id();
-                if (made.contains(id) && claim.reasons().contains(leftOver)) {
-                    refusals.add(
-                            Problem.error(
-                                    Reason.Code.LEFT_OVER,
-                                    id,
-                                    "members of "
-                                            + etcd.etcd()
-                                            + " of "
-                                            + cluster
-                                            + " were removed after the restore, but the old"
-                                            + " volumes still include them",
-                                    "use a snapshot set that matches the current members:"
-                                            + " verify-snapshots"));
+                if (made.contains(id) && claim.has(Code.LEFT_OVER)) {
+                    refuse(
+                            Reason.Code.LEFT_OVER,
+                            id,
+                            "members of "
+                                    + etcd.etcd()
+                                    + " of "
+                                    + cluster
+                                    + " were removed after the restore, but the old"
+                                    + " volumes still include them",
+                            "use a snapshot set that matches the current members:"
+                                    + " verify-snapshots");
                 }
             }
         }
@@ -188,17 +177,15 @@ final class RollbackGuards {
             return;
         }
         Set<String> etcds = Set.of(old.of().etcd());
-        for (EtcdCluster etcd : QuorumJudgement.judge(facts, cluster, Optional.empty(), etcds)) {
+        for (EtcdCluster etcd : judge(etcds)) {
             Set<String> staying = new TreeSet<>();
-            for (Member member : etcd.members()) {
-                member.volume().ifPresent(volume -> staying.add(volume.id()));
-            }
+            etcd.volumes().forEach(volume -> staying.add(volume.id()));
             staying.removeAll(ids(rollback.made()));
             staying.removeAll(ids(rollback.retired()));
             if (staying.size() >= etcd.quorum()) {
                 Reason.Code code = Reason.Code.BEHIND_QUORUM;
                 String keepIt = "keep the new volume, and start the nodes: verify-quorum-volumes";
-                refusals.add(Problem.error(code, old.volume().id(), code.sentence(), keepIt));
+                refuse(code, old.volume().id(), code.sentence(), keepIt);
             }
         }
     }
@@ -212,16 +199,21 @@ final class RollbackGuards {
             return;
         }
         Facts after = PlannedChange.applied(rollback.plan().changes(), facts);
-        List<EtcdCluster> judged = QuorumJudgement.judge(facts, cluster, Optional.empty(), etcds);
+        List<EtcdCluster> judged = judge(etcds);
         JudgedEnd end = new JudgedEnd(judged, after, cluster);
         refusals.addAll(end.duplicates(ids(rollback.retired()), Reason.Code.DUPLICATE_MEMBER));
         if (refusals.isEmpty()) {
             refusals.addAll(end.refusals());
             // After a restore from S3 every old volume looks so, and only these have the data.
-            refusals.removeIf(problem -> problem.code().equals(Reason.Code.BLANK_SUSPECT.word()));
+            refusals.removeIf(problem -> problem.is(Reason.Code.BLANK_SUSPECT));
             // No node takes a volume in error, and the next restore retires it again.
             refusals.removeIf(problem -> facts.isGone(problem.resource()));
         }
+    }
+
+    private List<EtcdCluster> judge(Set<String> etcds) {
+        return QuorumJudgement.judge(
+                rollback.ledger().clusters(), cluster, Optional.empty(), etcds);
     }
 
     private static Set<String> ids(List<Trace> traces) {

@@ -76,8 +76,7 @@ final class Survivors {
         this.areKept = areKept;
         Map<String, Member> vacant = new TreeMap<>();
         for (Member member : judged.members()) {
-            if (member.claims().stream()
-                            .allMatch(claim -> facts.isKnown(claim.volume(), Content.Kind.BLANK))
+            if (member.claims().stream().allMatch(claim -> facts.isBlank(claim.volume().id()))
                     && !member.counted()) {
                 vacant.put(member.name(), member);
             }
@@ -165,7 +164,7 @@ final class Survivors {
     private void add(EtcdCluster judged, Member member, Claim claim) {
         Volume volume = claim.volume();
         // Once a quorum has filled it, the member counts.
-        if (facts.isKnown(volume, Content.Kind.BLANK) && !member.counted()) {
+        if (facts.isBlank(volume.id()) && !member.counted()) {
             return;
         }
         List<Reason> against = new ArrayList<>(claim.reasons());
@@ -190,7 +189,7 @@ final class Survivors {
         withWrites.put(volume, member.name());
         Reason first = against.get(0);
         boolean mayBeBlank = against.contains(Reason.of(Reason.Code.BLANK_SUSPECT));
-        String who = judged.etcd() + "/" + member.name() + " of " + judged.cluster();
+        String who = judged.describe(member.name());
         unclear.add(
                 Problem.error(
                         ProblemCode.SURVIVOR_UNCLEAR,
@@ -292,21 +291,22 @@ final class Survivors {
         }
         String old = age.toHours() + " h " + age.toMinutesPart() + " min old";
         List<Problem> givenUp = new ArrayList<>();
-        withWrites.forEach(
-                (volume, member) ->
-                        givenUp.add(
-                                Problem.warning(
-                                        ProblemCode.OVERRIDDEN,
-                                        volume.id(),
-                                        "volume "
-                                                + volume.id()
-                                                + " of "
-                                                + etcd
-                                                + "/"
-                                                + member
-                                                + " may hold writes up to the failure. The"
-                                                + " snapshot set is "
-                                                + old)));
+        for (Volume volume : withWrites.keySet()) {
+            String member = withWrites.get(volume);
+            givenUp.add(
+                    Problem.warning(
+                            ProblemCode.OVERRIDDEN,
+                            volume.id(),
+                            "volume "
+                                    + volume.id()
+                                    + " of "
+                                    + etcd
+                                    + "/"
+                                    + member
+                                    + " may hold writes up to the failure. The"
+                                    + " snapshot set is "
+                                    + old));
+        }
         return givenUp;
     }
 }

@@ -26,6 +26,8 @@ import cluster.VolumeName;
 
 import restore.MemberEvidence.Finding;
 
+import sets.Labels;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -42,9 +44,6 @@ import java.util.TreeMap;
  * refused. What tags cannot fix, such as a volume that is gone, is no reason to refuse.
  */
 public final class TagFixes {
-    /** EC2 User Guide, tag restrictions; tags that AWS itself writes do not count. */
-    private static final int MOST_TAGS = 50;
-
     /** Somebody's word for what one volume holds. */
     public record ByHand(String volume, String etcd, String member) {}
 
@@ -109,16 +108,12 @@ public final class TagFixes {
                 new QuorumJudgement(new Clusters(facts), cluster, asked), wanted, byHand);
     }
 
-    Facts facts() {
-        return facts;
-    }
-
-    String cluster() {
-        return cluster;
+    Proposal proposal() {
+        return new Proposal(facts, cluster, plan(), refusals(), words());
     }
 
     /** The command that makes these fixes, with its options. */
-    List<String> words() {
+    private List<String> words() {
         List<String> words = new ArrayList<>(List.of("fix-tags", "--cluster", cluster));
         if (byHand.isEmpty()) {
             wanted.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
@@ -181,11 +176,7 @@ public final class TagFixes {
     }
 
     private void refuse(Reason reason, String volume, String who) {
-        String summary = who + ": " + reason.sentence();
-        Problem.Severity error = Problem.Severity.ERROR;
-        refuse(
-                volume,
-                new Problem(reason.toString(), error, volume, summary, reason.code().remedy()));
+        refuse(volume, Problem.error(reason, volume, who + ": " + reason.sentence()));
     }
 
     private void refuse(String volume, Problem refusal) {
@@ -241,10 +232,9 @@ public final class TagFixes {
                     byHandInstead(volume));
         }
         Optional<Membership> member = finding.membership();
-        if (!refusals.containsKey(volume.id()) && member.isPresent()) {
-            if (isWanted(member.get().etcd())) {
-                fix(volume, member.get(), finding.because());
-            }
+        if (!refusals.containsKey(volume.id())
+                && member.filter(of -> isWanted(of.etcd())).isPresent()) {
+            fix(volume, member.get(), finding.because());
         }
     }
 
@@ -414,9 +404,6 @@ public final class TagFixes {
      * restore-volume alone.
      */
     private void refuseBesideHalfARestore() {
-        if (fixes.isEmpty()) {
-            return;
-        }
         for (EtcdCluster etcd : before) {
             List<Fix> of = fixes().stream().filter(f -> f.etcd.equals(etcd.etcd())).toList();
             if (of.isEmpty()) {
@@ -449,8 +436,9 @@ public final class TagFixes {
         Facts fixed = PlannedChange.applied(fixes.get(volume.id()).changes, facts);
         Set<String> keys = fixed.volume(volume.id()).orElseThrow().tags().keySet();
         long tags = keys.stream().filter(key -> !key.startsWith("aws:")).count();
-        if (tags > MOST_TAGS) {
-            String has = ": the volume would have " + tags + " tags, but EC2 allows " + MOST_TAGS;
+        if (tags > Labels.MOST_TAGS) {
+            String has =
+                    ": the volume would have " + tags + " tags, but EC2 allows " + Labels.MOST_TAGS;
             refuse(ProblemCode.TAG_LIMIT, volume.id(), who + has);
         }
     }
@@ -515,7 +503,7 @@ public final class TagFixes {
             return;
         }
         for (Member member : etcd.members()) {
-            String who = etcd.etcd() + "/" + member.name() + " of " + cluster;
+            String who = etcd.describe(member.name());
             boolean isFixed =
                     member.claims().stream().anyMatch(c -> fixes.containsKey(c.volume().id()));
             if (isFixed || byHand.isEmpty()) {
@@ -615,13 +603,6 @@ public final class TagFixes {
     }
 
     private boolean wasCounted(String etcd, String name) {
-        for (EtcdCluster was : before) {
-            for (Member member : was.members()) {
-                if (was.etcd().equals(etcd) && member.name().equals(name)) {
-                    return member.counted();
-                }
-            }
-        }
-        return false;
+        return before.stream().anyMatch(was -> was.etcd().equals(etcd) && was.hasData(name));
     }
 }

@@ -1,6 +1,5 @@
 package restore;
 
-import cluster.Content;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Membership;
@@ -175,7 +174,7 @@ final class VolumeGuards {
         String whose = "the old volume of " + request.etcd() + "/" + old.member();
         // On a blank volume no etcd runs, unless it is the one that a quorum is about to fill.
         boolean isForeign = old.claim().has(Reason.Code.FOREIGN_ATTACHMENT);
-        boolean isBlank = facts.isKnown(volume, Content.Kind.BLANK);
+        boolean isBlank = facts.isBlank(volume.id());
         if (!isBlank || !isForeign && EtcdTag.isOn(volume)) {
             facts.runningHolderOf(volume)
                     .map(holder -> stillAttached(volume, whose, holder))

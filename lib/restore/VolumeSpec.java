@@ -103,10 +103,13 @@ public record VolumeSpec(
         return ofLike.isEmpty() ? snapshot.kmsKey() : ofLike;
     }
 
-    /** An empty volume like another one. */
-    static VolumeSpec emptyLike(Volume like, String zone, Wish wish) {
-        Known known = Known.of(like).as(wish, wish.type.isEmpty());
-        return fitted(zone, like.sizeGib(), known, like.encrypted(), like.kmsKey(), "");
+    /** An empty volume like another one, or with kops' own defaults if none is left. */
+    static VolumeSpec emptyLike(Optional<Volume> like, String zone, Wish wish) {
+        Known known = like.map(Known::of).orElse(new Known("gp3", 3000, 125));
+        int size = like.map(Volume::sizeGib).orElse(20);
+        boolean encrypted = like.filter(Volume::encrypted).isPresent();
+        String key = like.map(Volume::kmsKey).orElse("");
+        return fitted(zone, size, known.as(wish, wish.type.isEmpty()), encrypted, key, "");
     }
 
     /**

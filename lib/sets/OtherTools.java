@@ -1,7 +1,6 @@
 package sets;
 
 import cluster.Clusters;
-import cluster.Content;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Ledger;
@@ -61,8 +60,7 @@ final class OtherTools {
         this.cluster = cluster;
         this.facts = facts;
         for (Snapshot snapshot : snapshots) {
-            Content read = facts.contents().get(snapshot.volume());
-            boolean isBlank = read != null && read.kind() == Content.Kind.BLANK;
+            boolean isBlank = facts.isBlank(snapshot.volume());
             boolean hasData = !isBlank && !SnapshotRecord.isMaybeEmpty(snapshot);
             if (snapshot.isCompleted() && hasData) {
                 this.snapshots.add(snapshot);
@@ -194,18 +192,17 @@ final class OtherTools {
     /** What was saved of each member up to this snapshot. */
     List<SnapshotSet> upTo(Snapshot last) {
         List<SnapshotSet> sets = new ArrayList<>();
-        sources.forEach(
-                (etcd, ofEtcd) -> {
-                    List<Part> parts = new ArrayList<>();
-                    ofEtcd.forEach(
-                            (volume, source) ->
-                                    newestOf(volume, last.startAt())
-                                            .map(s -> of(source.part, s))
-                                            .ifPresent(parts::add));
-                    List<String> names = members(etcd, parts);
-                    parts.removeIf(part -> isOfFewer(part, names));
-                    sets.add(new SnapshotSet(last.id(), cluster, etcd, names, parts));
-                });
+        for (String etcd : sources.keySet()) {
+            List<Part> parts = new ArrayList<>();
+            for (Source source : sources.get(etcd).values()) {
+                Part part = source.part;
+                newestOf(part.sourceVolume(), last.startAt())
+                        .ifPresent(s -> parts.add(new Part(part.member(), part.zone(), s)));
+            }
+            List<String> names = members(etcd, parts);
+            parts.removeIf(part -> isOfFewer(part, names));
+            sets.add(new SnapshotSet(last.id(), cluster, etcd, names, parts));
+        }
         return sets;
     }
 
@@ -226,10 +223,6 @@ final class OtherTools {
             }
         }
         return names;
-    }
-
-    private static Part of(Part source, Snapshot snapshot) {
-        return new Part(source.member(), source.zone(), snapshot);
     }
 
     private Optional<Snapshot> newestOf(String volume, Instant until) {

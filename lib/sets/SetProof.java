@@ -93,10 +93,7 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
 
     private SetProof mixed(SnapshotSet set, String why) {
         Map<String, Problem> all = new HashMap<>();
-        for (SnapshotSet.Part part : set.parts()) {
-            String id = part.snapshot().id();
-            all.put(id, Problem.error(ProblemCode.MEMBERS_MIXED, id, why));
-        }
+        set.snapshots().forEach(snapshot -> all.put(snapshot.id(), Problem.error(ProblemCode.MEMBERS_MIXED, snapshot.id(), why)));
         return new SetProof(true, List.of(), all, cluster);
     }
 

@@ -16,6 +16,7 @@ import cluster.OwnTags;
 import cluster.Verdict;
 import sets.SnapshotPlan.Source;
 import cluster.SnapshotRecord;
+import cluster.Times;
 
 /** The snapshots of one etcd cluster in one set, and whether they could bring its quorum back. */
 public record SnapshotSet(String set, String cluster, String etcd, List<String> membersExpected, List<Part> parts) {
@@ -80,6 +81,18 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
         return membersExpected.size() / 2 + 1;
     }
 
+    public List<Snapshot> snapshots() {
+        return parts.stream().map(Part::snapshot).toList();
+    }
+
+    public List<Part> partsOf(String member) {
+        return parts.stream().filter(part -> part.member.equals(member)).toList();
+    }
+
+    public Optional<Part> partOf(String volume) {
+        return parts.stream().filter(part -> part.sourceVolume().equals(volume)).findFirst();
+    }
+
     public Verdict verdict() {
         if (parts.stream().anyMatch(p -> p.snapshot.isFailed())) {
             return Verdict.FAILED;
@@ -109,16 +122,15 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
 
     /** The time between its first and its last moment; zero for one snapshot. */
     public Duration skew() {
-        Optional<Instant> first = parts.stream().map(p -> p.snapshot.startAt()).min(Comparator.naturalOrder());
-        return first.flatMap(f -> newestStartAt().map(n -> Duration.between(f, n))).orElse(Duration.ZERO);
+        return oldestStartAt().map(first -> Duration.between(first, newestStartAt().orElseThrow())).orElse(Duration.ZERO);
     }
 
     /** The moment up to which every member's data is there. */
     public Optional<Instant> oldestStartAt() {
-        return newestStartAt().map(newest -> newest.minus(skew()));
+        return Times.earliest(snapshots(), Snapshot::startAt);
     }
 
     public Optional<Instant> newestStartAt() {
-        return parts.stream().map(p -> p.snapshot.startAt()).max(Comparator.naturalOrder());
+        return Times.latest(snapshots(), Snapshot::startAt);
     }
 }

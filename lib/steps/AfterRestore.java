@@ -10,7 +10,6 @@ import restore.RecoveryPoints;
 import sets.RecoveryPoint;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,7 +47,7 @@ record AfterRestore(Account before, Way way) {
 
     private boolean startsRestoredVolume(EtcdCluster etcd) {
         Facts facts = before.facts();
-        for (Volume volume : volumes(etcd)) {
+        for (Volume volume : etcd.volumes()) {
             boolean isRestored = !volume.snapshot().isEmpty() || OwnTags.isMadeEmpty(volume);
             boolean ran = facts.volume(volume.id()).flatMap(facts::runningHolderOf).isPresent();
             if (isRestored && isRecent(volume) && !ran) {
@@ -65,16 +64,10 @@ record AfterRestore(Account before, Way way) {
                 .filter(point -> point.etcd().equals(etcd.etcd()))
                 .findFirst()
                 .map(RecoveryPoint::revisionGoesBack)
-                .orElseGet(() -> RecoveryPoints.wentBack(volumes(etcd), this::isRecent));
+                .orElseGet(() -> RecoveryPoints.wentBack(etcd.volumes(), this::isRecent));
     }
 
     private boolean isRecent(Volume volume) {
         return volume.createdAt().isAfter(before.now().minus(ONE_INCIDENT));
-    }
-
-    private static List<Volume> volumes(EtcdCluster etcd) {
-        List<Volume> volumes = new ArrayList<>();
-        etcd.members().forEach(member -> member.volume().ifPresent(volumes::add));
-        return volumes;
     }
 }

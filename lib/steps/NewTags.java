@@ -7,7 +7,6 @@ import cluster.PlannedChange;
 import cluster.Trace;
 import cluster.Volume;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +69,7 @@ final class NewTags {
      * let it go, so etcd may be stopped there.
      */
     private boolean wasAnyInTheWay(String etcd) {
-        for (Trace trace : ledger.restores().traces()) {
-            if (trace.isSpare() && trace.of().etcd().equals(etcd)) {
-                return true;
-            }
-        }
-        return false;
+        return ledger.restores().traces(etcd).stream().anyMatch(Trace::isSpare);
     }
 
     /**
@@ -115,8 +109,6 @@ final class NewTags {
     }
 
     private Step step(String function, SortedSet<String> nodes, String does) {
-        List<String> words = new ArrayList<>(List.of(function));
-        words.addAll(nodes);
-        return Step.onNodes(words, List.copyOf(etcds), does, 60);
+        return Step.onNodes(function, nodes, etcds, does, 60);
     }
 }

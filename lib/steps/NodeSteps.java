@@ -20,12 +20,8 @@ record NodeSteps(Way way) {
     boolean detachUnused() {
         for (EtcdCluster etcd : way.judged()) {
             for (Instance node : way.nodes().running()) {
-                List<Volume> held = new ArrayList<>();
-                for (Member member : etcd.members()) {
-                    member.volume()
-                            .filter(volume -> volume.attachedTo().equals(Optional.of(node.id())))
-                            .ifPresent(held::add);
-                }
+                List<Volume> held = new ArrayList<>(etcd.volumes());
+                held.removeIf(volume -> !volume.attachedTo().equals(Optional.of(node.id())));
                 if (held.size() > 1) {
                     free(etcd, node, held.subList(1, held.size()));
                     return true;
@@ -56,14 +52,9 @@ record NodeSteps(Way way) {
             }
             if (!nodes.isEmpty()) {
                 String does = "let the members with empty volumes join one at a time";
-                way.take(
-                        way.onNodes(
-                                "join_in_turn",
-                                nodes,
-                                Set.of(etcd.etcd()),
-                                does,
-                                180 * nodes.size()),
-                        way.knowing(filled));
+                Set<String> etcds = Set.of(etcd.etcd());
+                Step step = way.onNodes("join_in_turn", nodes, etcds, does, 180 * nodes.size());
+                way.take(step, way.knowing(filled));
                 return true;
             }
         }

@@ -23,21 +23,11 @@ import java.util.TreeSet;
  * that has no volume of an etcd cluster takes the first free one that it finds in its zone, and no
  * second (etcd-manager, pkg/volumes/mounter.go).
  */
-final class Nodes {
+record Nodes(Facts facts, String cluster, Generation generation) {
     /** Where a node attaches its first etcd volume (etcd-manager, pkg/volumes/aws/volumes.go). */
     private static final String DEVICE = "/dev/xvdu";
 
     private static final String NEW = "new node ";
-
-    private final Facts facts;
-    private final String cluster;
-    private final Generation generation;
-
-    Nodes(Facts facts, String cluster, Generation generation) {
-        this.facts = facts;
-        this.cluster = cluster;
-        this.generation = generation;
-    }
 
     List<Instance> running() {
         return facts.runningNodes(cluster);
@@ -134,15 +124,12 @@ final class Nodes {
                 left.merge(node.zone(), -1, Integer::sum);
             }
         }
-        left.forEach(
-                (zone, count) -> {
-                    for (int n = 0; n < count; n++) {
-                        String id = NEW + (n + 1) + " of " + zone;
-                        instances.put(
-                                id,
-                                new Instance(id, "running", zone, "/dev/xvda", "", tags(), now));
-                    }
-                });
+        for (String zone : left.keySet()) {
+            for (int n = 0; n < left.get(zone); n++) {
+                String id = NEW + (n + 1) + " of " + zone;
+                instances.put(id, new Instance(id, "running", zone, "/dev/xvda", "", tags(), now));
+            }
+        }
         Facts launched = facts.withInstances(instances);
         Nodes nodes = new Nodes(launched, cluster, generation);
         return nodes.started(etcds, nodes.running(), now);

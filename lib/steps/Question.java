@@ -7,7 +7,8 @@ import cluster.Facts;
 import cluster.OwnTags;
 import cluster.Problem;
 import cluster.ProblemCode;
-import cluster.Reason;
+import cluster.Reason.Code;
+import cluster.ReportCode;
 import cluster.Snapshot;
 import cluster.Unread;
 import cluster.Verdict;
@@ -63,7 +64,7 @@ enum Question {
             if (isOnAnotherMachine(claim, refusals)) {
                 return WHO_WORKS_WITH_IT.asked(
                         "whether "
-                                + ids(List.of(claim))
+                                + claim.volume().id()
                                 + " can be detached from "
                                 + claim.volume().attachedTo().orElseThrow());
             }
@@ -85,7 +86,7 @@ enum Question {
                     "which member of "
                             + etcd.etcd()
                             + " has its data on "
-                            + ids(List.of(untagged.get())));
+                            + untagged.get().volume().id());
         }
         boolean areUnproven = !etcd.agreed() || has(refusals, ProblemCode.MEMBERS_UNPROVEN);
         if (areUnproven && !etcd.claimsNotRetired().isEmpty()) {
@@ -96,12 +97,7 @@ enum Question {
                     "whether the data on a surviving " + etcd.etcd() + " volume is still needed");
         }
         // Sound volumes on stopped nodes are no case for a backup.
-        boolean isSound =
-                refusals.stream()
-                        .anyMatch(
-                                r ->
-                                        r.code().equals(ProblemCode.NOTHING_LOST.word())
-                                                && r.resource().equals(etcd.etcd()));
+        boolean isSound = has(refusals, ProblemCode.NOTHING_LOST, etcd.etcd());
         if (etcd.verdict() == Verdict.LOST && !isSound) {
             return withoutSet(new RemainingData(facts, etcd), refusals);
         }
@@ -113,7 +109,7 @@ enum Question {
             if (claim.needsTags()) {
                 return WHICH_TAGS.asked(
                         "which tags "
-                                + ids(List.of(claim))
+                                + claim.volume().id()
                                 + " should have, because fix-tags refuses to set them");
             }
         }
@@ -188,14 +184,8 @@ enum Question {
 
     /** Of a volume without tags, only the refusal to tag it says so. */
     private static boolean isOnAnotherMachine(Claim claim, List<Problem> refusals) {
-        Reason.Code code = Reason.Code.FOREIGN_ATTACHMENT;
-        for (Problem refusal : refusals) {
-            if (refusal.code().equals(code.word())
-                    && refusal.resource().equals(claim.volume().id())) {
-                return true;
-            }
-        }
-        return claim.has(code);
+        Code code = Code.FOREIGN_ATTACHMENT;
+        return claim.has(code) || has(refusals, code, claim.volume().id());
     }
 
     private static String ids(List<Claim> claims) {
@@ -205,6 +195,10 @@ enum Question {
     }
 
     private static boolean has(List<Problem> refusals, ProblemCode code) {
-        return refusals.stream().anyMatch(refusal -> refusal.code().equals(code.word()));
+        return refusals.stream().anyMatch(refusal -> refusal.is(code));
+    }
+
+    private static boolean has(List<Problem> refusals, ReportCode code, String resource) {
+        return refusals.stream().anyMatch(r -> r.is(code) && r.resource().equals(resource));
     }
 }

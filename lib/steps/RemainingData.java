@@ -1,7 +1,6 @@
 package steps;
 
 import cluster.Clusters;
-import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.Facts;
@@ -10,7 +9,6 @@ import cluster.Reason;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +23,7 @@ record RemainingData(Facts facts, EtcdCluster etcd) {
 
     /** The members' volumes whose data can be exported as a backup. */
     List<Claim> survivors() {
-        List<Claim> survivors = new ArrayList<>();
-        etcd.members().forEach(member -> survivors.addAll(member.claims()));
-        survivors.removeIf(claim -> !hasData(claim));
-        return survivors;
+        return etcd.claimsOfMembers().stream().filter(this::hasData).toList();
     }
 
     private boolean hasData(Claim claim) {
@@ -38,7 +33,7 @@ record RemainingData(Facts facts, EtcdCluster etcd) {
                 return false;
             }
         }
-        return claim.volume().isReadable() && !isBlank(claim.volume().id());
+        return claim.volume().isReadable() && !facts.isBlank(claim.volume().id());
     }
 
     /** The newest snapshot of each member that another tool took, in the order of the members. */
@@ -52,14 +47,10 @@ record RemainingData(Facts facts, EtcdCluster etcd) {
             if (each.member().etcd().equals(etcd.etcd())
                     && SnapshotRecord.of(snapshot).set().isEmpty()
                     && snapshot.isCompleted()
-                    && !isBlank(snapshot.volume())) {
+                    && !facts.isBlank(snapshot.volume())) {
                 newest.merge(each.member().member(), snapshot, newer);
             }
         }
         return List.copyOf(newest.values());
-    }
-
-    private boolean isBlank(String volume) {
-        return facts.volume(volume).filter(v -> facts.isKnown(v, Content.Kind.BLANK)).isPresent();
     }
 }

@@ -10,6 +10,7 @@ import cluster.OwnTags;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
+import cluster.Reason.Code;
 import cluster.Restores;
 import cluster.Snapshot;
 import cluster.Trace;
@@ -47,10 +48,6 @@ record RestoreSteps(Way way, boolean mayStop) {
     /** A restore is finished within this time. */
     private static final Duration ONE_RESTORE = Duration.ofHours(1);
 
-    /** What stands in the way of every set. */
-    private static final Set<String> OF_VOLUMES =
-            Set.of(ProblemCode.STILL_ATTACHED.word(), Reason.Code.UNTAGGED.word());
-
     /** Whether it has taken one. */
     boolean restore() {
         if (restoreSets() || restoreRest() || restoreEmpty()) {
@@ -87,10 +84,7 @@ record RestoreSteps(Way way, boolean mayStop) {
         for (EtcdCluster etcd : way.judged()) {
             int usable = 0;
             int enough = etcd.quorum();
-            for (Trace made : way.ledger().restores().madeBy(restore)) {
-                if (!made.of().etcd().equals(etcd.etcd())) {
-                    continue;
-                }
+            for (Trace made : way.ledger().restores().madeBy(restore, etcd.etcd())) {
                 if (EtcdTag.isOn(made.volume()) || made.volume().attachedTo().isPresent()) {
                     usable++;
                 }
@@ -200,19 +194,23 @@ record RestoreSteps(Way way, boolean mayStop) {
             if (isTooSmall ? way.take(proposal, does, 30) : takeOrStop(proposal, etcds, does, 30)) {
                 return true;
             }
-            if (isMixed(proposal) && isLastCopy(set, etcds)) {
+            // The set has newer data than all others, and its tags do not tell whose it is.
+            boolean isMixed =
+                    proposal.isRefusedFor(
+                            ProblemCode.MEMBERS_MIXED, Code.RECORD_MISMATCH, Code.WRONG_ZONE);
+            if (isMixed && isLastCopy(set, etcds)) {
                 way.passBy(set);
                 return false;
             }
             // Each etcd cluster has a newest set of its own, and an older one fixes no volume.
-            boolean holdsNone = isAbout(proposal, Set.of(ProblemCode.NO_SNAPSHOT.word()));
-            boolean isOfVolumes = isAbout(proposal, OF_VOLUMES) && !isTooSmall;
+            boolean holdsNone = proposal.isRefusedFor(ProblemCode.NO_SNAPSHOT);
+            boolean isOfVolumes =
+                    proposal.isRefusedFor(ProblemCode.STILL_ATTACHED, Code.UNTAGGED) && !isTooSmall;
             if (etcds.size() > 1 && !holdsNone || isOfVolumes) {
                 return false;
             }
             // An older set may hold all of an unclear volume, and lack what only this one has.
-            if (isAbout(proposal, Set.of(ProblemCode.SURVIVOR_UNCLEAR.word()))
-                    && isLastCopy(set, etcds)) {
+            if (proposal.isRefusedFor(ProblemCode.SURVIVOR_UNCLEAR) && isLastCopy(set, etcds)) {
                 return false;
             }
         }
@@ -231,7 +229,7 @@ record RestoreSteps(Way way, boolean mayStop) {
                 return false;
             }
         }
-        return isAbout(proposal, Set.of(ProblemCode.FEWER_THAN_QUORUM.word()));
+        return proposal.isRefusedFor(ProblemCode.FEWER_THAN_QUORUM);
     }
 
     /** Whether the set holds a volume that is gone. */
@@ -247,20 +245,6 @@ record RestoreSteps(Way way, boolean mayStop) {
             }
         }
         return false;
-    }
-
-    /** Whether the set has newer data than all others, and its tags do not tell whose it is. */
-    private static boolean isMixed(Proposal proposal) {
-        Set<String> codes =
-                Set.of(
-                        ProblemCode.MEMBERS_MIXED.word(),
-                        Reason.Code.RECORD_MISMATCH.word(),
-                        Reason.Code.WRONG_ZONE.word());
-        return isAbout(proposal, codes);
-    }
-
-    private static boolean isAbout(Proposal proposal, Set<String> codes) {
-        return proposal.refusals().stream().anyMatch(refusal -> codes.contains(refusal.code()));
     }
 
     /** The other members of a set, once the quorum of a restore from it has a leader. */
@@ -279,7 +263,7 @@ record RestoreSteps(Way way, boolean mayStop) {
         boolean isSetTooOld = mayHaveServed(etcd) || hasRejoined(etcd);
         for (String set : restored(etcd)) {
             Proposal proposal = way.proposals().ofSet(set, Set.of(etcd.etcd()), Stage.REST);
-            isSetTooOld |= isAbout(proposal, Set.of(ProblemCode.MEMBER_REPLACED.word()));
+            isSetTooOld |= proposal.isRefusedFor(ProblemCode.MEMBER_REPLACED);
             bySet.put(set, proposal);
         }
         if (isSetTooOld && restoreEmpty(etcd)) {
@@ -298,10 +282,8 @@ record RestoreSteps(Way way, boolean mayStop) {
      * Whether a missing member once got an empty volume, and so another id than older sets have.
      */
     private boolean hasRejoined(EtcdCluster etcd) {
-        for (Trace trace : way.ledger().restores().traces()) {
-            boolean isMissing =
-                    trace.of().etcd().equals(etcd.etcd()) && !etcd.hasData(trace.of().member());
-            if (isMissing && trace.retiredBy().startsWith("empty")) {
+        for (Trace trace : way.ledger().restores().traces(etcd.etcd())) {
+            if (!etcd.hasData(trace.of().member()) && trace.retiredBy().startsWith("empty")) {
                 return true;
             }
         }
@@ -310,15 +292,11 @@ record RestoreSteps(Way way, boolean mayStop) {
 
     /** The sets that volumes of the etcd cluster came from. */
     private Set<String> restored(EtcdCluster etcd) {
+        List<String> origins = etcd.volumes().stream().map(Volume::snapshot).toList();
         Set<String> restored = new LinkedHashSet<>();
         for (SnapshotSet set : way.sets()) {
-            for (SnapshotSet.Part part : set.parts()) {
-                for (Member member : etcd.members()) {
-                    String origin = member.volume().map(Volume::snapshot).orElse("");
-                    if (part.snapshot().id().equals(origin)) {
-                        restored.add(set.set());
-                    }
-                }
+            if (set.snapshots().stream().anyMatch(snapshot -> origins.contains(snapshot.id()))) {
+                restored.add(set.set());
             }
         }
         return restored;
@@ -431,7 +409,7 @@ record RestoreSteps(Way way, boolean mayStop) {
     private boolean isHeldByNodes(Proposal refused) {
         List<Volume> held = new ArrayList<>();
         for (Problem refusal : refused.refusals()) {
-            if (refusal.code().equals(ProblemCode.STILL_ATTACHED.word())) {
+            if (refusal.is(ProblemCode.STILL_ATTACHED)) {
                 way.facts().volume(refusal.resource()).ifPresent(held::add);
             }
         }

@@ -25,20 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Whether snapshots hold what the volumes do. */
-final class Saved {
+record Saved(Account account, List<EtcdCluster> judged) {
     /**
      * What stands on a volume that nobody writes to stays as it is, and a new set would be the
      * same.
      */
     private static final Duration RECENT = Duration.ofHours(6);
-
-    private final Account account;
-    private final List<EtcdCluster> judged;
-
-    Saved(Account account, List<EtcdCluster> judged) {
-        this.account = account;
-        this.judged = judged;
-    }
 
     /**
      * Whether a recent snapshot holds each volume that may have data of a member. What its node has

@@ -5,6 +5,8 @@ import restore.RecoveryPoints;
 
 import sets.RecoveryPoint;
 
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,8 +59,16 @@ public record Step(
         return new Step(Kind.COMMAND, words, List.of(), does, seconds);
     }
 
-    static Step onNodes(List<String> words, List<String> etcds, String does, int seconds) {
-        return new Step(Kind.ON_NODES, words, etcds, does, seconds);
+    /** A function of runbooks/commands.sh, for these nodes or zones. */
+    static Step onNodes(
+            String function,
+            Collection<String> nodes,
+            Collection<String> etcds,
+            String does,
+            int seconds) {
+        List<String> words = new ArrayList<>(List.of(function));
+        words.addAll(nodes);
+        return new Step(Kind.ON_NODES, words, List.copyOf(etcds), does, seconds);
     }
 
     public boolean isQuestion() {
