@@ -274,6 +274,7 @@ class LivesTest {
                     17096733 | the same, and all volumes lack a tag
                     14000914 | members are on both sides of a restore, each with one volume
                     1029861 | a newer snapshot of another tool is in no set
+                    18001121 | a node ran a clone from another zone, and its own member's WAL has diverged
                     """)
     void a_wrong_verdict_leads_to_no_loss_and_in_no_circle(long seed, String what) {
         for (String fault : Lives.from(seed, 1).faults()) {
