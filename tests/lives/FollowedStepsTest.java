@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import cluster.OwnTags;
+
 import docs.RepositoryTest;
 
 import org.junit.jupiter.api.Tag;
@@ -133,6 +135,8 @@ class FollowedStepsTest {
             String snapshot = Worlds.id("snap", member);
             world = world.plus(World.Snapshot.of(snapshot, world.volume(id), data));
             world = world.withVolume(id, v -> v.fromSnapshot(snapshot).createdAt(made));
+            world = world.withVolume(id, v -> v.tag(OwnTags.RESTORE, "night.1"));
+            world = world.withVolume(id, v -> v.tag(OwnTags.STATE, OwnTags.LIVE));
         }
         try (Cloud cloud = Cloud.start(world)) {
             List<String> way =
@@ -141,10 +145,9 @@ class FollowedStepsTest {
                             .json()
                             .get("way")
                             .findValuesAsText("line");
-            String question =
-                    "# Read runbooks/quorum-lost.md, Manual procedure: which nodes of main start"
-                            + " first";
-            assertEquals(question, way.get(way.size() - 1));
+            // Only the WALs can show that the order does not matter, so the steps end there.
+            String last = way.get(way.size() - 1);
+            assertTrue(last.startsWith(VERIFY + " ") && last.contains(" --inspect"), last);
             assertFalse(way.toString().contains("start_"), way::toString);
         }
     }
@@ -158,6 +161,10 @@ class FollowedStepsTest {
             assertTrue(pasted.size() < MOST_LINES, "not home after\n" + before);
             assertFalse(ran.next().isEmpty(), "no line after\n" + before + "\n" + ran.shown());
             String line = ran.next().get(0);
+            if (line.equals(ran.json().path("undo").path(0).asText())) {
+                ran = run(account.harness(), VERIFY); // No step is left, only the undo command.
+                continue;
+            }
             boolean isReadBefore = line.contains(" --inspect") && pasted.contains(line);
             pasted.add(line);
             if (line.startsWith("# ") || isReadBefore && line.contains("verify-quorum-volumes")) {
