@@ -303,7 +303,7 @@ public final class Restore {
 
     private static Problem startOrder(RestoreRequest request) {
         String first = String.join(" and ", request.startFirst());
-        String proof = request.isProved() ? ". Their WALs were read" : "";
+        String proof = request.isProved() ? ". This order is based on their WALs" : "";
         String better = request.isProved() ? "" : ". To find the newest WAL, add --inspect";
         return Problem.note(
                 ProblemCode.START_ORDER,

@@ -37,7 +37,7 @@ record AfterRestore(Account before, Way way) {
                         .toList();
         String what =
                 wentBack.isEmpty()
-                        ? "the revision does not go back"
+                        ? "check the cluster"
                         : "check the cluster, then restart the API servers, controllers and"
                                 + " kubelets, because the revision of "
                                 + String.join(" and ", wentBack)

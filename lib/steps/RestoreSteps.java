@@ -316,7 +316,7 @@ record RestoreSteps(Way way, boolean mayStop) {
         for (Member member : etcd.members()) {
             if (isLost(etcd, member) && isItsTurn(etcd, member)) {
                 Proposal proposal = way.proposals().ofNothing(etcd.etcd(), member.name());
-                String does = "create an empty volume for member " + member.name();
+                String does = "create an empty volume for " + etcd.etcd() + "/" + member.name();
                 if (takeOrStop(proposal, Set.of(etcd.etcd()), does, 30)) {
                     return true;
                 }

@@ -73,7 +73,7 @@ class ProvedByDataTest {
             Map<String, Snapshot> lost = incident.newestOfMain();
             incident.destroy(List.of("b", "c"));
             Harness.Ran planned = tool.restoreVolume(CLUSTER, "--etcd", "main", "--inspect").mustEnd("planned", 0);
-            assertTrue(planned.texts("problems", "summary").toString().contains("Their WALs were read"), planned.shown());
+            assertTrue(planned.texts("problems", "summary").toString().contains("This order is based on their WALs"), planned.shown());
             incident.blank(lost.get("b"), "eu-central-1b");
             incident.blank(lost.get("c"), "eu-central-1c");
             tool.snapshotAll("--set", "s2");

@@ -235,7 +235,7 @@ class NodeAccessTest {
     void a_sudo_that_wants_a_password_is_told_apart_from_a_failed_login() throws Exception {
         configure("Session Manager", "id_ed25519");
         program("sudo", "echo 'sudo: a password is required' >&2; exit 1");
-        assertStopsNothing("stop_etcd i-1", "i-1: logged in, but sudo sh does not run");
+        assertStopsNothing("stop_etcd i-1", "i-1: logged in, but sudo sh failed");
     }
 
     /** The node is this machine, so stop_here must not be sent even if the check is broken. */
