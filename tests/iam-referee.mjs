@@ -7,7 +7,10 @@ const { runSimulation } = createRequire(process.argv[2] + '/')('@cloud-copilot/i
 // The default policy of a key leaves the decision to IAM (KMS Developer Guide, "Default key policy").
 const keyPolicy = { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action: 'kms:*', Resource: '*',
     Principal: { AWS: 'arn:aws:iam::123456789012:root' } }] }
-for (const asked of JSON.parse(readFileSync(0, 'utf8'))) {
+// AWS lists kms:EncryptionContext:${EncryptionContextKey}, but iam-simulate 0.1.173 resolves only variables after a slash and
+// drops the key from the request. Another string key of the same actions takes its place, in both the policy and the request.
+const cases = readFileSync(0, 'utf8').replaceAll('kms:EncryptionContext:aws:s3:arn', 'kms:RequestAlias')
+for (const asked of JSON.parse(cases)) {
     const answer = await runSimulation({
         request: {
             principal: 'arn:aws:iam::123456789012:user/practice',

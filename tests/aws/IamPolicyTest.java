@@ -142,7 +142,7 @@ class IamPolicyTest {
                 row("restore", lost, Harness::restoreVolume, "--cluster", C, "--set", "s1", "--yes", "--discard-survivors",
                         "--state-store", STORE),
                 row("restore, plan", lost, Harness::restoreVolume, "--cluster", C),
-                new Row("restore an empty volume", List.of(broken(THREE, "c"), Worlds.named("one-volume-gone")), harness -> { },
+                new Row("restore an empty volume", List.of(broken(LABELLED, "c"), Worlds.named("one-volume-gone")), harness -> { },
                         Harness::restoreVolume, "--cluster", C, "--etcd", "main", "--member", "c", "--empty", "--yes"),
                 new Row("restore one snapshot", List.of(broken(single, "a"), single.without(TruthTable.vol("main", "a"))),
                         harness -> { }, Harness::restoreVolume, "--cluster", C, "--etcd", "main",
