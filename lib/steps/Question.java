@@ -33,6 +33,7 @@ enum Question {
     EXPORT_SURVIVOR("export-a-survivor.md", "Procedure"),
     WHICH_SNAPSHOTS("restore-troubleshooting.md", "Only snapshots from another tool exist"),
     WHICH_BACKUP("restore-s3-backup.md", "Procedure"),
+    FAILED_VOLUME("one-member-volume-lost.md", "Manual procedure"),
     WHICH_NODES_FIRST("quorum-lost.md", "Manual procedure"),
     WHICH_WRITES("quorum-lost.md", "Manual procedure"),
     WHICH_SET("restore-troubleshooting.md", "Snapshots have the wrong member names"),
@@ -111,6 +112,13 @@ enum Question {
                         "which tags "
                                 + claim.volume().id()
                                 + " should have, because fix-tags refuses to set them");
+            }
+        }
+        for (Claim claim : etcd.claimsNotRetired()) {
+            boolean hasFailed = claim.has(Code.IMPAIRED) || claim.volume().isInError();
+            if (hasFailed && etcd.verdict() == Verdict.DEGRADED) {
+                return FAILED_VOLUME.asked(
+                        "whether to replace the failed volume " + claim.volume().id());
             }
         }
         return WHICH_NODES_FIRST.asked("which nodes of " + etcd.etcd() + " start first");
