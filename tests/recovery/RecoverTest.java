@@ -181,6 +181,41 @@ class RecoverTest {
     }
 
     @Test
+    void a_node_that_becomes_unreachable_stops_the_next_step() {
+        start(LOST);
+        nodes.afterCall = function -> nodes.unreachable.add(Worlds.instanceId(C, "c"));
+        assertEquals(List.of("CHECK_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
+        assertEquals(List.of("save_members", "keep_backup"), nodes.calls);
+    }
+
+    @Test
+    void members_with_different_data_are_not_healthy() {
+        start(HEALTHY);
+        nodes.hasDifferentData = true;
+        assertEquals(List.of("ETCD_SILENT"), recover().mustEnd("degraded", 21).errors());
+    }
+
+    @Test
+    void a_recovery_that_ends_with_different_data_fails() {
+        start(LOST);
+        nodes.hasDifferentData = true;
+        assertEquals(List.of("STEP_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
+        assertFalse(nodes.calls.contains("start_api_servers"));
+    }
+
+    @Test
+    void a_recovery_that_loses_its_leader_at_the_end_fails() {
+        start(LOST);
+        nodes.afterCall =
+                called -> {
+                    if (called.equals("start_api_servers")) {
+                        nodes.mainServes = Optional.of(false);
+                    }
+                };
+        assertEquals(List.of("ETCD_SILENT"), recover("--yes").mustEnd("partial", 21).errors());
+    }
+
+    @Test
     void an_API_server_on_a_node_that_does_not_answer_is_reported_as_unknown() {
         start(LOST);
         nodes.afterCall = function -> nodes.unreachable.add(Worlds.instanceId(C, "c"));

@@ -29,6 +29,7 @@ final class SimulatedNodes implements NodeCommands {
 
     final Set<String> unreachable = new HashSet<>();
     final Set<String> stoppedApiServers = new HashSet<>();
+    boolean hasDifferentData;
 
     /** What main does whatever its volumes suggest. Empty: it serves if a quorum has volumes. */
     Optional<Boolean> mainServes = Optional.empty();
@@ -53,6 +54,10 @@ final class SimulatedNodes implements NodeCommands {
         List<String> etcds = List.of((named.isEmpty() ? "main" : named).split(" "));
         if (nodes.stream().anyMatch(unreachable::contains)) {
             output.accept("ssh: connect to host 172.20.0.5 port 22: Connection timed out");
+            return false;
+        }
+        if (hasDifferentData && call.contains("same_data")) {
+            output.accept("main: DIFFERENT DATA");
             return false;
         }
         if (!ineffective.contains(function)) {
