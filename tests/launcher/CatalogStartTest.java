@@ -48,7 +48,8 @@ class CatalogStartTest {
                 alias.formatted("stub", "Stub") + ",\n" + alias.formatted("other", "Other");
         at.write("jbang-catalog.json", "{\n  \"aliases\": {\n" + aliases + "\n  }\n}\n");
         Path site = folder.resolve("site");
-        assertEquals(0, at.jbang("package", site + "/").code());
+        Processes.Ended packaged = at.jbang("package", site + "/");
+        assertEquals(0, packaged.code(), packaged.err());
         add("ops", site);
         add("sources", at.clone);
         for (String first : List.of("stub@ops", "stub@sources")) {

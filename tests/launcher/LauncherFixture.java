@@ -62,6 +62,7 @@ public final class LauncherFixture {
         write("README.md", "");
         write("docs/codes.md", "");
         write("runbooks/page.md", "");
+        write("runbooks/commands.sh", "");
         write("tests/rehearsal/disk/Disk.java", "package disk;\nclass Disk { }\n");
         write("lib/word/package-info.java", "//DEPS info.picocli:picocli:4.7.7\npackage word;\n");
         writeTrainingRun("");
