@@ -20,6 +20,7 @@ public final class OutputExcerpt {
                             "(?<=plan )[0-9a-f]{12}",
                             "\\b\\d{8}T\\d{6}Z(?:-[0-9a-f]{4})?",
                             "\\b\\d{4}-\\d\\d-\\d\\d(?:[T ]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?Z?)?",
+                            "(?<= \\d\\d:\\d\\d:\\d\\d) +\\d+(?= )", // a size in aws s3 ls
                             "(?<=Z-)\\d{6}\\b",
                             "\\b\\d+(?:\\.\\d+)? ?(?:ms|s|min|h|(?:second|minute|hour|day)s?)\\b",
                             "\\b\\d+(?:\\.\\d+)? ?(?:bytes|[kKMG]i?B)\\b",
