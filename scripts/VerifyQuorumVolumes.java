@@ -113,7 +113,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
         Clusters ofAll = new Clusters(facts);
         List<EtcdCluster> all = new ArrayList<>();
         for (String cluster : clusters) {
-            Collection<String> etcds = scope().etcds().isEmpty() ? QuorumJudgement.etcds(facts, cluster) : scope().etcds();
+            Collection<String> etcds = scope().etcds().isEmpty() ? QuorumJudgement.etcds(ofAll, cluster) : scope().etcds();
             List<BackupStore> backups = stores.look(session().connection(), console().env(), cluster, etcds, report()::add);
             Facts told = facts.withServed(BackupStore.served(backups)).withSpecified(stores.members());
             List<EtcdCluster> judged = survey().judge(backups.isEmpty() ? ofAll : new Clusters(told), cluster);

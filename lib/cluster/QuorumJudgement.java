@@ -88,9 +88,8 @@ public final class QuorumJudgement {
     }
 
     /** The etcd clusters of one kops cluster that leave any trace, and main. */
-    public static List<String> etcds(Facts facts, String cluster) {
-        QuorumJudgement judgement =
-                new QuorumJudgement(new Clusters(facts), cluster, Optional.empty());
+    public static List<String> etcds(Clusters clusters, String cluster) {
+        QuorumJudgement judgement = new QuorumJudgement(clusters, cluster, Optional.empty());
         return judgement.etcds.stream().sorted(byEtcd(etcd -> etcd)).toList();
     }
 

@@ -143,10 +143,11 @@ public final class NameResolver {
                 seenClusters.contain(cluster)
                         || facts.instances().values().stream()
                                 .anyMatch(node -> Clusters.isNodeOf(cluster, node));
+        if (isSeen) {
+            return; // Indexing the region for each of its clusters would take quadratic time.
+        }
         Clusters index = new Clusters(facts);
-        if (!isSeen
-                && index.records(cluster).isEmpty()
-                && index.memberSnapshots(cluster).isEmpty()) {
+        if (index.records(cluster).isEmpty() && index.memberSnapshots(cluster).isEmpty()) {
             throw refuseForWantOfVolumes();
         }
     }

@@ -17,6 +17,7 @@ import aws.Connection;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
+import cluster.Clusters;
 import cluster.Facts;
 import cluster.Problem;
 import cluster.Problem.Severity;
@@ -133,7 +134,7 @@ public final class BackupStores {
     /** The facts with what the stores tell of one cluster: when a quorum served, and who the members are. */
     public Facts told(Facts facts, Connection connection, Map<String, String> env, String cluster, Consumer<Problem> notes) {
         List<BackupStore> stores = named(env).isEmpty() ? List.of()
-                : look(connection, env, cluster, QuorumJudgement.etcds(facts, cluster), notes);
+                : look(connection, env, cluster, QuorumJudgement.etcds(new Clusters(facts), cluster), notes);
         return stores.isEmpty() ? facts : facts.withServed(BackupStore.served(stores)).withSpecified(members);
     }
 

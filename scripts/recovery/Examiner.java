@@ -1,5 +1,6 @@
 package scripts.recovery;
 
+import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.PlannedChange;
@@ -75,7 +76,7 @@ public final class Examiner {
         Report findings = new Report("recover", console.time());
         Survey survey = new Survey(template.scope(), session, template.commands(), findings);
         Facts facts = read(survey);
-        Collection<String> etcds = QuorumJudgement.etcds(facts, cluster);
+        Collection<String> etcds = QuorumJudgement.etcds(new Clusters(facts), cluster);
         List<Node> nodes =
                 facts.runningNodes(cluster).stream()
                         .map(instance -> Node.ask(commands, instance, etcds))
