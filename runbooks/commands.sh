@@ -25,6 +25,20 @@ nodes() { # [zone]
         Name=instance-state-name,Values=pending,running,stopping,stopped ${1:+"Name=availability-zone,Values=$1"}
 }
 
+# Prints the nodes that run only an API server (kops v1.36.2, pkg/model/context.go), but only if the given nodes are the whole running
+# control plane. Those API servers can use any etcd member, so they are stopped and started together with all members.
+dedicated_api_nodes() ( # node...
+    roles=$(aws ec2 describe-instances --output text \
+        --query "Reservations[].Instances[].[InstanceId, Tags[?Key=='k8s.io/role/apiserver'].Key | [0]]" --filters \
+        "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master,k8s.io/role/apiserver \
+        Name=instance-state-name,Values=running) || exit
+    printf '%s\n' "$roles" | awk -v named=" $* " '
+        index(named, " " $1 " ") { next }
+        $2 ~ /apiserver/ { dedicated = dedicated $1 "\n"; next }
+        { is_partial = 1 }
+        END { if (!is_partial) printf "%s", dedicated }'
+)
+
 # Prints the addresses of these nodes. Where the nodes have public addresses only: ADDRESS=PublicIpAddress
 addresses() { # node...
     aws ec2 describe-instances --output text --instance-ids "$@" --query "Reservations[].Instances[].[${ADDRESS:-PrivateIpAddress}]"
@@ -164,18 +178,20 @@ read_plan() { # report of verify-quorum-volumes, report with the plan
 
 # kops writes a comment before the JSON.
 cluster_spec() {
-    kops get cluster "$KOPS_CLUSTER_NAME" --full --output json | grep -v '^//'
+    full_spec=$(kops get cluster "$KOPS_CLUSTER_NAME" --full --output json) && printf '%s\n' "$full_spec" | grep -v '^//'
 }
 
 # Prints where etcd-manager keeps its backups, as the cluster's spec says.
 backup_store() {
-    cluster_spec | jq -er --arg etcd "${ETCD:-main}" '.spec.etcdClusters[] | select(.name == $etcd).backups.backupStore'
+    cluster_spec | jq -ner --arg etcd "${ETCD:-main}" 'input.spec.etcdClusters[] | select(.name == $etcd).backups.backupStore'
 }
 
 # Copies the newest backup to a name without a time. etcd-manager deletes all but the first backup of each hour, and after a week all
 # but the first of each day. It leaves alone what has another name (v3.0.20260707, pkg/backupcontroller/cleanup.go).
 keep_backup() { # [backup store]
-    store=${1:-$(backup_store)} && [ -n "$store" ] && newest=$(aws s3 ls --recursive "$store/" | sed -n 's|.*/\(20[^/]*\)/_etcd_backup.meta$|\1|p' | tail -n 1) || return
+    store=${1:-$(backup_store)} && [ -n "$store" ] || return
+    listing=$(aws s3 ls --recursive "$store/") || { echo "$store is empty or cannot be listed" >&2 && return 1; }
+    newest=$(printf '%s\n' "$listing" | sed -n 's|.*/\(20[^/]*\)/_etcd_backup.meta$|\1|p' | tail -n 1)
     [ -n "$newest" ] || { echo "No backup found in $store" >&2 && return 1; }
     aws s3 cp --recursive --only-show-errors "$store/$newest" "$store/0-kept-$newest" && echo "kept as 0-kept-$newest"
 }
@@ -184,8 +200,7 @@ keep_backup() { # [backup store]
 restore_backup() { # backup, [backup store]
     store=${2:-$(backup_store)} && all=$(nodes) && check_access $all >/dev/null || return
     check_backup "$store" "$1" $all || { echo "Nothing was changed" >&2 && return 1; }
-    before=$(statuses $all | jq -c 'map(.header.cluster_id)') || return
-    waiting=$(etcd-manager-ctl --backup-store="$store" list-commands 2>/dev/null | grep backup:)
+    before=$(statuses $all | jq -nc 'input | map(.header.cluster_id)') && waiting=$(pending_restores "$store") || return
     case $waiting in
         '') etcd-manager-ctl --backup-store="$store" restore-backup "$1" || return ;;
         *"\"$1\""*) ;; # a second command would restore the backup once more, over what was written since
@@ -204,6 +219,12 @@ restore_backup() { # backup, [backup store]
     fi
 }
 
+# Prints the pending restore commands. Fails if they cannot be listed.
+pending_restores() ( # backup store
+    listed=$(etcd-manager-ctl --backup-store="$1" list-commands 2>&1) || { printf '%s\n' "$listed" >&2 && exit 1; }
+    printf '%s\n' "$listed" | sed -n '/backup:/p'
+)
+
 # etcd-manager moves the data of all members away before it reads the backup (v3.0.20260707, pkg/controller/controller.go).
 check_backup() ( # backup store, backup, node...
     store=$1 backup=$1/$2 && shift 2
@@ -217,7 +238,7 @@ check_backup() ( # backup store, backup, node...
 # removed (etcd-manager v3.0.20260227, pkg/etcd/etcdprocess.go).
 check_kops_version() { # backup store, etcd version
     kops_version=$(aws s3 cp "${1%/backups/etcd/*}/kops-version.txt" - 2>/dev/null) ||
-        kops_version=$(base=$(cluster_spec | jq -er .spec.configBase) && aws s3 cp "$base/kops-version.txt" -)
+        kops_version=$(base=$(cluster_spec | jq -ner input.spec.configBase) && aws s3 cp "$base/kops-version.txt" -)
     case ${kops_version%%[-+]*} in
         '') echo "Cannot read kops-version.txt, so it is unknown whether the nodes can restore etcd $2" >&2 ;;
         1.34.[012] | 1.35.0) echo "kops $kops_version cannot restore a backup of etcd $2. Restore from snapshots instead" >&2 ;;
@@ -240,8 +261,8 @@ cancel_restore() { # backup
         { echo "Cannot read an etcd-manager log, so it is unknown whether the restore has started. Do not start etcd" >&2 && return 1; }
     etcd-manager-ctl --backup-store="$store" delete-command "$1" || return
     # A wrong name deletes nothing, and is no error.
-    waiting=$(etcd-manager-ctl --backup-store="$store" list-commands 2>&1) || { printf '%s\n' "$waiting" >&2 && return 1; }
-    ! printf '%s\n' "$waiting" | grep backup: || return
+    waiting=$(pending_restores "$store") || return
+    [ -z "$waiting" ] || { printf '%s\n' "$waiting" && return 1; }
     [ -n "$moved" ] || { echo "Nothing was restored. The data on the volumes is unchanged" && return; }
     printf '%s\n' "$moved" | tail -n 3 >&2
     echo "Data was moved to data-trashcan. If that happened after the restore command, DO NOT START ETCD: its data is now empty" >&2
@@ -253,7 +274,7 @@ is_restored() { # backup store, cluster ids before, node...
     waiting=$(aws s3 ls --recursive "$1/control/") || return
     case $waiting in *_command.json*) echo "etcd-manager has not restored the backup yet" >&2 && return 1 ;; esac
     before=$2 && shift 2
-    statuses "$@" | jq -e --argjson before "$before" 'any(.[]; .header.cluster_id | IN($before[])) | not' >/dev/null ||
+    statuses "$@" | jq -ne --argjson before "$before" 'input | any(.[]; .header.cluster_id | IN($before[])) | not' >/dev/null ||
         { echo "a member still has its old data" >&2 && return 1; }
     same_data "$@"
 }
@@ -273,12 +294,17 @@ wait_until() { # seconds, command...
 # Stops etcd and the API server on these nodes, and detaches the volumes of etcd. It stops no node unless it can log in to all of
 # them, and detaches no volume unless all of them are stopped.
 stop_etcd() { # node...
-    are_named "$@" && volumes=$(attached_volumes "$@") || return
-    check_access "$@" >/dev/null || return
+    are_named "$@" && volumes=$(attached_volumes "$@") && dedicated=$(dedicated_api_nodes "$@") || return
+    check_access "$@" $dedicated >/dev/null || return
+    for node in $dedicated; do on_node "$node" stop_api_server || { echo "$node was NOT stopped" >&2 && return 1; }; done
     # etcd-manager attaches a free volume at any time until it is stopped, so the list is read again afterwards.
     for _round in 1 2 3; do
         failed=0
-        for node; do on_node "$node" stop_here $volumes || { echo "$node was NOT stopped" >&2 && failed=1; }; done
+        for node; do
+            on_node "$node" stop_here $volumes && continue
+            [ $? != 3 ] || { echo "Do not stop another node until main is serving on $node" >&2 && return 1; }
+            echo "$node was NOT stopped" >&2 && failed=1
+        done
         [ $failed = 0 ] || return
         for volume in $volumes; do
             # EC2 refuses to detach a volume that an earlier run has detached already.
@@ -308,17 +334,32 @@ start_etcd() { # node...
 }
 
 start_api_servers() { # node...
-    start_there kube-apiserver "$@"
+    are_named "$@" || return
+    dedicated=$(dedicated_api_nodes "$@") || { start_there kube-apiserver "$@"; return 1; }
+    start_there kube-apiserver "$@" $dedicated
 }
+
+# Succeeds if the API server of each of these nodes reports ready. Otherwise it names the checks that fail.
+api_servers_ready() ( # node...
+    are_named "$@" && targets=$(ssh_targets "$@") || exit
+    failed=0
+    for target in $targets; do at_address "$target" api_ready || failed=1; done
+    [ $failed = 0 ] && echo "$#/$# API servers are ready"
+)
 
 # Restarts the API servers of these nodes, one after the other.
 restart_api_servers() { # node...
-    restart_there kube-apiserver "$@"
+    are_named "$@" && dedicated=$(dedicated_api_nodes "$@") && restart_there kube-apiserver "$@" $dedicated
 }
 
 # Starts etcd on these nodes, and waits until they have a leader. Their API servers stay off.
 start_quorum() { # node...
-    are_named "$@" && check_quorum "$@" && start_etcd "$@" && wait_for_leader "$@"
+    are_named "$@" && check_quorum "$@" && start_and_join "$@"
+}
+
+start_and_join() { # node...
+    start_etcd "$@" || return
+    wait_until 300 check_or_replace has_leader "$@" || report_no_leader "$@"
 }
 
 # Fails if these nodes cannot form a quorum, even together with the other nodes that hold a volume. The members are listed in the tags.
@@ -341,7 +382,10 @@ check_quorum() ( # node...
 )
 
 wait_for_leader() { # node...
-    wait_until 300 has_leader "$@" && return
+    wait_until 300 has_leader "$@" || report_no_leader "$@"
+}
+
+report_no_leader() { # node...
     for node; do echo "Last log lines on $node:" && on_node "$node" log_here 3; done >&2
     echo "${ETCD:-main} has no leader. Do NOT run restore-backup, even if the log tells you to. See runbooks/restore-troubleshooting.md, No leader" >&2
     return 1
@@ -361,17 +405,101 @@ has_leader() ( # node...
     exit 1
 )
 
-# Starts etcd on all these nodes, and the API servers once all members have the same data.
+# Starts etcd on all these nodes, and the API servers once all members have the same data. ETCD may name several etcd clusters.
 start_all() { # node...
-    start_etcd "$@" && wait_until 600 same_data "$@" && start_api_servers "$@"
+    for_each_etcd start_etcd "$@" && for_each_etcd wait_for_members "$@" || return
+    case " ${ETCD:-main} " in *' main '*) (ETCD=main && start_api_servers "$@") ;; *) start_api_servers_after_main "$@" ;; esac
 }
 
 # Of several members with empty volumes, etcd-manager lets none in. So each of these nodes starts when the one before has joined.
 join_in_turn() { # node...
-    stop_etcd "$@" || return
-    for joining; do start_etcd "$joining" && wait_for_leader "$joining" || return; done
-    start_api_servers "$@"
+    for_each_etcd join_and_compare "$@" && (ETCD=main && start_api_servers "$@")
 }
+
+join_and_compare() { # node...
+    stop_etcd "$@" || return
+    for joining; do start_and_join "$joining" || return; done
+    serving=$(serving_members) && others=$(printf '%s\n' "$serving" | cut -d ' ' -f 1) || return
+    run_on wait_for_members "$@" $others
+}
+
+# The API servers write to main, even if only another etcd cluster was started.
+start_api_servers_after_main() ( # node...
+    ETCD=main
+    if has_leader "$@" >/dev/null 2>&1; then
+        wait_for_members "$@" && start_api_servers "$@"
+    else
+        echo "The API servers were not started because main has no leader. Recover main next" >&2
+    fi
+)
+
+for_each_etcd() ( # command...
+    for ETCD in ${ETCD:-main}; do "$@" || exit; done
+)
+
+# Waits until the members on these nodes have the same data, and replaces those whose volume is empty.
+wait_for_members() { # node...
+    are_named "$@" && wait_until 600 check_or_replace same_data "$@"
+}
+
+check_or_replace() ( # check, node...
+    "$@" && exit
+    shift
+    for node; do remove_lost_member "$node"; done
+    exit 1
+)
+
+# If this node has mounted an empty volume, removes the volume's former member from etcd, so that etcd-manager adds the node again.
+# Only etcd-manager v3.0.20260531 and later do this by themselves (pkg/controller/replacement.go).
+remove_lost_member() ( # node
+    are_named "$@" && member_tag=$(empty_member "$1") || exit
+    [ -n "$member_tag" ] || exit 0
+    member=${member_tag%%/*} etcd=${ETCD:-main}
+    case $etcd in main) name=etcd-$member ;; *) name=etcd-$etcd-$member ;; esac
+    keep() { echo "$etcd: member $member has an empty volume, but $*" >&2 && exit 1; }
+
+    serving=$(serving_members) || exit
+    [ -n "$serving" ] || keep "no quorum is serving"
+    case $serving in
+        *"$1 (member $member)"*) echo "$etcd: member $member has joined" && exit ;;
+        *"(member $member)"*) keep "is serving from another one" ;;
+    esac
+    healthy=${serving%% *}
+    listed=$(on_node "$healthy" etcdctl member list) || exit
+    # A member has no name until it has started, so this never finds one that etcd-manager is adding.
+    id=$(printf '%s\n' "$listed" | awk -F ', ' -v name="$name" '$3 == name { print $1 }')
+    [ -n "$id" ] || { echo "$etcd: waiting for etcd-manager to add member $member" && exit; }
+    wanted=$(echo "$member_tag" | awk -F , '{ print NF }')
+    registered=$(printf '%s\n' "$listed" | grep -c ', started, ')
+    [ "$registered" -ge "$wanted" ] || keep "another member must join first"
+    [ "$(printf '%s\n' "$serving" | wc -l)" -gt $((registered / 2)) ] || keep "fewer members than a quorum respond"
+
+    # If the volume is still empty after the id was read, the id cannot be that of a member which has joined on it.
+    [ "$(empty_member "$1")" = "$member_tag" ] || exit 0
+    on_node "$healthy" etcdctl member remove "$id" >/dev/null && listed=$(on_node "$healthy" etcdctl member list) || exit
+    case $listed in *"$id, "*) keep "etcd still lists $id after its removal" ;; esac
+    echo "$etcd: removed the lost member $member ($id)"
+)
+
+# Prints the etcd tag, such as c/a,b,c, if this node holds exactly one volume of etcd $ETCD and that volume is empty.
+empty_member() ( # node
+    empty=$(on_node "$1" empty_volumes) || exit
+    [ -n "$empty" ] || exit 0
+    held=$(attached_volumes "$1") || exit
+    for volume in $empty; do
+        [ "$volume" = "$held" ] || continue
+        aws ec2 describe-volumes --output text --volume-ids "$volume" --query "Volumes[].Tags[?Key=='k8s.io/etcd/${ETCD:-main}'][].[Value]"
+        exit
+    done
+)
+
+# Prints "INSTANCE (member NAME)" for each node on which etcd answers a read.
+serving_members() (
+    all=$(runs_node '*') && targets=$(ssh_targets $all) || exit
+    for target in $targets; do
+        if answer=$(connect_seconds=30 at_address "$target" answers_read 2>/dev/null); then printf '%s\n' "$answer" | tail -n 1; fi
+    done
+)
 
 # etcd-manager reads the tags of its volume when it starts, and keeps a wrong member name until then. So it starts anew on these nodes.
 restart_etcd() { # node...
@@ -387,16 +515,28 @@ start_nodes() { # zone...
         stopped=$(aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
             "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master \
             Name=instance-state-name,Values=stopped "Name=availability-zone,Values=$zone") || return
+        [ -z "$stopped" ] || stopped=$(without_terminating $stopped)
         for node in $stopped; do aws ec2 start-instances --instance-ids "$node" --output text --query 'StartingInstances[].InstanceId' || return; done
         [ -n "$stopped" ] || launch_node "$zone" || return
         wait_until 900 runs_node "$zone" || return
     done
 }
 
+# Auto Scaling replaces a stopped instance, and a lifecycle hook can keep it in the state Terminating:Wait until then.
+without_terminating() ( # node...
+    terminating=$(aws autoscaling describe-auto-scaling-groups --output text \
+        --query "AutoScalingGroups[].Instances[?starts_with(LifecycleState, 'Terminat')][].[InstanceId]") ||
+        echo "WARNING: cannot check whether Auto Scaling is terminating $*" >&2
+    for node; do
+        case $terminating in *"$node"*) echo "$node is not started, because Auto Scaling is terminating it" >&2 ;; *) echo "$node" ;; esac
+    done
+)
+
 # A group that somebody has set to zero, or stopped from launching, makes its node again.
 launch_node() { # zone
     groups=$(aws autoscaling describe-auto-scaling-groups --output text --query "AutoScalingGroups[?contains(AvailabilityZones, '$1') &&
-        Tags[?Key=='KubernetesCluster' && Value=='$KOPS_CLUSTER_NAME'] && Tags[?Key=='k8s.io/role/master']].[AutoScalingGroupName, length(Instances)]") || return
+        Tags[?Key=='KubernetesCluster' && Value=='$KOPS_CLUSTER_NAME'] && Tags[?Key=='k8s.io/role/master']].[AutoScalingGroupName,
+        length(Instances[?starts_with(LifecycleState, 'Terminat') == \`false\`])]") || return
     page='runbooks/volumes-not-mounted.md, No node in the zone of a volume'
     if [ -z "$groups" ]; then
         echo "No control-plane Auto Scaling group found in $1" >&2
@@ -458,13 +598,19 @@ statuses_at() { # address...
 same_data() { # node...
     are_named "$@" || return
     found=$(ssh_targets "$@") || return
-    members=$(statuses_at $found)
-    revision=$(echo "$members" | jq 'map(.header.revision) | min // 0')
-    for address in $found; do at_address "$address" hash_data "$revision"; done | jq -rs --argjson status "$members" \
-        --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'map(.[].HashKV)
+    members=$(statuses_at $found) && revision=$(printf '%s\n' "$members" | jq 'map(.header.revision) | min // 0') || return
+    hashes=
+    # A member that does not report its status would keep hash_data waiting for minutes.
+    if [ "$(printf '%s\n' "$members" | jq length)" -ge $# ]; then
+        for address in $found; do
+            if hashed=$(at_address "$address" hash_data "$revision"); then hashes=$hashes$hashed; fi
+        done
+    fi
+    printf '%s\n' "$hashes" | jq -rs --argjson status "$members" \
+        --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'map(.[].HashKV | select(.hash))
         | def different(f): map(f) | unique | length > 1; def fail: "\($etcd): \(.)\n" | halt_error;
-        if length < $members or ($status | length) < $members then
-            "only \([length, ($status | length)] | min)/\($members) members responded" | fail
+        if ($status | length) < $members then "only \($status | length)/\($members) members responded" | fail
+        elif length < $members then "only \(length)/\($members) members returned a hash of their data" | fail
         elif $status | different(.header.cluster_id) then "the members belong to different clusters" | fail
         elif $status | different(.leader) or any(.[]; (.leader // 0) == 0) then "the members do not agree on a leader" | fail
         elif different(.compact_revision) then "a compaction is in progress" | fail
@@ -485,12 +631,26 @@ run_on() { # command, node or zone...
     "$command" $named
 }
 
+# The AWS CLI prefers exported credentials to AWS_PROFILE, but not to --profile. They are hidden from other programs, such as an ssh
+# ProxyCommand. The CLI still gets the key, because a profile can use it to assume a role (credential_source = Environment).
+use_profile() { # profile
+    export AWS_PROFILE="$1"
+    source_key=${AWS_ACCESS_KEY_ID:-}
+    unset AWS_ACCESS_KEY_ID AWS_WEB_IDENTITY_TOKEN_FILE AWS_DEFAULT_PROFILE
+    command -v aws >/dev/null || return 0
+    aws() { AWS_ACCESS_KEY_ID=$source_key command aws "$@" --profile="$AWS_PROFILE"; }
+}
+
 # `sh runbooks/commands.sh COMMAND...` runs one command, whatever shell the line is pasted into and wherever. ETCD may name several.
 case $#:$0 in
     0:*) make_evidence_folder ;;
     *commands.sh)
         cd "$(dirname "$0")/.." || exit
-        case $1 in stop_etcd | start_quorum | start_all | restart_etcd | join_in_turn) set -- run_on "$@" ;; esac
-        for ETCD in ${ETCD:-main}; do "$@" || exit; done
+        [ -z "${ETCD_OPS_PROFILE:-}" ] || use_profile "$ETCD_OPS_PROFILE"
+        case $1 in
+            start_all | join_in_turn) run_on "$@" ;;
+            stop_etcd | start_quorum | restart_etcd) for_each_etcd run_on "$@" ;;
+            *) for_each_etcd "$@" ;;
+        esac
         ;;
 esac

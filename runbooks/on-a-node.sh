@@ -102,10 +102,50 @@ save_files() {
 }
 
 # Prints a hash of what this member holds at a revision, in the form of `etcdctl endpoint hashkv`, which came with etcd 3.3.
-hash_data() { # revision
-    case $(etcdctl version) in *'version: 3.'[012].*) ;; *) etcdctl endpoint hashkv --rev "$1" --write-out json && return ;; esac
-    keys=$(etcdctl get --prefix --consistency=s --rev "$1" '' | sha256sum) && printf '[{"HashKV":{"hash":"%s"}}]' "${keys%% *}"
+hash_data() ( # revision
+    export ETCDCTL_COMMAND_TIMEOUT=5m # the default of 5 s is too short for a large database on a newly restored volume
+    version=$(etcdctl version) || exit
+    case $version in *'version: 3.'[012].*) hash_keys "$1"; exit ;; esac
+    { error=$(etcdctl endpoint hashkv --rev "$1" --write-out json 2>&1 >&3) && exit; } 3>&1
+    # etcd 3.4 refuses the revision of its last compaction, even if that is still its current revision.
+    case $error in *'has been compacted'*) current=$(etcdctl endpoint hashkv --write-out json) || exit ;; *) current= ;; esac
+    case $current in *"\"revision\":$1"[,\}]*) printf '%s\n' "$current" ;; *) fail "cannot hash the data of $ETCD: $error" ;; esac
+)
+
+# sh has no pipefail, so a failure of etcdctl is reported on a separate file descriptor.
+hash_keys() ( # revision
+    sum=$({ { etcdctl get --prefix --consistency=s --rev "$1" '' || echo FAILED >&3; } | sha256sum; } 3>&1) || exit
+    case $sum in *FAILED*) fail "cannot read the keys of $ETCD" ;; *) printf '[{"HashKV":{"hash":"%s"}}]' "${sum%% *}" ;; esac
+)
+
+# Prints the ids of the mounted etcd volumes that hold no member. They can belong to any etcd cluster.
+empty_volumes() (
+    folders=$(sed -n 's|^[^ ]* \(/mnt/[^ ]*master-vol-[^ /]*\) .*|\1|p' /proc/mounts) || exit
+    for folder in $folders; do
+        if is_empty_volume "$folder"; then echo "${folder##*/master-}"; fi
+    done
+)
+
+# The rule of etcd-manager (v3.0.20260707, pkg/etcd/etcdserver.go, isDiskEmpty). A volume that cannot be read is not empty.
+is_empty_volume() ( # mount point
+    cd "$1" && found=$(timeout 10 find . -maxdepth 2 '(' -path ./state -o -path './data/*' -o -path './data-trashcan/*' ')') &&
+        [ -z "$found" ]
+)
+
+# nodeup gives every node with an API server a kubectl, and this kubeconfig for https://127.0.0.1 (kops 1.12.0 and v1.36.2,
+# nodeup/pkg/model/kubectl.go and context.go).
+ask_api_server() { # path
+    kubectl --kubeconfig /var/lib/kubectl/kubeconfig --request-timeout 10s get --raw "$1" </dev/null
 }
+
+# Succeeds if the API server of this node is ready. Otherwise it names the checks that fail.
+api_ready() (
+    answer=$(ask_api_server /readyz 2>&1) && exit
+    case $answer in *'(NotFound)'*) answer=$(ask_api_server /healthz 2>&1) && exit ;; esac # old versions have no /readyz
+    checks=$(printf '%s\n' "$answer" | grep -o '\[-\][^ ]*' | cut -c 4- | xargs)
+    [ -z "$checks" ] || answer="Failed checks: $checks"
+    fail "the API server is not ready. $(printf '%s\n' "$answer" | tail -n 1)"
+)
 
 # Prints the versions of etcd that etcd-manager has here. It starts data of exactly these, and reads backups of the same minor version.
 etcd_versions() {
@@ -116,12 +156,13 @@ etcd_versions() {
 
 # Succeeds if etcd-manager has the program that restores a backup of this minor version: etcdctl, or etcdutl from etcd 3.6 on
 # (v3.0.20260512, pkg/etcd/etcdprocess.go). kops provides etcdutl only with image volumes (v1.36.2, etcdmanager/model.go).
+# An image volume has its programs in usr/local/bin.
 can_restore() ( # minor version
     case $1 in 3.[0-5]) program=etcdctl ;; *) program=etcdutl ;; esac
     managers=$(processes -x etcd-manager) || exit
     [ -n "$managers" ] || fail "etcd-manager is not running, so its etcd versions are unknown" || exit
     for pid in $managers; do
-        for file in "/proc/$pid/root/opt/etcd-v$1".*/"$program"; do
+        for file in "/proc/$pid/root/opt/etcd-v$1".*/"$program" "/proc/$pid/root/opt/etcd-v$1".*/usr/local/bin/"$program"; do
             # A link leads to a path in the container, which does not exist out here.
             if [ -e "$file" ] || [ -L "$file" ]; then exit 0; fi
         done
@@ -131,11 +172,12 @@ can_restore() ( # minor version
 
 # Removes the keys and certificates that a snapshot caught before they were on the disk, always both of a pair. etcd-manager makes
 # new ones. It starts with neither an empty key nor an empty certificate (v3.0.20260707, pkg/pki/fs.go).
-remove_empty_keys() {
-    find /mnt -path '*master-vol-*/pki/*' '(' -name '*.key' -o -name '*.crt' ')' -empty | while read -r file; do
-        echo "$file" && rm -f "${file%.*}.key" "${file%.*}.crt"
-    done
-}
+remove_empty_keys() (
+    files=$(find /mnt -path '*master-vol-*/pki/*' '(' -name '*.key' -o -name '*.crt' ')' -empty)
+    result=$?
+    for file in $files; do echo "$file" && rm -f "${file%.*}.key" "${file%.*}.crt" || exit; done
+    exit $result
+)
 
 # Sets RUNTIME to the client that manages the pods of this node. kops 1.34 and newer install only ctr. A node can have several
 # clients, such as ctr next to Docker, so the one that lists a running pod is preferred.
@@ -248,7 +290,7 @@ start_kubelet() {
     systemctl start kubelet || fail "cannot start the kubelet. Check: journalctl -u kubelet"
 }
 
-# Stops etcd and the API server of this node, and unmounts these volumes.
+# Stops etcd and the API server of this node, and unmounts these volumes. Exits 3 if main had to be restarted and did not come back.
 stop_here() ( # volume...
     check_manifest "etcd-$ETCD" && find_runtime || exit
     name=$(node_name)
@@ -258,6 +300,16 @@ stop_here() ( # volume...
     [ -z "$left" ] || fail "etcd $ETCD or the API server is still running, PID" $left || exit
     echo "$name: etcd $ETCD and the API server are stopped"
 )
+
+# For a node that runs an API server and no etcd.
+stop_api_server() (
+    check_manifest kube-apiserver && find_runtime && without_kubelet remove_api_server || exit
+    echo "$INSTANCE: the API server is stopped"
+)
+
+remove_api_server() {
+    mkdir -p $ASIDE && move_manifests kube-apiserver $MANIFESTS $ASIDE && end_pods kube-apiserver >/dev/null
+}
 
 remove_pods() {
     mkdir -p $ASIDE && move_manifests kube-apiserver $MANIFESTS $ASIDE && move_manifests "etcd-$ETCD" $MANIFESTS $ASIDE &&
@@ -271,11 +323,20 @@ release_volume() { # volume
         fail "$1 is in use and cannot be unmounted" || return
     for other in main events cilium leases; do
         for pid in $(pod_processes "etcd-manager-$other"); do
-            ! grep -qs "/master-$1 " "/proc/$pid/mounts" || end_pods "etcd-manager-$other" >/dev/null || return
+            ! grep -qs "/master-$1 " "/proc/$pid/mounts" || restart_other_etcd $other || return
         done
     done
     within 10 is_released "$1" || fail "$1 is still mounted by process $(mount_holders "$1" | xargs)"
 }
+
+# If main was serving, it must serve again before it is restarted on the next node. Otherwise it would lose its quorum.
+restart_other_etcd() ( # etcd cluster
+    ETCD=$1 must_serve=
+    if [ "$ETCD" = main ] && answers_read >/dev/null 2>&1; then must_serve=yes; fi
+    end_pods "etcd-manager-$ETCD" >/dev/null || exit
+    [ -z "$must_serve" ] || within 180 answers_read >/dev/null 2>&1 ||
+        fail "etcd main was restarted to release the volume, and is not serving again" || exit 3
+)
 
 unmount_volume() { # volume
     folder=$(sed -n "s|^[^ ]* \(/mnt/[^ ]*master-$1\) .*|\1|p" /proc/mounts)
@@ -340,14 +401,26 @@ keeps_running() { # command that prints processes
 describe_here() ( # etcd cluster...
     echo "booted=$(has_booted && echo yes)"
     echo "runtime=$(find_runtime 2>/dev/null && echo "$RUNTIME")"
-    echo "api_server=$(pod_processes kube-apiserver | head -n 1)"
-    for ETCD; do
-        echo "$ETCD.store=$(grep -hos -e '--backup-store=[^ ]*' $MANIFESTS/etcd-"$ETCD"*.manifest $ASIDE/etcd-"$ETCD"*.manifest |
-            sed -n '1s/^[^=]*=//p')"
-        echo "$ETCD.process=$(etcd_process | head -n 1)"
-        echo "$ETCD.status=$(etcdctl endpoint status --write-out json 2>/dev/null)"
-        echo "$ETCD.serves=$(answers_read >/dev/null 2>&1 && echo yes)"
-    done
+    echo "empty_volumes=$(empty_volumes | xargs)"
+    servers=$(pod_processes kube-apiserver) || exit
+    echo "api_server=$(echo "$servers" | head -n 1)"
+    [ -z "$servers" ] || echo "api_ready=$(api_ready 2>/dev/null && echo yes)"
+    for ETCD; do describe_member || exit; done
+)
+
+describe_member() (
+    managers=$(manager_processes) && process=$(etcd_process) || exit
+    echo "$ETCD.store=$(grep -hos -e '--backup-store=[^ ]*' $MANIFESTS/etcd-"$ETCD"*.manifest $ASIDE/etcd-"$ETCD"*.manifest |
+        sed -n '1s/^[^=]*=//p')"
+    echo "$ETCD.manager=$(echo "$managers" | head -n 1)"
+    echo "$ETCD.process=$(echo "$process" | head -n 1)"
+    echo "$ETCD.status=$(etcdctl endpoint status --write-out json 2>/dev/null)"
+    error=$(answers_read 2>&1) && echo "$ETCD.serves=yes" && exit
+    echo "$ETCD.serves="
+    # If etcd has started or exited in the meantime, that explains the error.
+    if find_etcd 2>/dev/null && [ "$(etcd_process)" = "$process" ]; then
+        printf '%s.error=%s\n' "$ETCD" "$(printf %s "${error:-etcdctl failed without a message}" | tr '\n' ' ')"
+    fi
 )
 
 log_here() { # lines

@@ -13,6 +13,8 @@ import node.Programs;
 public final class EtcdManagers {
     /** Of kops 1.36. */
     public static final String NEWEST = "20260707";
+    /** Of kops 1.34.3 and 1.35.1. It is the last one that does not replace an empty member by itself. */
+    public static final String WITHOUT_REPLACEMENT = "20260512";
     /** Of kops 1.33; it does not replace an empty member by itself, and cannot restore a backup of etcd 3.6. */
     static final String OLDER = "20250803";
 

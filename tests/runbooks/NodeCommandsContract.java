@@ -200,4 +200,36 @@ abstract class NodeCommandsContract {
         node.output("touch /run/images/opt/etcd-v3.9.1/etcdutl && can_restore 3.9");
         assertFails("can_restore 3.0", "etcd-manager does not include etcdctl 3.0");
     }
+
+    @Test
+    void the_programs_of_an_image_volume_are_found() throws Exception {
+        node.output(
+                "bin=/run/images/opt/etcd-v3.8.1/usr/local/bin; mkdir -p $bin && touch $bin/etcdutl");
+        assertEquals(0, node.run("can_restore 3.8").code());
+    }
+
+    @Test
+    void main_is_serving_again_when_the_stop_of_events_returns() throws Exception {
+        node.output("restart_here etcd");
+        node.await("answers_read");
+        String manager = node.output(MAIN_MANAGER);
+        node.output("(ETCD=events && stop_here vol-events) && answers_read");
+        assertNotEquals(manager, node.output(MAIN_MANAGER), "main held a copy of the mount");
+    }
+
+    @Test
+    void an_API_server_can_be_stopped_alone() throws Exception {
+        node.output("stop_api_server && ! " + API_SERVER + " && " + MAIN_ANSWERS);
+        assertFails("api_ready", "the API server is not ready. The connection");
+    }
+
+    @Test
+    void data_is_hashed_at_the_revision_of_the_last_compaction_but_not_before() throws Exception {
+        node.await("etcdctl put a 1 && etcdctl put a 2");
+        String revision =
+                node.output("etcdctl get a -w fields | sed -n 's/^.Revision. : //p'").strip();
+        node.output("etcdctl compact --physical " + revision);
+        assertTrue(node.output("hash_data " + revision).contains("compact_revision"));
+        assertFails("hash_data 1", "cannot hash the data of main");
+    }
 }

@@ -56,7 +56,7 @@ final class NodeUnderTest implements AutoCloseable {
             export ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:$client
             export ETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:$client
             export ETCD_LISTEN_PEER_URLS=http://127.0.0.1:$peer
-            /opt/etcd-vVERSION/etcd &
+            /opt/etcd-vVERSION/usr/local/bin/etcd &
             wait
             """;
 

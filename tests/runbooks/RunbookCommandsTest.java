@@ -79,7 +79,7 @@ class RunbookCommandsTest {
         assumeTrue(PracticeFixture.isInstalled(shell.split(" ")[0]), shell + " is not installed");
         program("aws", "case $2 in describe-instances) for word; do case $word in i-*) echo $word ;; esac; done ;; esac");
         ssh("echo \"$1 $typed\" >>\"$CALLS\"");
-        Processes.Ended ended = shell(shell, "join_in_turn i-1 i-2");
+        Processes.Ended ended = shell(shell, "serving_members() { :; }; same_data() { :; }; join_in_turn i-1 i-2");
         assertEquals(0, ended.code(), ended.err());
         List<String> calls = Files.readAllLines(folder.resolve("calls")).stream()
                 .map(call -> call.replaceFirst(" .*(stop_here|start_here \\S+|answers_read).*", " $1")).toList();
@@ -120,7 +120,7 @@ class RunbookCommandsTest {
                 esac""");
         ssh("case \"$1 $typed\" in i-2*'can_restore " + ofNode + "') ;;"
                 + " i-2*can_restore*) echo \"$1 has no etcd ${typed##* } to read\" >&2; exit 1 ;; esac");
-        program("etcd-manager-ctl", "echo \"$*\" >>\"$CALLS\"; exit 1");
+        program("etcd-manager-ctl", "echo \"$*\" >>\"$CALLS\"; [ $2 = list-commands ]");
         Processes.Ended ended = bash("restore_backup " + backup);
         assertTrue(ended.err().contains(said), ended.err());
         assertEquals(isIssued, !ended.err().contains("Nothing was changed"), ended.err());

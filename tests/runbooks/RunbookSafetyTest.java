@@ -68,7 +68,7 @@ class RunbookSafetyTest {
                     printf '[{"Status":{"header":{"cluster_id":%s,"revision":7},"leader":1}}]' $id ;;
                 *hash_data*) echo '[{"HashKV":{"hash":1}}]' ;;
                 *node_name | *answers_read) echo "$1 (member ${1#i-})" ;;
-                *can_restore* | *moved_data) ;;
+                *can_restore* | *moved_data | *empty_volumes) ;;
                 *etcd_versions) printf '3.5.31\\n3.6.6\\n' ;;
                 *etcd_process) echo 1234 ;;
                 *save_data) echo "${DATA:-data}" ;;
@@ -311,6 +311,85 @@ class RunbookSafetyTest {
                 """;
         nodesFirst("i-3*answers_read) echo 'no etcd runs' >&2 && exit 1");
         assertEquals(sh(line), shell.run(other, line));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.2.24", "3.5.31"})
+    void a_failure_of_etcdctl_gives_no_hash(String version) throws Exception {
+        Processes.Ended ended =
+                sh(
+                        """
+                . runbooks/on-a-node.sh
+                etcdctl() { [ $1 = version ] && echo 'etcdctl version: %s'; }
+                hash_data 7
+                """
+                                .formatted(version));
+        assertEquals("", ended.out());
+        assertEquals(1, ended.code());
+    }
+
+    @Test
+    void answers_without_a_hash_are_not_the_same_data() throws Exception {
+        nodesFirst("*hash_data*) echo '[{}]' && exit");
+        assertEquals(
+                "main: only 0/2 members returned a hash of their data\n",
+                sh("same_data i-1 i-2").err());
+    }
+
+    @Test
+    void no_restore_is_issued_if_the_pending_ones_cannot_be_listed() throws Exception {
+        shell.program("etcd-manager-ctl", "[ $2 != list-commands ] && echo \"$2\" >>\"$CALLS\"");
+        assertEquals(1, sh("restore_backup B").code());
+        assertEquals("", shell.calls());
+    }
+
+    @Test
+    void a_listing_that_breaks_off_does_not_name_the_newest_backup() throws Exception {
+        shell.program("aws", "[ $2 = cp ] || { echo b/2026-01-01/_etcd_backup.meta; exit 255; }");
+        assertEquals(1, sh("keep_backup s3://b").code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"events main, start_all", "events, start_all", "events main, join_in_turn"})
+    void the_API_servers_start_once_and_after_all_comparisons(String etcds, String function)
+            throws Exception {
+        nodesFirst("*'ETCD=events main'*) exit 1 ;; i-1*hash_data*) echo \"compare ${typed%%;*}\" >>\"$CALLS\"");
+        Processes.Ended ended =
+                sh("ETCD='" + etcds + "' sh runbooks/commands.sh " + function + " i-1");
+        assertEquals(0, ended.code(), ended.err());
+        assertEquals(
+                List.of(
+                        "compare ETCD=events",
+                        "compare ETCD=main",
+                        "i-1 start_here kube-apiserver"),
+                shell.calls()
+                        .lines()
+                        .filter(call -> call.matches("compare.*|.*apiserver"))
+                        .toList());
+    }
+
+    @Test
+    void no_further_node_is_stopped_while_main_is_not_back() throws Exception {
+        nodesFirst("i-1*stop_here*) exit 3");
+        assertEquals(1, sh("ETCD=events; stop_etcd i-1 i-2").code());
+        assertEquals("", shell.calls());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"i-1 i-2, true", "i-1, false"})
+    void dedicated_API_servers_stop_and_start_with_the_whole_control_plane(
+            String nodes, boolean areIncluded) throws Exception {
+        shell.program(
+                "aws",
+                """
+                case $* in *role/apiserver*)
+                    exec printf 'i-1\\tNone\\ni-9\\tk8s.io/role/apiserver\\ni-2\\tNone\\n' ;;
+                esac
+                """
+                        + AWS);
+        assertEquals(0, sh("stop_etcd " + nodes + " && start_api_servers " + nodes).code());
+        assertEquals(areIncluded, shell.calls().startsWith("i-9 stop_api_server\n"));
+        assertEquals(areIncluded, shell.calls().endsWith("i-9 start_here kube-apiserver\n"));
     }
 
     @Test

@@ -24,6 +24,7 @@ final class Controller {
     private final NodeProgram.Shared shared;
     private final NodeLog log;
     private final Thread thread;
+    private volatile boolean removesLostMembers = true;
     private boolean isFormed;
     private Optional<Instant> downSince = Optional.empty();
 
@@ -36,6 +37,10 @@ final class Controller {
         this.thread = new Thread(this::run, "controller " + etcd);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    void keepLostMembers() {
+        removesLostMembers = false;
     }
 
     void stop() {
@@ -109,7 +114,7 @@ final class Controller {
         EtcdState.Member self = peer.self();
         List<EtcdClient.Member> registered = quorum.members();
         Optional<EtcdClient.Member> stale = registered.stream().filter(m -> m.name().equals(self.name())).findFirst();
-        if (stale.isPresent() && registered.size() == memberCount) {
+        if (removesLostMembers && stale.isPresent() && registered.size() == memberCount) {
             downSince = downSince.or(() -> Optional.of(Instant.now()));
             if (Instant.now().isAfter(downSince.get().plus(UNHEALTHY))) {
                 quorum.removeMember(stale.get().id());

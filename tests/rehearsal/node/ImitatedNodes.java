@@ -65,6 +65,10 @@ final class ImitatedNodes extends Nodes {
         }
     }
 
+    void keepLostMembers() {
+        controllers.forEach(Controller::keepLostMembers);
+    }
+
     @Override
     public boolean mounts(String volume) {
         return programs().stream().anyMatch(p -> p.held().filter(h -> h.volume().id().equals(volume)).isPresent());

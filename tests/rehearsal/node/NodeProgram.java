@@ -157,6 +157,7 @@ abstract class NodeProgram {
         }
         Disks.Mount mount = shared.disks.mount(volume.id());
         log.line("mounted " + volume.id() + (mount.formatted() ? ", which had no file system and was formatted" : ""));
+        log.line("mount point of " + volume.id() + ": " + mount.folder()); // for the ssh stub
         held = Optional.of(new Held(volume, mount.folder(), etcdName(volume)));
     }
 

@@ -214,6 +214,11 @@ public final class PracticeCluster implements AutoCloseable {
         return Path.of(System.getProperty("java.io.tmpdir"));
     }
 
+    /** Makes the simulated etcd-manager behave like v3.0.20260512: it adds a missing member, but never removes a lost one. */
+    public void simulateOlderManager() {
+        ((ImitatedNodes) nodes()).keepLostMembers();
+    }
+
     public Cloud cloud() {
         return cloud;
     }

@@ -53,12 +53,13 @@ public record Programs(Path manager, EtcdProgram etcd) {
             if (Files.exists(own)) {
                 continue;
             }
-            take(each.file(), Files.createDirectory(own).resolve("etcd"));
+            Path bin = Files.createDirectories(own.resolve("usr/local/bin")); // an image volume, as in kops 1.34 and later
+            take(each.file(), bin.resolve("etcd"));
             for (String name : List.of("etcdctl", "etcdutl")) {
                 Optional<Path> client = named(name + "-" + Pattern.quote(each.minor()) + "\\..*").findFirst()
                         .or(() -> onPath(name));
                 if (client.isPresent()) {
-                    take(client.get(), own.resolve(name));
+                    take(client.get(), bin.resolve(name));
                 }
             }
             int patch = Integer.parseInt(each.version().substring(each.version().lastIndexOf('.') + 1));

@@ -122,6 +122,8 @@ final class RealConfiguration {
                         KUBELET,
                         "root/.kube/config",
                         KUBECONFIG,
+                        "var/lib/kubectl/kubeconfig",
+                        KUBECONFIG,
                         "srv/kubernetes/kube-apiserver/tokens.csv",
                         "practice,admin,1,system:masters\n");
         for (Map.Entry<String, String> file : files.entrySet()) {

@@ -107,6 +107,25 @@ public final class SimulatedServices implements NodeServices {
             sleep infinity
             """;
 
+    private static final String KUBECTL =
+            """
+            #!/bin/sh
+            # Answers only `get --raw /readyz`. The API server is ready if it runs and main is healthy.
+            case $* in
+                *'get --raw /readyz') ;;
+                *) echo "kubectl $* is not simulated" >&2 && exit 1 ;;
+            esac
+            pgrep -x kube-apiserver > /dev/null ||
+                { echo 'The connection to the server 127.0.0.1 was refused' >&2 && exit 1; }
+            pki=/srv/kubernetes/kube-apiserver
+            curl --silent --fail --max-time 2 --cacert $pki/etcd-ca.crt --cert $pki/etcd-client.crt \\
+                --key $pki/etcd-client.key https://127.0.0.1:4001/health > /dev/null && exec echo ok
+            printf '%s ("%s") %s\\n' 'Error from server (InternalError): an error on the server' \\
+                '[+]ping ok\\n[-]etcd failed: reason withheld\\nreadyz check failed' \\
+                'has prevented the request from succeeding' >&2
+            exit 1
+            """;
+
     private static final String RUNTIME =
             """
             #!/bin/sh
@@ -185,15 +204,26 @@ public final class SimulatedServices implements NodeServices {
         NodeScripts.write(
                 folder.resolve("tools"),
                 Map.of(
-                        "init", INIT,
-                        "kubelet", KUBELET,
-                        "container", CONTAINER,
-                        "kube-apiserver", API_SERVER,
-                        "runtime", RUNTIME,
-                        "ctr", CTR,
-                        "older/crictl", CRICTL,
-                        "older/docker", DOCKER,
-                        "systemctl", SYSTEMCTL));
+                        "init",
+                        INIT,
+                        "kubelet",
+                        KUBELET,
+                        "container",
+                        CONTAINER,
+                        "kube-apiserver",
+                        API_SERVER,
+                        "kubectl",
+                        KUBECTL,
+                        "runtime",
+                        RUNTIME,
+                        "ctr",
+                        CTR,
+                        "older/crictl",
+                        CRICTL,
+                        "older/docker",
+                        DOCKER,
+                        "systemctl",
+                        SYSTEMCTL));
     }
 
     @Override
