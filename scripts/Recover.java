@@ -10,6 +10,10 @@
 
 package scripts;
 
+import aws.AwsFailure;
+import aws.Connection;
+
+import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -37,15 +41,17 @@ import report.RowText;
 import report.Rows;
 import report.TerminalText;
 
+import scripts.recovery.ClusterLock;
 import scripts.recovery.CommandsFile;
 import scripts.recovery.Diagnosis;
 import scripts.recovery.Examiner;
+import scripts.recovery.Halt;
 import scripts.recovery.Incident;
 import scripts.recovery.NodeCommands;
+import scripts.recovery.NodeQueries;
 import scripts.recovery.Preflight;
 import scripts.recovery.RecoverView;
 import scripts.recovery.StepRunner;
-import scripts.recovery.StepRunner.Halt;
 
 import steps.Step;
 
@@ -56,6 +62,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -90,7 +97,7 @@ public final class Recover extends OpsCommand {
     @Mixin private PlanOptions plan;
 
     private final Optional<NodeCommands> givenNodes;
-    private NodeCommands nodes;
+    private NodeQueries nodes;
     private Incident incident;
     private StepRunner runner;
     private List<Preflight.Check> checks = List.of();
@@ -120,11 +127,17 @@ public final class Recover extends OpsCommand {
     @Override
     protected Outcome work() {
         String cluster = resolveCluster();
-        nodes = inAccount(cluster);
-        String subject = String.join(" ", report().account(), report().region(), cluster);
-        incident = Incident.of(subject, console().env(), report().startedAt());
+        NodeCommands shell = inAccount(cluster);
+        nodes = new NodeQueries(shell);
+        incident = Incident.of(subject(cluster), console().env(), report().startedAt());
         Examiner examiner = new Examiner(survey(), stores, nodes, console());
-        runner = new StepRunner(examiner, incident, nodes, this::runCommand, this::say, stop());
+        Diagnosis first = examiner.examine(incident);
+        if (incident.isOfEarlierOutage(first)) {
+            incident = Incident.fresh(subject(cluster), console().env(), report().startedAt());
+        }
+        runner =
+                new StepRunner(
+                        examiner, first, incident, shell, this::runCommand, this::say, stop());
         try {
             return recover();
         } catch (Halt halt) {
@@ -133,13 +146,49 @@ public final class Recover extends OpsCommand {
                 return Outcome.INTERRUPTED;
             }
             throw halted(halt);
+        } catch (AwsFailure failure) {
+            throw isApplying ? cutOff(failure) : failure;
         } catch (IOException | UncheckedIOException e) {
             String cause = "Cannot write to " + incident.folder() + ": " + e.getMessage();
             throw halted(
                     new Halt(ProblemCode.CHECK_FAILED, cause + ". Set EVIDENCE to a directory."));
         } finally {
             describe(report());
+            if (isApplying) {
+                runner.stopped().lines().forEach(line -> say("Still stopped on " + line));
+            }
         }
+    }
+
+    private String subject(String cluster) {
+        return String.join(" ", report().account(), report().region(), cluster);
+    }
+
+    /** All local simulators have the same account id, so their ports tell them apart. */
+    private ClusterLock lock() throws IOException {
+        Optional<URI> simulator =
+                Connection.endpointOf(awsVariables())
+                        .filter(url -> "127.0.0.1".equals(url.getHost()));
+        return new ClusterLock(
+                subject(runner.now().cluster()) + simulator.map(URI::toString).orElse(""));
+    }
+
+    private Map<String, String> awsVariables() {
+        Map<String, String> variables = new HashMap<>(console().env());
+        variables.putAll(commands().aws().asVariables(console().env()));
+        return variables;
+    }
+
+    /** AWS cannot be read any more, for example because the credentials expired. */
+    private Foreseen cutOff(AwsFailure failure) {
+        Foreseen cause = awsErrors().explain(failure);
+        report().next(cause.tryCommand());
+        report().next(commands().same(List.of()));
+        return new Foreseen(
+                Outcome.PARTIAL,
+                cause.problem(),
+                "The recovery is unfinished: " + cause.getMessage(),
+                cause.tryCommand());
     }
 
     private String resolveCluster() {
@@ -152,7 +201,7 @@ public final class Recover extends OpsCommand {
     /** The AWS CLI must use this run's region. Version 1 reads only AWS_DEFAULT_REGION. */
     private NodeCommands inAccount(String cluster) {
         NodeCommands shell = givenNodes.orElseGet(() -> new CommandsFile(console().env(), stop()));
-        Map<String, String> account = new HashMap<>(commands().aws().asVariables());
+        Map<String, String> account = awsVariables();
         account.put("AWS_REGION", report().region());
         account.put("AWS_DEFAULT_REGION", report().region());
         account.put("AWS_PAGER", "");
@@ -166,18 +215,20 @@ public final class Recover extends OpsCommand {
 
     private Outcome recover() throws Halt, IOException {
         Diagnosis now = runner.now();
+        if (incident.hasBegun() && !plan.isYes() && now.isUp()) {
+            closeIncident();
+        }
         checks = new Preflight(now, !hasWork(), nodes, new Ec2Writer(session().connection())).run();
         Optional<Preflight.Check> failed =
                 checks.stream().filter(c -> c.isRequired() && !c.failures().isEmpty()).findFirst();
-        boolean isReachable = now.isEveryNodeReachable();
-        if (!hasWork() && isReachable && !now.silent().isEmpty()) {
+        if (!hasWork() && now.isEveryMemberKnown() && !now.silent().isEmpty()) {
             throw new Halt(ProblemCode.ETCD_SILENT, now.silence());
         }
         if (failed.isPresent()) {
             throw new Halt(ProblemCode.CHECK_FAILED, failed.get().failures().get(0));
         }
         if (!hasWork()) {
-            runner.compareData();
+            compareData();
             return Outcome.HEALTHY;
         }
         runner.check();
@@ -197,31 +248,65 @@ public final class Recover extends OpsCommand {
         return apply(hasSeenPlan || !incident.hasBegun());
     }
 
+    private void compareData() throws Halt {
+        for (EtcdCluster etcd : runner.now().etcds()) {
+            Optional<String> failure = nodes.checkSameData(etcd, runner.now());
+            if (failure.isPresent()) {
+                throw new Halt(ProblemCode.ETCD_SILENT, failure.get());
+            }
+        }
+    }
+
+    /** The recovery was finished by hand, or was interrupted when only its snapshots were left. */
+    private void closeIncident() throws Halt, IOException {
+        try (ClusterLock lock = lock()) {
+            if (lock.acquire()) {
+                compareData();
+                incident.finish();
+                report().next(
+                                commands()
+                                        .of(
+                                                List.of(
+                                                        "snapshot-all",
+                                                        "--cluster",
+                                                        runner.now().cluster()),
+                                                stores.again()));
+                suggestFollowUp();
+            }
+        }
+    }
+
     /** A recovery that was interrupted can have healthy volumes and still lack its last steps. */
     private boolean hasWork() {
         Diagnosis now = runner.now();
         return !now.steps().isEmpty()
-                || incident.hasBegun()
+                || !now.emptyMembers().isEmpty()
+                || incident.hasBegun() && !incident.isFinished()
                 || now.silent().isEmpty() && !now.runsAllApiServers();
     }
 
     private Outcome apply(boolean isNewConfirmation) throws Halt, IOException {
-        try (Incident open = incident) {
-            if (!open.open()) {
+        try (ClusterLock lock = lock()) {
+            if (!lock.acquire()) {
                 throw new Halt(ProblemCode.CHECK_FAILED, "Another recovery is in progress.");
             }
+            incident.createFolder();
             if (isNewConfirmation) {
-                open.confirm(runner.now(), console().time().instant());
+                incident.confirm(runner.now(), console().time().instant());
             }
             isApplying = true;
-            say("Evidence: " + open.folder());
+            say("Evidence: " + incident.folder());
             runner.run();
         }
         report().next("kubectl get --raw /readyz");
+        suggestFollowUp();
+        return Outcome.DONE;
+    }
+
+    private void suggestFollowUp() {
         if (incident.hasRestored()) {
             report().next(afterRestore());
         }
-        return Outcome.DONE;
     }
 
     private String afterRestore() {
@@ -289,7 +374,7 @@ public final class Recover extends OpsCommand {
         }
         Outcome outcome = isApplying ? Outcome.PARTIAL : Outcome.REFUSED;
         if (halt.code() == ProblemCode.ETCD_SILENT || halt.code() == ProblemCode.STEP_FAILED) {
-            logs = runner.lastLogLines();
+            readLogs();
             outcome = isApplying ? outcome : now.hasLeaders() ? Outcome.DEGRADED : Outcome.LOST;
         }
         Problem problem =
@@ -299,6 +384,26 @@ public final class Recover extends OpsCommand {
                         .findFirst()
                         .orElse(Problem.error(halt.code(), "", halt.getMessage()));
         return new Foreseen(outcome, problem, halt.getMessage(), next);
+    }
+
+    /** If this fails too, the failed step remains the error of the run. */
+    private void readLogs() {
+        try {
+            if (isApplying) {
+                runner.refresh();
+            }
+            logs = nodes.lastLogLines(runner.now());
+        } catch (AwsFailure failure) {
+            Foreseen cause = awsErrors().explain(failure);
+            report().add(
+                            new Problem(
+                                    cause.problem().code(),
+                                    Problem.Severity.WARNING,
+                                    "",
+                                    "The state shown is from before the failed step: "
+                                            + cause.getMessage(),
+                                    cause.tryCommand()));
+        }
     }
 
     private String line(Step step) {
@@ -355,7 +460,7 @@ public final class Recover extends OpsCommand {
     private void print(Report report, PrintWriter out) {
         RowText text = new RowText(out, console().hasColour(), console().width());
         text.headline(report);
-        view().blocks(report, isApplying, hasWork()).forEach(text::print);
+        view().blocks(report, isApplying, isApplying || hasWork()).forEach(text::print);
     }
 
     public static void main(String[] args) {

@@ -106,10 +106,16 @@ public final class AwsOptions {
     }
 
     /** The same as variables, for programs that take no options of ours. */
-    public Map<String, String> asVariables() {
+    public Map<String, String> asVariables(Map<String, String> env) {
         Map<String, String> variables = new TreeMap<>();
         Optional.ofNullable(region).or(() -> disputedRegion).ifPresent(name -> variables.put("AWS_REGION", name));
         Optional.ofNullable(profile).ifPresent(name -> variables.put("AWS_PROFILE", name));
+        // In the AWS CLI these outrank AWS_PROFILE, so runbooks/commands.sh must be told to pass --profile.
+        for (String rival : List.of("AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_DEFAULT_PROFILE")) {
+            if (profile != null && env.containsKey(rival)) {
+                variables.put("ETCD_OPS_PROFILE", profile);
+            }
+        }
         Optional.ofNullable(endpoint).ifPresent(url -> variables.put("AWS_ENDPOINT_URL", url.toString()));
         return variables;
     }

@@ -26,7 +26,7 @@ record StepLines(AwsOptions aws, Map<String, String> env, String cluster) {
      * One line that any shell takes, and that says itself which account, cluster and etcd it means.
      */
     String onNodes(List<String> function, List<String> etcds) {
-        Map<String, String> variables = new TreeMap<>(aws.asVariables());
+        Map<String, String> variables = new TreeMap<>(aws.asVariables(env));
         variables.put("KOPS_CLUSTER_NAME", cluster);
         if (!etcds.isEmpty() && !etcds.equals(List.of("main"))) {
             variables.put("ETCD", String.join(" ", etcds));

@@ -318,6 +318,12 @@ public final class Ec2Queries {
         return facts.withInstances(all);
     }
 
+    /** The running nodes that have an API server and no etcd (kops v1.36.2, pkg/model/context.go). */
+    public List<Instance> apiServerNodes(String cluster) {
+        return instances("describing API server nodes in " + region, filter("tag-key", List.of("k8s.io/role/apiserver")),
+                filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)), filter("instance-state-name", List.of("running")));
+    }
+
     private List<Instance> nodes() {
         return instances("describing control-plane nodes in " + region,
                 filter("tag-key", List.of(LiveTags.ROLE_MASTER, LiveTags.ROLE_CONTROL_PLANE)),

@@ -111,6 +111,12 @@ public final class Ec2Writer {
                 () -> ec2.createSnapshot(r -> r.dryRun(true).volumeId(volume).tagSpecifications(onSnapshot(tags))));
     }
 
+    public void tryCreateSnapshots(String instance, Map<String, String> tags) {
+        InstanceSpecification volumes = InstanceSpecification.builder().instanceId(instance).excludeBootVolume(true).build();
+        dryRun("CreateSnapshots of " + instance,
+                () -> ec2.createSnapshots(r -> r.dryRun(true).instanceSpecification(volumes).tagSpecifications(onSnapshot(tags))));
+    }
+
     public void tryTag(String volume, Map<String, String> tags) {
         dryRun("CreateTags on " + volume, () -> ec2.createTags(r -> r.dryRun(true).resources(volume).tags(list(tags))));
     }

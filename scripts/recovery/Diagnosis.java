@@ -4,6 +4,7 @@ import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.Problem;
+import cluster.Volume;
 
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
@@ -19,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * What EC2, S3 and the nodes say at one time, and the recovery steps from there.
  *
+ * @param apiNodes the nodes that run only an API server
  * @param stateStore empty if neither the user nor a node names one
  * @param risks signs of newer data than the steps restore, which a person must accept
  */
@@ -31,6 +34,7 @@ public record Diagnosis(
         Facts facts,
         List<EtcdCluster> etcds,
         List<Node> nodes,
+        List<Node> apiNodes,
         Optional<String> stateStore,
         List<BackupStore> stores,
         List<Problem> problems,
@@ -54,6 +58,14 @@ public record Diagnosis(
 
     private static RecoveryPoint worse(RecoveryPoint one, RecoveryPoint other) {
         return other.loss().compareTo(one.loss()) > 0 ? other : one;
+    }
+
+    Optional<BackupStore> store(String etcd) {
+        return stores.stream().filter(store -> store.etcd().equals(etcd)).findFirst();
+    }
+
+    boolean restoresQuorum(String etcd) {
+        return steps().stream().anyMatch(step -> restoresQuorum(step, etcd));
     }
 
     /** Whether the step forms a new quorum of this etcd cluster from snapshots. */
@@ -83,6 +95,33 @@ public record Diagnosis(
 
     List<String> nodeIds() {
         return nodes.stream().map(Node::id).toList();
+    }
+
+    /** Every node that should run an API server. */
+    List<Node> allNodes() {
+        return Stream.concat(nodes.stream(), apiNodes.stream()).toList();
+    }
+
+    Optional<Node> holderOf(Volume volume) {
+        return nodes.stream()
+                .filter(node -> volume.attachedTo().equals(Optional.of(node.id())))
+                .findFirst();
+    }
+
+    /** The members that wait on an empty volume alongside a serving quorum, as etcd/member. */
+    public List<String> emptyMembers() {
+        List<String> empty = new ArrayList<>();
+        for (EtcdCluster etcd : etcds) {
+            for (EtcdCluster.Member member : etcd.running(facts)) {
+                Volume volume = member.volume().orElseThrow();
+                boolean isEmpty =
+                        holderOf(volume).filter(node -> node.hasMountedEmpty(volume)).isPresent();
+                if (isEmpty && serving(etcd).size() >= etcd.quorum()) {
+                    empty.add(etcd.etcd() + "/" + member.name());
+                }
+            }
+        }
+        return empty;
     }
 
     /** The running nodes that hold a member's volume. */
@@ -120,12 +159,25 @@ public record Diagnosis(
         return "The volumes look healthy, but etcd " + String.join(" and ", parts) + ".";
     }
 
-    public boolean isEveryNodeReachable() {
-        return nodes.stream().allMatch(node -> node.failure().isEmpty());
+    /** Whether every node could be reached, and could ask its members. */
+    public boolean isEveryMemberKnown() {
+        for (EtcdCluster etcd : etcds) {
+            if (nodes.stream().anyMatch(node -> node.state(etcd.etcd()) == Node.State.UNKNOWN)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public boolean runsAllApiServers() {
-        return nodes.stream().allMatch(Node::runsApiServer);
+        return allNodes().stream().allMatch(Node::runsApiServer);
+    }
+
+    /** Whether no step is left, all members are serving, and all API servers are ready. */
+    public boolean isUp() {
+        return steps().isEmpty()
+                && silent().isEmpty()
+                && allNodes().stream().allMatch(Node::isApiServerReady);
     }
 
     /** The highest revision that a member reports. */

@@ -55,31 +55,41 @@ public final class Examiner {
     private final Survey template;
     private final AwsSession session;
     private final BackupStores stores;
-    private final NodeCommands commands;
+    private final NodeQueries queries;
     private final Console console;
     private Optional<String> stateStore;
 
-    public Examiner(Survey survey, BackupStores stores, NodeCommands commands, Console console) {
+    public Examiner(Survey survey, BackupStores stores, NodeQueries queries, Console console) {
         this.cluster = survey.scope().cluster().orElseThrow();
         this.template = survey;
         this.session = survey.session();
         this.stores = stores;
-        this.commands = commands;
+        this.queries = queries;
         this.console = console;
         this.stateStore = Optional.of(stores.named(console.env())).filter(url -> !url.isEmpty());
     }
 
+    /** The state at the start of a run. */
+    public Diagnosis examine(Incident incident) {
+        return examine(List.of(), incident.retags());
+    }
+
     /**
      * @param done the changes that the last step made
+     * @param retags earlier tag changes, which etcd-manager may not have read yet
      */
-    public Diagnosis examine(List<PlannedChange> done) {
+    Diagnosis examine(List<PlannedChange> done, List<Retag> retags) {
         Report findings = new Report("recover", console.time());
         Survey survey = new Survey(template.scope(), session, template.commands(), findings);
         Facts facts = read(survey);
         Collection<String> etcds = QuorumJudgement.etcds(new Clusters(facts), cluster);
         List<Node> nodes =
                 facts.runningNodes(cluster).stream()
-                        .map(instance -> Node.ask(commands, instance, etcds))
+                        .map(instance -> queries.describe(instance, etcds))
+                        .toList();
+        List<Node> apiNodes =
+                session.queries().apiServerNodes(cluster).stream()
+                        .map(instance -> queries.describe(instance, List.of()))
                         .toList();
         stateStore = stateStore.or(() -> stateStoreOf(nodes));
         Map<String, String> env = Map.of("KOPS_STATE_STORE", stateStore.orElse(""));
@@ -100,11 +110,22 @@ public final class Examiner {
                         true,
                         inspection::proof,
                         console.time().instant());
-        Recovery recovery = WayHome.plan(account, done, WayHome.MOST_STEPS);
+        List<PlannedChange> changes = new ArrayList<>(Retag.unread(retags, facts, nodes));
+        changes.addAll(done);
+        Recovery recovery = WayHome.plan(account, changes, WayHome.MOST_STEPS);
         List<Problem> problems = findings.problems();
         List<Problem> risks = risks(recovery.steps(), backups, problems);
         return new Diagnosis(
-                cluster, facts, judged, nodes, stateStore, backups, problems, risks, recovery);
+                cluster,
+                facts,
+                judged,
+                nodes,
+                apiNodes,
+                stateStore,
+                backups,
+                problems,
+                risks,
+                recovery);
     }
 
     private Facts read(Survey survey) {
@@ -121,7 +142,7 @@ public final class Examiner {
     private Optional<String> stateStoreOf(List<Node> nodes) {
         String suffix = "/" + cluster + "/backups/etcd/main";
         return nodes.stream()
-                .flatMap(node -> node.value("main.store").stream())
+                .flatMap(node -> node.backupStore("main").stream())
                 .filter(url -> url.endsWith(suffix))
                 .map(url -> url.substring(0, url.length() - suffix.length()))
                 .findFirst();

@@ -2,6 +2,7 @@ package scripts.recovery;
 
 import cluster.EtcdCluster;
 import cluster.Problem;
+import cluster.ProblemCode;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,7 +14,6 @@ import store.BackupStore;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * The evidence folder of a recovery, and what a later run must remember. The remaining steps are
  * not stored: they always follow from the state of the account.
  */
-public final class Incident implements AutoCloseable {
+public final class Incident {
     private static final String STATE = "recover-state.json";
     private static final Duration CONTINUED_WITHIN = Duration.ofDays(1);
 
@@ -50,7 +50,6 @@ public final class Incident implements AutoCloseable {
 
     private final Path folder;
     private final State state;
-    private Optional<FileChannel> lock = Optional.empty();
 
     /** The contents of the state file. Maps are by etcd cluster. */
     static final class State {
@@ -65,6 +64,11 @@ public final class Incident implements AutoCloseable {
         public Map<String, Long> revisionsBefore = new LinkedHashMap<>();
         public Map<String, Long> backupsBefore = new LinkedHashMap<>();
         public List<Problem> followUps = new ArrayList<>();
+        public Map<String, Long> acceptedBackups = new LinkedHashMap<>();
+        public List<Retag> retags = new ArrayList<>();
+
+        /** The usable volumes since the last confirmation. */
+        public Set<String> volumes = new TreeSet<>();
     }
 
     /** A {@link RecoveryPoint} in plain values. */
@@ -105,17 +109,38 @@ public final class Incident implements AutoCloseable {
      * @param subject the account, the region and the cluster
      */
     public static Incident of(String subject, Map<String, String> env, Instant now) {
-        Path home = variable(env, "INCIDENTS").or(() -> variable(env, "HOME")).orElse(Path.of(""));
-        Optional<Path> named = variable(env, "EVIDENCE");
         long since = now.minus(CONTINUED_WITHIN).toEpochMilli();
-        State fresh = new State();
-        fresh.subject = subject;
-        return Stream.concat(named.stream(), folders(home).stream())
+        return Stream.concat(variable(env, "EVIDENCE").stream(), folders(home(env)).stream())
                 .flatMap(folder -> read(folder).stream())
-                .filter(old -> old.state.subject.equals(subject) && !old.state.finished)
-                .filter(old -> old.state.confirmedAt > since)
+                .filter(old -> old.state.subject.equals(subject) && old.state.confirmedAt > since)
                 .max(Comparator.comparing(old -> old.state.confirmedAt))
-                .orElse(new Incident(named.orElse(home.resolve(FOLDER.format(now))), fresh));
+                .filter(latest -> !latest.state.finished)
+                .orElseGet(() -> fresh(subject, env, now));
+    }
+
+    /** A new incident, which inherits nothing. It writes nothing. */
+    public static Incident fresh(String subject, Map<String, String> env, Instant now) {
+        State state = new State();
+        state.subject = subject;
+        return new Incident(
+                variable(env, "EVIDENCE").orElse(home(env).resolve(FOLDER.format(now))), state);
+    }
+
+    private static Path home(Map<String, String> env) {
+        return variable(env, "INCIDENTS").or(() -> variable(env, "HOME")).orElse(Path.of(""));
+    }
+
+    /** Whether a quorum has served since the confirmation, and must now be restored again. */
+    public boolean isOfEarlierOutage(Diagnosis now) {
+        for (Map.Entry<String, Instant> served : BackupStore.served(now.stores()).entrySet()) {
+            long known = state.backupsBefore.getOrDefault(served.getKey(), 0L);
+            boolean isLater = served.getValue().toEpochMilli() > Math.max(known, state.confirmedAt);
+            boolean wasDown = state.confirmed.containsKey(served.getKey());
+            if (wasDown && isLater && now.restoresQuorum(served.getKey())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Optional<Path> variable(Map<String, String> env, String name) {
@@ -154,26 +179,22 @@ public final class Incident implements AutoCloseable {
         return state.plans.contains(plan);
     }
 
-    /** Creates the folder. Returns false if another run is working in it. */
-    public boolean open() throws IOException {
+    public void createFolder() throws IOException {
         Files.createDirectories(
                 folder,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path file = folder.resolve("recover.lock");
-        lock =
-                Optional.of(
-                        FileChannel.open(
-                                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
-        return lock.get().tryLock() != null;
     }
 
     /** Records the data loss and the risks of this plan as accepted. */
     public void confirm(Diagnosis plan, Instant now) {
         state.confirmedAt = now.toEpochMilli();
         state.plans.add(plan.planId());
+        state.volumes.clear();
         plan.risks().forEach(risk -> state.acceptedRisks.add(Diagnosis.key(risk)));
         plan.recoveryPoints().forEach(point -> state.confirmed.put(point.etcd(), Point.of(point)));
         for (BackupStore store : plan.stores()) {
+            store.newestAt()
+                    .ifPresent(at -> state.acceptedBackups.put(store.etcd(), at.toEpochMilli()));
             newestBackup(store)
                     .ifPresent(at -> state.backupsBefore.put(store.etcd(), at.toEpochMilli()));
         }
@@ -181,6 +202,17 @@ public final class Incident implements AutoCloseable {
             plan.revision(etcd.etcd())
                     .ifPresent(
                             revision -> state.revisionsBefore.putIfAbsent(etcd.etcd(), revision));
+        }
+        rememberVolumes(plan);
+    }
+
+    /** A confirmation holds only as long as these volumes exist. */
+    void rememberVolumes(Diagnosis now) {
+        for (EtcdCluster etcd : now.etcds()) {
+            etcd.members().stream()
+                    .filter(EtcdCluster.Member::counted)
+                    .flatMap(member -> member.volume().stream())
+                    .forEach(volume -> state.volumes.add(volume.id()));
         }
         save();
     }
@@ -206,10 +238,49 @@ public final class Incident implements AutoCloseable {
                                 + " can lose more data than you confirmed.");
             }
         }
+        boolean mayLoseData =
+                now.recoveryPoints().stream().anyMatch(point -> point.loss() != DataLoss.NONE);
+        for (String volume : state.volumes) {
+            if (mayLoseData && now.facts().volume(volume).isEmpty()) {
+                return Optional.of(volume + " was deleted after you confirmed the plan.");
+            }
+        }
         return now.risks().stream()
-                .filter(risk -> !state.acceptedRisks.contains(Diagnosis.key(risk)))
+                .filter(risk -> !isAccepted(risk, now))
                 .findFirst()
                 .map(risk -> "Newer data may exist (" + Diagnosis.key(risk) + ").");
+    }
+
+    private boolean isAccepted(Problem risk, Diagnosis now) {
+        boolean isKnown = state.acceptedRisks.contains(Diagnosis.key(risk));
+        if (!risk.is(ProblemCode.BACKUP_NEWER)) {
+            return isKnown;
+        }
+        String etcd = risk.resource();
+        // Files of the first release have only backupsBefore.
+        long accepted =
+                state.acceptedBackups.getOrDefault(
+                        etcd, state.backupsBefore.getOrDefault(etcd, 0L));
+        Instant newest = now.store(etcd).flatMap(BackupStore::newestAt).orElseThrow();
+        return isKnown && newest.toEpochMilli() <= accepted;
+    }
+
+    List<Retag> retags() {
+        return List.copyOf(state.retags);
+    }
+
+    /** Called before the change, so that a run which is killed during it does not forget it. */
+    void retagging(Retag retag) {
+        state.retags.add(retag);
+        save();
+    }
+
+    /** etcd-manager was started or stopped on these nodes, so it will use the current tags. */
+    void forgetRetags(List<String> nodes, List<String> etcds) {
+        if (state.retags.removeIf(
+                retag -> nodes.contains(retag.node()) && etcds.contains(retag.etcd()))) {
+            save();
+        }
     }
 
     /** Called before the restore, so that a run which is killed during it does not forget it. */
@@ -224,12 +295,12 @@ public final class Incident implements AutoCloseable {
         return !state.restored.isEmpty();
     }
 
-    boolean hasCopied(String etcd) {
-        return state.copied.contains(etcd);
+    boolean hasCopied(SafetyCopy copy) {
+        return state.copied.contains(copy.key());
     }
 
-    void copied(String etcd) {
-        state.copied.add(etcd);
+    void copied(SafetyCopy copy) {
+        state.copied.add(copy.key());
         save();
     }
 
@@ -282,7 +353,7 @@ public final class Incident implements AutoCloseable {
         return state.finished;
     }
 
-    void finish() {
+    public void finish() {
         state.finished = true;
         save();
     }
@@ -304,13 +375,6 @@ public final class Incident implements AutoCloseable {
             Files.move(part, folder.resolve(STATE), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    @Override
-    public void close() throws IOException {
-        if (lock.isPresent()) {
-            lock.get().close();
         }
     }
 }

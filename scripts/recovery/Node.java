@@ -1,13 +1,12 @@
 package scripts.recovery;
 
 import cluster.Instance;
+import cluster.Volume;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +32,7 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
         LEADER
     }
 
-    static Node ask(NodeCommands commands, Instance instance, Collection<String> etcds) {
-        List<String> call = new ArrayList<>(List.of("describe_node", instance.id()));
-        call.addAll(etcds);
-        NodeCommands.Output output = commands.ask("main", call);
+    static Node parse(Instance instance, NodeCommands.Output output) {
         Map<String, String> values = new HashMap<>();
         for (String line : output.lines()) {
             String[] pair = line.split("=", 2);
@@ -46,19 +42,58 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
         }
         return output.isSuccess() && values.containsKey("runtime")
                 ? new Node(instance, values, Optional.empty())
-                : new Node(instance, Map.of(), Optional.of(output.lastLine()));
+                : new Node(
+                        instance,
+                        Map.of(),
+                        output.failure()
+                                .or(() -> Optional.of("The node did not report its state.")));
     }
 
     String id() {
         return instance.id();
     }
 
-    Optional<String> value(String name) {
+    private Optional<String> value(String name) {
         return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
     }
 
     boolean runsApiServer() {
         return value("api_server").isPresent();
+    }
+
+    boolean isApiServerReady() {
+        return value("api_ready").isPresent();
+    }
+
+    boolean hasBooted() {
+        return value("booted").isPresent();
+    }
+
+    boolean hasRuntime() {
+        return value("runtime").isPresent();
+    }
+
+    /** From the manifest of etcd-manager. Empty if there is none. */
+    Optional<String> backupStore(String etcd) {
+        return value(etcd + ".store").map(url -> url.replaceFirst("/+$", ""));
+    }
+
+    /** The process id of etcd-manager, which changes when it restarts. */
+    Optional<String> manager(String etcd) {
+        return value(etcd + ".manager");
+    }
+
+    /** Whether the node has mounted this volume, and found no member on it. */
+    boolean hasMountedEmpty(Volume volume) {
+        return List.of(value("empty_volumes").orElse("").split(" ")).contains(volume.id());
+    }
+
+    /** Why it is unknown whether the running member has a quorum. */
+    Optional<String> etcdctlFailure(String etcd) {
+        return value(etcd + ".error")
+                .map(EtcdctlError::new)
+                .filter(error -> !error.meansNotServing())
+                .map(EtcdctlError::cause);
     }
 
     /** Whether the member answers a linearizable read, which needs a quorum. */
@@ -68,7 +103,7 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
 
     State state(String etcd) {
         JsonNode status = status(etcd);
-        if (failure.isPresent()) {
+        if (failure.isPresent() || etcdctlFailure(etcd).isPresent()) {
             return State.UNKNOWN;
         }
         if (serves(etcd)) {

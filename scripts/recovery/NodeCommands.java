@@ -1,16 +1,29 @@
 package scripts.recovery;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Runs the functions of {@code runbooks/commands.sh}. */
+/**
+ * Runs the functions of {@code runbooks/commands.sh} for {@link NodeQueries} and {@link
+ * NodeActions}.
+ */
 public interface NodeCommands {
     /** The result of a function, with its stdout and stderr. */
     record Output(boolean isSuccess, List<String> lines) {
-        String lastLine() {
-            return lines.isEmpty() ? "no output" : lines.get(lines.size() - 1);
+        /** Empty after a success. If a wait timed out, its last attempt has the cause. */
+        Optional<String> failure() {
+            if (isSuccess) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    lines.stream()
+                            .filter(line -> !line.startsWith("Timed out after "))
+                            .reduce((earlier, later) -> later)
+                            .orElse("no output"));
         }
     }
 
@@ -22,9 +35,10 @@ public interface NodeCommands {
      */
     boolean run(Map<String, String> variables, List<String> call, Consumer<String> output);
 
-    /** Runs a function for one etcd cluster, and collects its output. */
-    default Output ask(String etcd, List<String> call) {
-        List<String> lines = new ArrayList<>();
-        return new Output(run(Map.of("ETCD", etcd), call, lines::add), List.copyOf(lines));
+    /** The words of a call that ends with a list, such as nodes. */
+    static List<String> call(Collection<String> last, String... first) {
+        List<String> words = new ArrayList<>(List.of(first));
+        words.addAll(last);
+        return words;
     }
 }

@@ -27,6 +27,8 @@ import sets.SnapshotSets;
 
 import steps.Step;
 
+import store.BackupStore;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +43,7 @@ import java.util.function.Function;
  *
  * @param isDrill whether the cluster is healthy, so that the checks are for a future restore
  */
-public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, Ec2Writer writer) {
+public record Preflight(Diagnosis now, boolean isDrill, NodeQueries nodes, Ec2Writer writer) {
     /**
      * @param failures empty if the check passed
      * @param isRequired whether a failure prevents the recovery
@@ -58,7 +60,7 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
     public List<Check> run() {
         List<Check> checks = new ArrayList<>(List.of(tools()));
         if (!now.nodes().isEmpty()) {
-            checks.addAll(List.of(access(now), runtime()));
+            checks.addAll(List.of(access(now), runtime(), etcdctl(now)));
         }
         checks.add(stateStore(now));
         if (!now.facts().snapshots().isEmpty()) {
@@ -68,21 +70,53 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
         if (isDrill) {
             checks.add(snapshotSet());
         }
+        if (isDrill && now.silent().isEmpty()) {
+            checks.add(apiServers());
+        }
         return checks;
     }
 
     /** The checks that need no further call. */
     static List<Check> beforeEachStep(Diagnosis now) {
-        return List.of(access(now), stateStore(now));
+        return List.of(access(now), etcdctl(now), stateStore(now));
     }
 
     private Check tools() {
-        List<String> failures = failure(commands.ask("main", List.of("check_tools")));
+        List<String> failures = nodes.checkTools().stream().toList();
         return new Check("tools", failures, "Install the AWS CLI, jq and ssh.", true);
     }
 
-    private static List<String> failure(NodeCommands.Output output) {
-        return output.isSuccess() ? List.of() : List.of(output.lastLine());
+    /** A member that cannot be asked may have a quorum, which must not be stopped. */
+    private static Check etcdctl(Diagnosis now) {
+        List<String> failures = new ArrayList<>();
+        for (EtcdCluster etcd : now.etcds()) {
+            for (String failure : onNodes(now, node -> node.etcdctlFailure(etcd.etcd()))) {
+                failures.add(
+                        "It is unknown whether "
+                                + etcd.etcd()
+                                + " has a quorum. etcdctl failed on "
+                                + failure);
+            }
+        }
+        return new Check(
+                "etcdctl",
+                failures,
+                "See runbooks/restore-troubleshooting.md, etcdctl fails",
+                true);
+    }
+
+    private Check apiServers() {
+        List<String> failures = new ArrayList<>();
+        for (Node node : now.allNodes()) {
+            if (!node.isApiServerReady()) {
+                nodes.checkApiServer(node.id()).ifPresent(failures::add);
+            }
+        }
+        return new Check(
+                "API servers",
+                failures,
+                "See runbooks/restore-troubleshooting.md, An API server is not ready",
+                true);
     }
 
     private static Check access(Diagnosis now) {
@@ -99,17 +133,17 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
         if (node.failure().isPresent()) {
             return Optional.of("Not checked, because the login failed.");
         }
-        if (node.value("booted").isEmpty()) {
+        if (!node.hasBooted()) {
             return Optional.of("The node is still booting.");
         }
-        return node.value("runtime").isEmpty()
+        return !node.hasRuntime()
                 ? Optional.of("The container runtime does not respond.")
                 : Optional.empty();
     }
 
     private static List<String> onNodes(Diagnosis now, Function<Node, Optional<String>> check) {
         List<String> failures = new ArrayList<>();
-        for (Node node : now.nodes()) {
+        for (Node node : now.allNodes()) {
             check.apply(node).ifPresent(failure -> failures.add(node.id() + ": " + failure));
         }
         return failures;
@@ -128,7 +162,40 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
             failures.add("No state store is set, so etcd-manager's files were not checked.");
             hint = "Add --state-store s3://BUCKET, or set KOPS_STATE_STORE.";
         }
+        Optional<String> mismatch = storeMismatch(now);
+        if (mismatch.isPresent()) {
+            // What the wrong store contains says nothing about this cluster.
+            failures = List.of(mismatch.get());
+            hint =
+                    "Correct --state-store or KOPS_STATE_STORE. Without them, recover uses the nodes' store.";
+        }
         return new Check("state store", failures, hint, true);
+    }
+
+    private static Optional<String> storeMismatch(Diagnosis now) {
+        for (EtcdCluster etcd : now.etcds()) {
+            for (Node node : now.nodes()) {
+                Optional<String> used = node.backupStore(etcd.etcd());
+                if (used.isPresent() && isOtherStore(used.get(), etcd.etcd(), now)) {
+                    return Optional.of(
+                            "etcd-manager on %s uses %s, which does not match the state store %s."
+                                    .formatted(
+                                            node.id(), used.get(), now.stateStore().orElseThrow()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isOtherStore(String used, String etcd, Diagnosis now) {
+        Optional<BackupStore> checked = now.store(etcd);
+        if (checked.isPresent()) {
+            return !checked.get().url().equals(used);
+        }
+        // Without the spec, only a backup store in the default place shows its state store.
+        String suffix = "/" + now.cluster() + "/backups/etcd/" + etcd;
+        return used.endsWith(suffix)
+                && now.stateStore().filter(url -> !used.equals(url + suffix)).isPresent();
     }
 
     /** A plan that needs the data of an unreadable snapshot ends with a question instead. */
@@ -149,6 +216,14 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
         for (EtcdCluster etcd : now.etcds()) {
             if (etcd.generation() == Generation.PROTOKUBE && !etcd.claims().isEmpty()) {
                 failures.add(etcd.etcd() + " runs under protokube, which restarts a stopped etcd.");
+            }
+        }
+        // From kops 1.9 on, the tags do not show whether protokube or etcd-manager runs etcd.
+        for (Node node : now.nodes()) {
+            if (node.hasBooted() && node.backupStore("main").isEmpty()) {
+                failures.add(
+                        node.id()
+                                + " has no etcd-manager manifest. If it was just launched, try again in a minute. If protokube runs etcd, see runbooks/kops-1.11.md.");
             }
         }
         for (Volume volume : etcdVolumes()) {
@@ -206,8 +281,7 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
         if (isDrill || now.steps().stream().anyMatch(Step::isStopping)) {
             for (Volume volume : etcdVolumes()) {
                 if (failures.isEmpty() && now.facts().runningHolderOf(volume).isPresent()) {
-                    failures.addAll(
-                            failure(commands.ask("main", List.of("can_detach", volume.id()))));
+                    nodes.checkDetach(volume).ifPresent(failures::add);
                 }
             }
         }
@@ -218,6 +292,12 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeCommands commands, E
         Map<String, String> tags = new HashMap<>(Labels.of(volume.tags()));
         tags.put(OwnTags.CLUSTER, now.cluster());
         withFallback(tags, Set.of(), sent -> writer.tryCreateSnapshot(volume.id(), sent));
+        // Attached volumes are snapshotted per instance, which is another IAM action.
+        Optional<String> holder =
+                now.etcds().stream().flatMap(etcd -> now.holders(etcd).stream()).findFirst();
+        if (holder.isPresent()) {
+            withFallback(tags, Set.of(), sent -> writer.tryCreateSnapshots(holder.get(), sent));
+        }
     }
 
     private void tryChanges(Proposal proposal) {

@@ -48,6 +48,12 @@ public record RecoverView(
         }
         blocks.addAll(etcds());
         blocks.add(hasApplied ? result() : checkResults());
+        if (incident.hasBegun() && !runner.stopped().lines().isEmpty()) {
+            blocks.add(
+                    new Rows(
+                            "Still stopped, as last known",
+                            runner.stopped().lines().stream().map(Row::of).toList()));
+        }
         if (hasWork && !incident.isFinished()) {
             blocks.add(plannedSteps());
         }
@@ -122,6 +128,9 @@ public record RecoverView(
         if (!steps.isEmpty() && steps.get(steps.size() - 1).isQuestion()) {
             texts.add("stop for your decision: " + texts.remove(texts.size() - 1));
         } else {
+            for (String member : runner.now().emptyMembers()) {
+                texts.add("replace the lost member " + member + ", whose volume is empty");
+            }
             texts.add("check the result, take a snapshot set");
             seconds += FINISHING.toSeconds();
         }
@@ -166,9 +175,9 @@ public record RecoverView(
         if (!revisions.isEmpty()) {
             rows.add(Row.labelled("Revisions", String.join("; ", revisions)));
         }
-        List<Node> nodes = runner.now().nodes();
-        long running = nodes.stream().filter(Node::runsApiServer).count();
-        String servers = "Running on " + running + " of " + Plural.of(nodes.size(), "node");
+        List<Node> nodes = runner.now().allNodes();
+        long ready = nodes.stream().filter(Node::isApiServerReady).count();
+        String servers = "Ready on " + ready + " of " + Plural.of(nodes.size(), "node");
         long unknown = nodes.stream().filter(node -> node.failure().isPresent()).count();
         rows.add(
                 Row.labelled(
@@ -182,7 +191,9 @@ public record RecoverView(
 
     public void fill(ObjectNode json) {
         ArrayNode nodes = json.putArray("nodes");
-        runner.now().nodes().forEach(node -> fill(nodes.addObject(), node));
+        runner.now().nodes().forEach(node -> fillMembers(addNode(nodes, node), node));
+        ArrayNode apiNodes = json.putArray("api_nodes");
+        runner.now().apiNodes().forEach(node -> addNode(apiNodes, node));
         ArrayNode checked = json.putArray("checks");
         for (Preflight.Check check : checks) {
             checked.addObject()
@@ -201,11 +212,18 @@ public record RecoverView(
         json.put("evidence", incident.hasBegun() ? incident.folder().toString() : null);
     }
 
-    private void fill(ObjectNode json, Node node) {
+    private ObjectNode addNode(ArrayNode nodes, Node node) {
+        ObjectNode json = nodes.addObject();
         json.put("instance", node.id())
                 .put("zone", node.instance().zone())
                 .put("reachable", node.failure().isEmpty())
-                .put("api_server", node.failure().isEmpty() ? node.runsApiServer() : null);
+                .put("api_server", node.failure().isEmpty() ? node.runsApiServer() : null)
+                .put("api_server_ready", node.failure().isEmpty() ? node.isApiServerReady() : null);
+        runner.stopped().on(node.id()).forEach(json.putArray("stopped")::add);
+        return json;
+    }
+
+    private void fillMembers(ObjectNode json, Node node) {
         ArrayNode members = json.putArray("members");
         for (EtcdCluster etcd : runner.now().etcds()) {
             OptionalLong revision = node.revision(etcd.etcd());

@@ -14,19 +14,14 @@ import sets.SnapshotSet;
 
 import steps.Step;
 
-import store.BackupStore;
-
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -44,22 +39,6 @@ public final class StepRunner {
         Report run(List<String> words, Optional<String> stateStore, PrintStream progress);
     }
 
-    /** Why the recovery cannot continue by itself. */
-    public static final class Halt extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private final ProblemCode code;
-
-        public Halt(ProblemCode code, String message) {
-            super(message);
-            this.code = code;
-        }
-
-        public ProblemCode code() {
-            return code;
-        }
-    }
-
     /** A step that was begun. */
     record Taken(String does, Duration took, boolean isDone) {}
 
@@ -69,7 +48,8 @@ public final class StepRunner {
 
     private final Examiner examiner;
     private final Incident incident;
-    private final NodeCommands nodes;
+    private final NodeActions nodes;
+    private final StoppedPrograms stopped = new StoppedPrograms();
     private final Commands commands;
     private final Consumer<String> progress;
     private final Stop stop;
@@ -81,6 +61,7 @@ public final class StepRunner {
 
     public StepRunner(
             Examiner examiner,
+            Diagnosis first,
             Incident incident,
             NodeCommands nodes,
             Commands commands,
@@ -88,11 +69,23 @@ public final class StepRunner {
             Stop stop) {
         this.examiner = examiner;
         this.incident = incident;
-        this.nodes = nodes;
         this.commands = commands;
         this.progress = progress.andThen(incident::log);
         this.stop = stop;
-        this.now = examiner.examine(List.of());
+        this.nodes = new NodeActions(nodes, incident.folder(), this.progress);
+        this.now = first;
+        stopped.observe(first);
+    }
+
+    public StoppedPrograms stopped() {
+        return stopped;
+    }
+
+    /** Reads the state again. */
+    public void refresh() {
+        now = examiner.examine(justDone, incident.retags());
+        justDone = List.of();
+        stopped.observe(now);
     }
 
     /** The latest state of the cluster. */
@@ -131,7 +124,7 @@ public final class StepRunner {
 
     public void run() throws Halt {
         saveCopies();
-        now = examiner.examine(List.of()); // The confirmation and the copies can take minutes.
+        refresh(); // The confirmation and the copies can take minutes.
         List<List<String>> history = new ArrayList<>();
         Diagnosis before = now;
         while (!now.steps().isEmpty()) {
@@ -150,8 +143,8 @@ public final class StepRunner {
                 before = now;
                 take(step.does(), () -> execute(step));
             }
-            now = examiner.examine(justDone);
-            justDone = List.of();
+            refresh();
+            incident.rememberVolumes(now);
         }
         finish();
     }
@@ -176,11 +169,13 @@ public final class StepRunner {
 
     /** The etcd clusters whose quorum will be restored, and of which no copy was kept yet. */
     List<EtcdCluster> uncopied() {
-        List<EtcdCluster> lost = new ArrayList<>(now.etcds());
-        lost.removeIf(
-                e -> now.steps().stream().noneMatch(s -> Diagnosis.restoresQuorum(s, e.etcd())));
-        lost.removeIf(etcd -> incident.hasCopied(etcd.etcd()));
-        return lost;
+        return now.etcds().stream().filter(etcd -> !missingCopies(etcd).isEmpty()).toList();
+    }
+
+    private List<SafetyCopy> missingCopies(EtcdCluster etcd) {
+        return SafetyCopy.neededFor(etcd, now).stream()
+                .filter(copy -> !incident.hasCopied(copy))
+                .toList();
     }
 
     static String copying(EtcdCluster etcd) {
@@ -191,28 +186,26 @@ public final class StepRunner {
     private void saveCopies() throws Halt {
         for (EtcdCluster etcd : uncopied()) {
             take(copying(etcd), () -> copy(etcd));
-            incident.copied(etcd.etcd());
         }
     }
 
     private void copy(EtcdCluster etcd) throws Halt {
-        List<String> name = List.of(etcd.etcd());
-        if (!now.holders(etcd).isEmpty()) {
-            attempt(name, join(List.of("save_members"), now.holders(etcd)));
-        }
-        for (BackupStore store : now.stores()) {
-            if (store.etcd().equals(etcd.etcd()) && store.newest().isPresent()) {
-                attempt(name, List.of("keep_backup", store.url()));
+        for (SafetyCopy copy : missingCopies(etcd)) {
+            if (attempt("A safety copy", () -> copy.make(nodes))) {
+                incident.copied(copy);
             }
         }
     }
 
-    private void attempt(List<String> etcds, List<String> call) throws Halt {
+    /** Returns whether it succeeded. A failure is only a warning. */
+    private boolean attempt(String what, Action action) throws Halt {
         try {
-            onNodes(etcds, call);
+            action.run();
+            return true;
         } catch (Halt failed) {
             stopIfAsked();
-            warn(failed.getMessage());
+            warn(what + " failed: " + failed.getMessage());
+            return false;
         }
     }
 
@@ -224,8 +217,7 @@ public final class StepRunner {
             if (taken.stream().filter(each -> each.does.equals(does)).count() >= MOST_REPEATS) {
                 throw new Halt(ProblemCode.STEP_REPEATS, etcd.etcd() + " keeps losing its leader.");
             }
-            List<String> call = join(List.of("wait_for_leader"), now.holders(etcd));
-            take(does, () -> onNodes(List.of(etcd.etcd()), call));
+            take(does, () -> nodes.awaitLeader(etcd.etcd(), now.holders(etcd)));
         }
         return !awaited.isEmpty();
     }
@@ -233,13 +225,22 @@ public final class StepRunner {
     private void execute(Step step) throws Halt {
         String name = step.words().get(0);
         if (step.kind() == Step.Kind.ON_NODES) {
-            onNodes(step.etcds(), step.words());
+            List<String> targets = step.words().subList(1, step.words().size());
+            if (step.isStopping() || name.equals("join_in_turn")) {
+                stopped.stopping(targets, step.etcds(), now);
+            }
+            nodes.execute(step);
+            incident.forgetRetags(targets, step.etcds());
             if (name.equals("start_nodes")) {
-                onNodes(List.of(), List.of("wait_until", "600", "nodes_have_booted"));
+                nodes.awaitBoot();
             }
             return;
         }
         step.recovery().forEach(incident::restoring);
+        for (PlannedChange change :
+                step.proposal().map(p -> p.plan().changes()).orElse(List.of())) {
+            Retag.of(change, now).ifPresent(incident::retagging);
+        }
         List<String> confirmation =
                 step.proposal()
                         .map(p -> List.of("--yes", "--plan", p.plan().id()))
@@ -259,7 +260,7 @@ public final class StepRunner {
         boolean isPartial = step.proposal().isPresent() && report.outcome() == Outcome.PARTIAL;
         if (isPartial || FAILURES.contains(report.outcome())) {
             String cause = report.failure().map(Problem::summary).orElse(report.outcome().word());
-            throw new Halt(ProblemCode.STEP_FAILED, name + " failed: " + cause);
+            throw new Halt(ProblemCode.STEP_FAILED, cause);
         }
     }
 
@@ -288,51 +289,33 @@ public final class StepRunner {
         checkAgain();
         take("check etcd and start the API servers", this::startServing);
         take("take a new snapshot set", this::takeSet);
-        now = examiner.examine(List.of());
+        refresh();
         if (!now.hasLeaders()) {
             throw new Halt(ProblemCode.ETCD_SILENT, "etcd has lost its leader again.");
+        }
+        if (!now.allNodes().stream().allMatch(Node::isApiServerReady)) {
+            take("check the API servers again", () -> nodes.awaitApiServers(apiServers()));
+            refresh();
         }
         incident.finish();
     }
 
-    /** Throws unless all members hold the same data. It changes nothing. */
-    public void compareData() throws Halt {
-        for (EtcdCluster etcd : now.etcds()) {
-            NodeCommands.Output output = nodes.ask(etcd.etcd(), sameData(etcd, 30));
-            if (!output.isSuccess()) {
-                throw new Halt(ProblemCode.ETCD_SILENT, String.join(". ", output.lines()));
-            }
-        }
-    }
-
-    private List<String> sameData(EtcdCluster etcd, int seconds) {
-        return join(List.of("wait_until", "" + seconds, "same_data"), now.holders(etcd));
-    }
-
-    /** By node and etcd cluster, for each etcd cluster in which a member does not answer. */
-    public Map<String, List<String>> lastLogLines() {
-        now = taken.isEmpty() ? now : examiner.examine(List.of());
-        Map<String, List<String>> logs = new LinkedHashMap<>();
-        for (EtcdCluster etcd : now.silent()) {
-            for (String node : now.nodeIds()) {
-                List<String> call = List.of("on_node", node, "log_here", "3");
-                logs.put(RecoverView.logName(etcd, node), nodes.ask(etcd.etcd(), call).lines());
-            }
-        }
-        return logs;
-    }
-
     private void startServing() throws Halt {
         for (EtcdCluster etcd : now.etcds()) {
-            onNodes(List.of(etcd.etcd()), sameData(etcd, 600));
+            nodes.awaitMembers(etcd.etcd(), now.holders(etcd));
         }
-        onNodes(List.of(), join(List.of("start_api_servers"), now.nodeIds()));
+        nodes.startApiServers(apiServers());
+        nodes.awaitApiServers(apiServers());
+    }
+
+    private List<String> apiServers() {
+        return now.allNodes().stream().map(Node::id).toList();
     }
 
     private void takeSet() throws Halt {
         // etcd-manager does not sync the keys of a new member, so an early snapshot can lack them.
         for (String node : now.nodeIds()) {
-            attempt(List.of(), List.of("on_node", node, "sync"));
+            attempt("sync on " + node, () -> nodes.syncFiles(node));
         }
         Report report = command(List.of("snapshot-all", "--cluster", now.cluster()));
         boolean isRestorable =
@@ -363,20 +346,13 @@ public final class StepRunner {
         try {
             action.run();
             isDone = true;
+        } catch (Halt failed) {
+            throw new Halt(
+                    failed.code(),
+                    "Step %d failed (%s): %s"
+                            .formatted(taken.size() + 1, does, failed.getMessage()));
         } finally {
             taken.add(new Taken(does, Duration.between(start, stop.clock().instant()), isDone));
-        }
-    }
-
-    private void onNodes(List<String> etcds, List<String> call) throws Halt {
-        Map<String, String> variables = new HashMap<>();
-        variables.put("ETCD", String.join(" ", etcds));
-        variables.put("EVIDENCE", incident.folder().toString());
-        List<String> lines = new ArrayList<>();
-        Consumer<String> shown = line -> progress.accept("  " + line.replace('\t', ' '));
-        if (!nodes.run(variables, call, shown.andThen(lines::add))) {
-            String cause = new NodeCommands.Output(false, lines).lastLine();
-            throw new Halt(ProblemCode.STEP_FAILED, call.get(0) + " failed: " + cause);
         }
     }
 

@@ -14,6 +14,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.CommandRunner;
 import practice.PracticeFixture;
@@ -39,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Runs recover as a process against nodes with the real etcd-manager, and prints its output. */
+@Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class RecoverOnNodesTest {
     private static final List<String> ETCDS = List.of("main", "events");
@@ -81,8 +86,43 @@ class RecoverOnNodesTest {
     }
 
     @Test
-    void one_node_is_lost_with_both_volumes() throws Exception {
+    void an_expired_client_certificate_is_not_taken_for_a_lost_quorum() throws Exception {
+        start("single-master");
+        shell(
+                """
+                on_node $(nodes) 'cd /srv/kubernetes/kube-apiserver &&
+                    ca=/etc/kubernetes/pki/etcd-manager-main/etcd-clients-ca &&
+                    openssl req -config /dev/null -new -key etcd-client.key -subj /CN=etcd-client |
+                    openssl x509 -req -CA $ca.crt -CAkey $ca.key -days -1 -out etcd-client.crt'
+                """);
+        assertTrue(
+                recover("--yes")
+                        .mustEnd("refused", 20)
+                        .refusals()
+                        .contains("CHECK_FAILED etcdctl"));
+    }
+
+    @Test
+    void a_survivor_that_restarted_without_a_quorum_answers_nobody() throws Exception {
         start("three-masters");
+        cause(
+                "lose b c && on_node $(nodes eu-central-1a) 'restart_here etcd && within 60 find_etcd'");
+        assertTrue(recover().mustEnd("planned", 0).out().contains("no_answer"));
+    }
+
+    @Test
+    void kops_update_has_replaced_one_lost_volume_under_an_older_etcd_manager() throws Exception {
+        start("three-masters", EtcdManagers.WITHOUT_REPLACEMENT);
+        cause(
+                "lose c && blank_volume c && wait_until 300 on_node $(nodes eu-central-1c) 'empty_volumes | grep .'");
+        recover("--yes").mustEnd("done", 0);
+        assertRecovered(ALL_KEYS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {EtcdManagers.WITHOUT_REPLACEMENT, EtcdManagers.NEWEST})
+    void one_node_is_lost_with_both_volumes(String manager) throws Exception {
+        start("three-masters", manager);
         cause("lose_both c");
         recover("--yes").mustEnd("done", 0);
         assertRecovered(ALL_KEYS);
@@ -134,9 +174,13 @@ class RecoverOnNodesTest {
                 .toList();
     }
 
-    /** One key is written before the snapshot set, and one after it. */
     private void start(String name) throws Exception {
-        Path manager = EtcdManagers.needs(EtcdManagers.NEWEST);
+        start(name, EtcdManagers.NEWEST);
+    }
+
+    /** One key is written before the snapshot set, and one after it. */
+    private void start(String name, String managerVersion) throws Exception {
+        Path manager = EtcdManagers.needs(managerVersion);
         assumeTrue(
                 EtcdProgram.installed().stream().anyMatch(e -> e.minor().matches("3\\.[56]")),
                 "etcd 3.5 or 3.6 is not on the PATH");

@@ -2,18 +2,14 @@ package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
 
-import disk.NoDisks;
-
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Fault;
@@ -21,18 +17,10 @@ import practice.Refusal;
 import practice.World;
 import practice.Worlds;
 
-import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
-
 import support.Harness;
-import support.RestoreFixture;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,53 +28,7 @@ import java.util.Set;
 
 /** The decisions of recover, with nodes that are simulated. */
 @Tag("ci")
-class RecoverTest {
-    private static final World THREE = Worlds.named("three-masters");
-    private static final World HEALTHY = RestoreFixture.withSet(THREE);
-    private static final World LOST = HEALTHY.without(main("b")).without(main("c"));
-    private static final String STORE = "s3://my-kops-state/" + C + "/backups/etcd/main";
-
-    @TempDir private Path home;
-    private RestoreFixture account;
-    private SimulatedNodes nodes;
-
-    /** Ends a run without any clean-up that could report or decide something. */
-    private static final class Killed extends Error {
-        private static final long serialVersionUID = 1L;
-    }
-
-    private static String main(String member) {
-        return Worlds.volumeId(C, "main", member);
-    }
-
-    private static World.StoredObject backupOfNow() {
-        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        String key = C + "/backups/etcd/main/" + now + "-000009/_etcd_backup.meta";
-        return new World.StoredObject("my-kops-state", key, "{}", now);
-    }
-
-    private void start(World world) {
-        account = RestoreFixture.start(world, RestoreFixture.quick().disks(NoDisks.unreadable()));
-        nodes = new SimulatedNodes(account);
-    }
-
-    @AfterEach
-    void close() {
-        account.close();
-    }
-
-    private Harness.Ran recover(String... options) {
-        Map<String, String> env = Map.of("KOPS_CLUSTER_NAME", C, "HOME", home.toString());
-        return Harness.in(account.cloud()).with(env).recover(nodes, options);
-    }
-
-    private void assertNothingChanged() {
-        assertEquals(List.of(), nodes.calls);
-        assertEquals(List.of(), account.made());
-        assertEquals(account.before().snapshots().size(), account.now().snapshots().size());
-        assertEquals(0, home.toFile().list().length);
-    }
-
+class RecoverTest extends RecoverFixture {
     @Test
     void the_plan_fits_200_words_and_changes_nothing() {
         start(LOST);
@@ -126,14 +68,7 @@ class RecoverTest {
     void the_same_command_continues_after_a_kill(String function) {
         start(LOST);
         String[] command = {"--yes", "--plan", recover().planId()};
-        nodes.afterCall =
-                called -> {
-                    if (called.equals(function)) {
-                        throw new Killed();
-                    }
-                };
-        assertThrows(Killed.class, () -> recover(command));
-        nodes.afterCall = called -> {};
+        killAfter(function, command);
         Harness.Ran ran = recover(command).mustEnd("done", 0);
         assertEquals(2, account.made().size());
         assertEquals("a", ran.json().at("/recovery/survivors/0").asText(), ran.out());
@@ -155,6 +90,7 @@ class RecoverTest {
             strings = {
                 "deny=ec2:CreateVolume",
                 "deny=ec2:CreateTags",
+                "deny=ec2:CreateSnapshots",
                 "require-tag=CreateVolume:CostCenter"
             })
     void a_denied_call_refuses_before_anything_is_stopped(String rule) {
@@ -297,20 +233,6 @@ class RecoverTest {
         assertEquals("older", ran.json().at("/recovery/s3_backup").asText());
     }
 
-    private void put(World.StoredObject object) {
-        try (S3Client s3 =
-                S3Client.builder()
-                        .httpClientBuilder(UrlConnectionHttpClient.builder())
-                        .region(Region.EU_CENTRAL_1)
-                        .endpointOverride(account.cloud().endpoint())
-                        .forcePathStyle(true)
-                        .build()) {
-            s3.putObject(
-                    request -> request.bucket(object.bucket()).key(object.key()),
-                    RequestBody.fromString(object.text()));
-        }
-    }
-
     @Test
     void a_step_without_effect_is_not_repeated() {
         start(LOST);
@@ -326,6 +248,83 @@ class RecoverTest {
         assertEquals(List.of("DECISION_NEEDED"), ran.errors());
         assertTrue(ran.next().get(0).contains("--export"), ran.shown());
         assertFalse(nodes.calls.contains("stop_etcd"));
+    }
+
+    @Test
+    void a_member_that_waits_on_an_empty_volume_is_replaced() {
+        start(HEALTHY);
+        nodes.emptyVolumes.add(main("c"));
+        Harness.Ran plan = recover("-o", "table");
+        assertTrue(plan.out().contains("Replace the lost member main/c"), plan.shown());
+        assertEquals(Set.of(main("c")), nodes.emptyVolumes);
+        recover("--yes").mustEnd("done", 0);
+        assertEquals(Set.of(), nodes.emptyVolumes);
+    }
+
+    @Test
+    void the_printed_steps_replace_a_lost_member() {
+        start(HEALTHY.without(main("c")));
+        Harness.Ran ran = account.verify();
+        assertTrue(
+                ran.texts("way", "does").toString().contains("replace the lost member"), ran.out());
+    }
+
+    @Test
+    void a_recovery_is_done_only_when_every_API_server_is_ready() {
+        start(LOST);
+        nodes.unreadyApiServers.add(Worlds.instanceId(C, "b"));
+        Harness.Ran ran = recover("--yes").mustEnd("partial", 21);
+        assertTrue(ran.out().contains("Failed checks: informer-sync"), ran.out());
+        nodes.unreadyApiServers.clear();
+        assertEquals(
+                List.of("true", "true", "true"),
+                recover("--yes").mustEnd("done", 0).texts("nodes", "api_server_ready"));
+    }
+
+    @Test
+    void a_cluster_with_an_unready_API_server_is_not_healthy() {
+        start(HEALTHY);
+        nodes.unreadyApiServers.add(Worlds.instanceId(C, "b"));
+        assertEquals(List.of("CHECK_FAILED API servers"), recover().refusals());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            etcdctl     | main.error=Error: open etcd-client.crt: no such file | no such file
+            state store | events.store=s3://other/backups/events               | s3://other/
+            volumes     | main.store=                                          | protokube
+            """)
+    void what_the_nodes_report_can_refuse_a_recovery(String check, String line, String shown) {
+        start(LOST);
+        nodes.reported.add(line);
+        Harness.Ran ran =
+                recover("--yes", "--state-store", "s3://my-kops-state").mustEnd("refused", 20);
+        assertEquals(Set.of("CHECK_FAILED " + check), Set.copyOf(ran.refusals()));
+        assertTrue(ran.err().contains(shown), ran.err());
+        assertNothingChanged();
+    }
+
+    @Test
+    void a_dedicated_API_server_node_must_be_reachable() {
+        World.Instance model = THREE.instance(Worlds.instanceId(C, "a"));
+        Map<String, String> tags = Map.of("KubernetesCluster", C, "k8s.io/role/apiserver", "1");
+        String id = Worlds.id("i", "api");
+        start(
+                LOST.plus(
+                        new World.Instance(
+                                id,
+                                model.zone(),
+                                "running",
+                                model.rootDevice(),
+                                tags,
+                                model.launchedAt())));
+        assertEquals(List.of(id), recover().mustEnd("planned", 0).texts("api_nodes", "instance"));
+        nodes.unreachable.add(id);
+        assertTrue(recover("--yes").refusals().contains("CHECK_FAILED ssh"));
+        assertNothingChanged();
     }
 
     @Test

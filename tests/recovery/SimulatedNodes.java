@@ -22,13 +22,30 @@ import java.util.function.Consumer;
 final class SimulatedNodes implements NodeCommands {
     private static final List<String> ETCDS = List.of("main", "events");
     private static final Set<String> READING =
-            Set.of("describe_node", "check_tools", "can_detach", "on_node", "wait_until");
+            Set.of(
+                    "describe_node",
+                    "check_tools",
+                    "can_detach",
+                    "on_node",
+                    "wait_until",
+                    "wait_for_members");
 
     /** The functions that were called and can change something. */
     final List<String> calls = new ArrayList<>();
 
     final Set<String> unreachable = new HashSet<>();
     final Set<String> stoppedApiServers = new HashSet<>();
+    final Set<String> unreadyApiServers = new HashSet<>();
+
+    /** Volumes without a member. As with an older etcd-manager, none is filled unaided. */
+    final Set<String> emptyVolumes = new HashSet<>();
+
+    /** Functions that fail without any effect. */
+    final Set<String> failing = new HashSet<>();
+
+    /** Lines that every node reports in place of its usual ones. */
+    final List<String> reported = new ArrayList<>();
+
     boolean hasDifferentData;
 
     /** What main does whatever its volumes suggest. Empty: it serves if a quorum has volumes. */
@@ -40,6 +57,7 @@ final class SimulatedNodes implements NodeCommands {
     /** Runs after each function that can change something. */
     Consumer<String> afterCall = function -> {};
 
+    private final Set<String> stoppedManagers = new HashSet<>();
     private final RestoreFixture account;
 
     SimulatedNodes(RestoreFixture account) {
@@ -56,7 +74,18 @@ final class SimulatedNodes implements NodeCommands {
             output.accept("ssh: connect to host 172.20.0.5 port 22: Connection timed out");
             return false;
         }
-        if (hasDifferentData && call.contains("same_data")) {
+        if (failing.contains(function)) {
+            output.accept(function + " went wrong");
+            afterCall.accept(function);
+            return false;
+        }
+        if (call.contains("api_servers_ready")
+                && nodes.stream().anyMatch(unreadyApiServers::contains)) {
+            output.accept("the API server is not ready. Failed checks: informer-sync");
+            output.accept("Timed out after 300 s: api_servers_ready");
+            return false;
+        }
+        if (hasDifferentData && (call.contains("same_data") || call.contains("wait_for_members"))) {
             output.accept("main: DIFFERENT DATA");
             return false;
         }
@@ -68,7 +97,7 @@ final class SimulatedNodes implements NodeCommands {
             afterCall.accept(function);
         }
         boolean needsLeader =
-                Set.of("start_quorum", "start_all", "wait_for_leader", "wait_until")
+                Set.of("start_quorum", "start_all", "wait_for_leader", "wait_for_members")
                         .contains(function);
         return !needsLeader || etcds.stream().allMatch(this::serves);
     }
@@ -81,6 +110,8 @@ final class SimulatedNodes implements NodeCommands {
                 case "on_node" -> out.accept("rafthttp: dial tcp: no route to host");
                 case "stop_etcd" -> etcds.forEach(etcd -> stop(node, etcd));
                 case "start_quorum", "start_all" -> etcds.forEach(etcd -> start(node, etcd));
+                case "wait_for_members" ->
+                        held(node, etcds.get(0)).ifPresent(v -> emptyVolumes.remove(v.id()));
                 default -> {}
             }
         }
@@ -92,19 +123,24 @@ final class SimulatedNodes implements NodeCommands {
     private void describe(String node, Consumer<String> out) {
         List.of("booted=yes", "runtime=ctr").forEach(out);
         out.accept("api_server=" + (stoppedApiServers.contains(node) ? "" : "12"));
+        boolean isReady = !stoppedApiServers.contains(node) && !unreadyApiServers.contains(node);
+        out.accept("api_ready=" + (isReady && serves("main") ? "yes" : ""));
+        out.accept("empty_volumes=" + String.join(" ", emptyVolumes));
         for (String etcd : ETCDS) {
+            out.accept(etcd + ".manager=" + (stoppedManagers.contains(node + etcd) ? "" : "33"));
             out.accept(
                     etcd
                             + ".store=s3://my-kops-state/"
                             + RestoreFixture.C
                             + "/backups/etcd/"
                             + etcd);
-            if (held(node, etcd).isPresent()) {
+            if (held(node, etcd).filter(v -> !emptyVolumes.contains(v.id())).isPresent()) {
                 out.accept(etcd + ".process=34");
                 out.accept(etcd + ".status=[{\"Status\":{\"header\":{\"revision\":7}}}]");
                 out.accept(etcd + ".serves=" + (serves(etcd) ? "yes" : ""));
             }
         }
+        reported.forEach(out);
     }
 
     private boolean serves(String etcd) {
@@ -115,11 +151,13 @@ final class SimulatedNodes implements NodeCommands {
 
     private void stop(String node, String etcd) {
         stoppedApiServers.add(node);
+        stoppedManagers.add(node + etcd);
         held(node, etcd).ifPresent(v -> account.ec2().detachVolume(r -> r.volumeId(v.id())));
         settle();
     }
 
     private void start(String node, String etcd) {
+        stoppedManagers.remove(node + etcd);
         String zone = account.now().instance(node).zone();
         String device = etcd.equals("main") ? "/dev/xvdy" : "/dev/xvdz";
         for (World.Volume volume : volumes(etcd)) {

@@ -12,6 +12,7 @@ import node.RealServices;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 import practice.CommandRunner;
@@ -33,8 +34,8 @@ import java.util.stream.IntStream;
 
 /**
  * The main job on real programs: three kubelets run etcd-manager, etcd and kube-apiserver as static
- * pods. Two volumes are lost, and the blocks of quorum-lost are pasted as they are. Only AWS, ssh
- * and the kops CLI are simulated. The transcript is printed.
+ * pods. Two volumes are lost, and recover or the blocks of quorum-lost bring them back. Only AWS,
+ * ssh and the kops CLI are simulated. The transcript is printed.
  */
 @Tag("alone")
 class KubernetesRecoveryTest {
@@ -63,7 +64,17 @@ class KubernetesRecoveryTest {
     private Map<String, String> environment = Map.of();
 
     @Test
-    void every_ConfigMap_survives_the_loss_of_two_volumes() throws Exception {
+    void every_ConfigMap_survives_the_manual_procedure() throws Throwable {
+        loseTwoVolumesAnd(this::followTheRunbook);
+    }
+
+    /** The API servers must be ready as soon as recover exits. */
+    @Test
+    void every_ConfigMap_survives_recover() throws Throwable {
+        loseTwoVolumesAnd(() -> typed("recover", "./jbang recover --yes -o table", "api_is_ready"));
+    }
+
+    private void loseTwoVolumesAnd(Executable recovery) throws Throwable {
         Path manager = EtcdManagers.needs(EtcdManagers.NEWEST);
         assumeTrue(RealServices.lacks().isEmpty(), RealServices.lacks());
         assumeTrue(
@@ -84,7 +95,7 @@ class KubernetesRecoveryTest {
                     new CommandRunner(cluster.cloud(), world, cluster.environment(Worlds.CLUSTER))
                             .settings();
             loseQuorum();
-            followTheRunbook();
+            recovery.execute();
             readEverythingBack();
         }
         before.assertNothingAdded();
@@ -101,7 +112,11 @@ class KubernetesRecoveryTest {
                         "lose b c",
                         "wait_until 300 check_access $(nodes)",
                         "! on_node $(nodes eu-central-1a) kubectl --request-timeout 5s"
-                                + " create configmap no-quorum --dry-run=server");
+                                + " create configmap no-quorum --dry-run=server",
+                        "! api_servers_ready $(nodes eu-central-1a)");
+        assertTrue(
+                answers.get(7).toString().contains("Failed checks: etcd"),
+                answers.get(7).toString());
         assertEquals(List.of("" + IN_THE_SET), answers.get(1));
         assertEquals(List.of("" + (IN_ALL - IN_THE_SET)), answers.get(3));
     }

@@ -1,0 +1,115 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import static support.RestoreFixture.C;
+
+import disk.NoDisks;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+import practice.World;
+import practice.Worlds;
+
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+import support.Harness;
+import support.RestoreFixture;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+
+/** An account with simulated nodes, in which recover runs. */
+abstract class RecoverFixture {
+    static final World THREE = Worlds.named("three-masters");
+    static final World HEALTHY = RestoreFixture.withSet(THREE);
+    static final World LOST = HEALTHY.without(main("b")).without(main("c"));
+    static final String STORE = "s3://my-kops-state/" + C + "/backups/etcd/main";
+
+    @TempDir Path home;
+    RestoreFixture account;
+    SimulatedNodes nodes;
+
+    /** Ends a run without any clean-up that could report or decide something. */
+    static final class Killed extends Error {
+        private static final long serialVersionUID = 1L;
+    }
+
+    static String main(String member) {
+        return Worlds.volumeId(C, "main", member);
+    }
+
+    static World.StoredObject backupOfNow() {
+        return backupAt(Instant.now());
+    }
+
+    static World.StoredObject backupAt(Instant time) {
+        Instant now = time.truncatedTo(ChronoUnit.SECONDS);
+        String key = C + "/backups/etcd/main/" + now + "-000009/_etcd_backup.meta";
+        return new World.StoredObject("my-kops-state", key, "{}", now);
+    }
+
+    void start(World world) {
+        account = RestoreFixture.start(world, RestoreFixture.quick().disks(NoDisks.unreadable()));
+        nodes = new SimulatedNodes(account);
+    }
+
+    @AfterEach
+    void close() {
+        account.close();
+    }
+
+    Harness.Ran recover(String... options) {
+        Map<String, String> env = Map.of("KOPS_CLUSTER_NAME", C, "HOME", home.toString());
+        return Harness.in(account.cloud()).with(env).recover(nodes, options);
+    }
+
+    void assertNothingChanged() {
+        assertEquals(List.of(), nodes.calls);
+        assertEquals(List.of(), account.made());
+        assertEquals(account.before().snapshots().size(), account.now().snapshots().size());
+        assertEquals(0, home.toFile().list().length);
+    }
+
+    void put(World.StoredObject object) {
+        try (S3Client s3 =
+                S3Client.builder()
+                        .httpClientBuilder(UrlConnectionHttpClient.builder())
+                        .region(Region.EU_CENTRAL_1)
+                        .endpointOverride(account.cloud().endpoint())
+                        .forcePathStyle(true)
+                        .build()) {
+            s3.putObject(
+                    request -> request.bucket(object.bucket()).key(object.key()),
+                    RequestBody.fromString(object.text()));
+        }
+    }
+
+    /** Runs recover, and kills it after this function. */
+    void killAfter(String function, String... options) {
+        after(
+                function,
+                () -> {
+                    throw new Killed();
+                });
+        assertThrows(Killed.class, () -> recover(options));
+        nodes.afterCall = called -> {};
+    }
+
+    void after(String function, Runnable event) {
+        nodes.afterCall =
+                called -> {
+                    if (called.equals(function)) {
+                        event.run();
+                    }
+                };
+    }
+}

@@ -1,0 +1,168 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static support.RestoreFixture.C;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.Fault;
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** What recover remembers between runs, and what it says when it cannot finish. */
+@Tag("ci")
+class UnfinishedRecoveryTest extends RecoverFixture {
+    private static final World NOTHING_SURVIVES =
+            THREE.plus(Worlds.set("old", THREE, Instant.now().minus(Duration.ofDays(1))))
+                    .without(main("a"))
+                    .without(main("b"))
+                    .without(main("c"));
+
+    private void loseTheNewVolumes() {
+        List<String> created = account.made().stream().map(World.Volume::id).toList();
+        created.forEach(volume -> account.ec2().detachVolume(r -> r.volumeId(volume)));
+        account.cloud().clock().advance(Duration.ofMinutes(1));
+        account.deleteVolumes(created);
+        nodes.calls.clear();
+    }
+
+    @Test
+    void an_incident_is_closed_when_the_cluster_is_found_healthy() {
+        start(LOST);
+        killAfter("start_all", "--yes");
+        Harness.Ran ran = recover().mustEnd("healthy", 0);
+        assertTrue(ran.out().contains("terraform import"), "the follow-up is still shown");
+        recover("--yes").mustEnd("healthy", 0);
+    }
+
+    @Test
+    void a_second_loss_inherits_neither_the_confirmation_nor_the_copies() {
+        start(LOST);
+        killAfter("start_all", "--yes");
+        loseTheNewVolumes();
+        nodes.reported.add("main.status=[{\"Status\":{\"header\":{\"revision\":99}}}]");
+        Harness.Ran asked = recover("--yes").mustEnd("refused", 20);
+        assertEquals(List.of("LOSS_NOT_CONFIRMED"), asked.errors());
+        killAfter("stop_etcd", "--yes", "--plan", asked.planId());
+        assertEquals(List.of("save_members", "stop_etcd"), nodes.calls);
+    }
+
+    @Test
+    void accepting_one_newer_backup_does_not_accept_the_next() {
+        start(NOTHING_SURVIVES.plus(backupAt(Instant.now().minus(Duration.ofHours(2)))));
+        killAfter("keep_backup", "--yes", "--plan", recover().planId());
+        put(backupAt(Instant.now().minus(Duration.ofHours(1))));
+        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes").errors());
+    }
+
+    @Test
+    void a_backup_since_the_confirmation_shows_that_this_is_another_outage() {
+        start(LOST);
+        killAfter("keep_backup", "--yes");
+        assertTrue(recover().json().get("evidence").isTextual());
+        account.cloud().clock().advance(Duration.ofHours(2));
+        put(backupAt(Instant.now().plus(Duration.ofHours(1))));
+        assertTrue(recover().json().get("evidence").isNull());
+    }
+
+    @Test
+    void only_the_copy_that_failed_is_repeated() {
+        start(LOST);
+        nodes.failing.addAll(List.of("keep_backup", "stop_etcd"));
+        recover("--yes").mustEnd("partial", 21);
+        nodes.failing.clear();
+        killAfter("stop_etcd", "--yes");
+        assertEquals(List.of("save_members", "keep_backup", "stop_etcd"), nodes.calls);
+    }
+
+    @Test
+    void a_second_run_is_locked_out_whatever_its_folder(@TempDir Path otherHome) {
+        start(LOST);
+        Harness other =
+                Harness.in(account.cloud())
+                        .with(Map.of("KOPS_CLUSTER_NAME", C, "HOME", otherHome.toString()));
+        List<Harness.Ran> second = new ArrayList<>();
+        after(
+                "save_members",
+                () -> {
+                    second.add(other.recover(new SimulatedNodes(account), "--yes"));
+                    throw new Killed();
+                });
+        assertThrows(Killed.class, () -> recover("--yes"));
+        assertTrue(second.get(0).mustEnd("refused", 20).err().contains("in progress"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_start_after_a_tag_fix_is_resumed_unless_it_was_done_by_hand(boolean isDoneByHand) {
+        String id = Worlds.id("vol", "spare");
+        Map<String, String> retired = Map.of("Name", "retired.c.etcd-main." + C, "etcd-ops/retired-by", "spare-" + id + ".1",
+                "etcd-ops/parked/KubernetesCluster", C, "etcd-ops/parked/k8s.io/etcd/main", "c/a,b,c",
+                "etcd-ops/cluster", C, "etcd-ops/etcd", "main", "etcd-ops/member", "c");
+        World.Volume spare = THREE.volume(main("c")).id(id).detached().tags(retired);
+        start(HEALTHY.plus(spare).withVolume(main("c"), volume -> volume.untag("k8s.io/etcd/main")));
+        nodes.failing.add("start_all");
+        Harness.Ran first = recover("--yes").mustEnd("partial", 21);
+        assertTrue(first.err().contains("start_all went wrong"), first.err());
+        nodes.failing.clear();
+        if (isDoneByHand) {
+            nodes.reported.add("main.manager=77");
+        }
+        recover("--yes").mustEnd("done", 0);
+        assertEquals(!isDoneByHand, nodes.calls.contains("start_all"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void losing_access_to_AWS_hides_neither_the_failed_step_nor_what_is_stopped(boolean stepFails) {
+        start(LOST);
+        if (stepFails) {
+            nodes.failing.add("stop_etcd");
+        }
+        after(
+                "stop_etcd",
+                () -> account.cloud().fault(Fault.next(1000, Fault.ANY, Fault.Kind.DENIED)));
+        Harness.Ran ran = recover("--yes").mustEnd("partial", 21);
+        assertEquals(stepFails, ran.errors().contains("STEP_FAILED"), ran.out());
+        assertEquals(
+                "[\"etcd-main\",\"kube-apiserver\"]", ran.json().at("/nodes/0/stopped").toString());
+        assertEquals(
+                3,
+                ran.errLines().stream().filter(line -> line.startsWith("Still stopped")).count());
+    }
+
+    @Test
+    void an_incident_file_of_the_first_release_is_continued() throws Exception {
+        start(LOST);
+        Path folder = Files.createDirectory(home.resolve("incident-2026-12-27-020000"));
+        Files.writeString(
+                folder.resolve("recover-state.json"),
+                """
+                {"subject": "123456789012 eu-central-1 k8s.mycompany.tld", "confirmedAt": %d,
+                 "finished": false, "plans": ["9152de7d3b98"], "acceptedRisks": [], "copied": ["main"],
+                 "confirmed": {"main": {"source": "s1", "ofSet": true, "at": 0, "mayBeOlder": false,
+                   "survivors": ["a"], "loss": "NONE_IF_SURVIVOR_CURRENT", "revisionGoesBack": false}},
+                 "restored": {}, "revisionsBefore": {"main": 7}, "backupsBefore": {}, "followUps": []}
+                """
+                        .formatted(System.currentTimeMillis()));
+        Harness.Ran ran = recover("--yes", "--plan", "9152de7d3b98").mustEnd("done", 0);
+        assertEquals(folder.toString(), ran.json().get("evidence").asText());
+    }
+}

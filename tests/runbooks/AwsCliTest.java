@@ -1,0 +1,157 @@
+package runbooks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.sun.net.httpserver.HttpServer;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import practice.Cloud;
+import practice.CommandRunner;
+import practice.PracticeFixture;
+import practice.World;
+import practice.Worlds;
+
+import support.Checkout;
+import support.Harness;
+import support.Processes;
+import support.RestoreFixture;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The shell functions with the real AWS CLI, which chooses credentials and evaluates queries. */
+@Tag("slow")
+class AwsCliTest {
+    private static final String NODE_A = Worlds.instanceId(Worlds.CLUSTER, "a");
+    private static final String GROUPS =
+            """
+            <Response><DescribeAutoScalingGroupsResult><AutoScalingGroups><member>
+              <AutoScalingGroupName>a</AutoScalingGroupName>
+              <AvailabilityZones><member>eu-central-1a</member></AvailabilityZones>
+              <Tags><member><Key>KubernetesCluster</Key><Value>k8s.mycompany.tld</Value></member>
+                <member><Key>k8s.io/role/master</Key><Value>1</Value></member></Tags>
+              <Instances><member><InstanceId>%s</InstanceId>
+                <LifecycleState>%s</LifecycleState></member></Instances>
+            </member></AutoScalingGroups></DescribeAutoScalingGroupsResult></Response>
+            """;
+
+    @TempDir private Path folder;
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private HttpServer autoScaling;
+
+    @BeforeEach
+    void listen() throws IOException {
+        autoScaling =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        autoScaling.start();
+        assumeTrue(PracticeFixture.isInstalled("aws"), "aws is not installed");
+    }
+
+    @AfterEach
+    void close() {
+        autoScaling.stop(0);
+    }
+
+    private Map<String, String> environment(Cloud cloud, World world, String lifecycle) {
+        autoScaling.createContext(
+                "/",
+                exchange -> {
+                    String body =
+                            new String(
+                                    exchange.getRequestBody().readAllBytes(),
+                                    StandardCharsets.UTF_8);
+                    requests.add(
+                            body + " " + exchange.getRequestHeaders().getFirst("Authorization"));
+                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseBody()
+                            .write(
+                                    GROUPS.formatted(NODE_A, lifecycle)
+                                            .getBytes(StandardCharsets.UTF_8));
+                    exchange.close();
+                });
+        Map<String, String> env =
+                new HashMap<>(new CommandRunner(cloud, world, Map.of()).settings());
+        env.put(
+                "AWS_ENDPOINT_URL_AUTO_SCALING",
+                "http://127.0.0.1:" + autoScaling.getAddress().getPort());
+        env.put("EVIDENCE", folder.toString());
+        return env;
+    }
+
+    private static String sh(Map<String, String> env, String line) throws Exception {
+        Processes.Ended ended = Processes.run(Checkout.root(), env, "sh", "-c", line);
+        assertEquals(0, ended.code(), line + "\n" + ended.err());
+        return ended.out();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"InService, true", "Terminating:Wait, false"})
+    void an_instance_that_is_being_terminated_is_replaced_and_not_started(
+            String lifecycle, boolean isStarted) throws Exception {
+        World world =
+                Worlds.named("three-masters").withInstance(NODE_A, node -> node.state("stopped"));
+        try (Cloud cloud = Cloud.start(world)) {
+            sh(
+                    environment(cloud, world, lifecycle),
+                    ". runbooks/commands.sh; wait_until() { :; }; start_nodes eu-central-1a");
+            assertEquals(
+                    isStarted,
+                    cloud.journal().stream()
+                            .anyMatch(call -> call.action().equals("StartInstances")));
+            assertEquals(!isStarted, requests.toString().contains("ResumeProcesses"));
+        }
+    }
+
+    @Test
+    void a_dedicated_API_server_node_is_found_by_its_role() throws Exception {
+        Map<String, String> tags =
+                Map.of("KubernetesCluster", Worlds.CLUSTER, "k8s.io/role/apiserver", "1");
+        World world = Worlds.named("three-masters").withInstance(NODE_A, node -> node.tags(tags));
+        try (Cloud cloud = Cloud.start(world)) {
+            assertEquals(
+                    NODE_A + "\n",
+                    sh(
+                            environment(cloud, world, "InService"),
+                            ". runbooks/commands.sh; dedicated_api_nodes $(nodes)"));
+        }
+    }
+
+    @Test
+    void a_printed_line_uses_the_named_profile_and_not_the_exported_keys() throws Exception {
+        World world =
+                RestoreFixture.withSet(Worlds.named("three-masters"))
+                        .without(Worlds.volumeId(Worlds.CLUSTER, "main", "c"));
+        Path file =
+                Files.writeString(
+                        folder.resolve("credentials"),
+                        "[prod]\naws_access_key_id=AKIAOFPROFILE\naws_secret_access_key=secret\n");
+        try (Cloud cloud = Cloud.start(world)) {
+            Map<String, String> env = environment(cloud, world, "InService");
+            env.put("AWS_SHARED_CREDENTIALS_FILE", file.toString());
+            Harness.Ran ran = new Harness.Ran(0, sh(env, "./jbang verify-quorum-volumes --profile prod || :"), "");
+            String line = ran.texts("way", "line").stream()
+                            .filter(step -> step.contains("commands.sh"))
+                            .findFirst()
+                            .orElseThrow();
+            sh(env, line.replaceFirst("start_all.*", "launch_node eu-central-1a"));
+            assertTrue(requests.get(0).contains("Credential=AKIAOFPROFILE/"), requests.get(0));
+        }
+    }
+}
