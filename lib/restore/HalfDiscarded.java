@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A restore that was stopped on its way, or a rollback of it, after volumes that outlived the loss
@@ -97,7 +98,7 @@ record HalfDiscarded(Ledger ledger, EtcdCluster judged) {
             return true; // a later restore has begun
         }
         boolean isGoingForward = waiting.stream().allMatch(Trace::isInert);
-        if (isGoingForward && hasServed(made, waiting)) {
+        if (isGoingForward && (hasQuorum(restore, made, waiting) || hasServed(made, waiting))) {
             return true;
         }
         if (!Rollback.madeAnew(ledger, restore, judged.etcd()).isEmpty()) {
@@ -106,6 +107,27 @@ record HalfDiscarded(Ledger ledger, EtcdCluster judged) {
         List<Volume> others = liveWithout(restore, made);
         Instant begun = firstMade(waiting);
         return !others.isEmpty() && others.stream().allMatch(v -> v.createdAt().isAfter(begun));
+    }
+
+    /**
+     * Whether the first stage is complete, so that the waiting volumes belong to the second. A
+     * restore retires all old volumes before it tags a new one. An older volume that still has its
+     * tags by then is therefore a survivor that the restore kept.
+     */
+    private boolean hasQuorum(String restore, List<Trace> made, List<Trace> waiting) {
+        List<Trace> tagged = made.stream().filter(HalfDiscarded::isLive).toList();
+        if (tagged.isEmpty() || wasAskedTo(waiting)) {
+            return false;
+        }
+        Stream<Trace> kept =
+                liveWithout(restore, made).stream()
+                        .map(Trace::of)
+                        .filter(old -> old.madeAt().isBefore(firstMade(made)));
+        return Stream.concat(tagged.stream(), kept)
+                        .map(trace -> trace.of().member())
+                        .distinct()
+                        .count()
+                >= judged.quorum();
     }
 
     /**
@@ -118,7 +140,8 @@ record HalfDiscarded(Ledger ledger, EtcdCluster judged) {
             return false;
         }
         boolean hasKopsRun = live.stream().anyMatch(trace -> trace.madeBy().isEmpty());
-        // One run makes all its volumes within seconds.
+        // If the quorum has been lost again, a long gap still shows a second stage. A short gap
+        // shows nothing.
         boolean isLaterRun = firstMade(live).plus(START_OF_A_NODE).isBefore(firstMade(waiting));
         if (hasKopsRun || isLaterRun && !wasAskedTo(waiting)) {
             return true;

@@ -49,6 +49,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * The commands of this project on an account in memory. They decide with the classes that the
@@ -69,6 +70,9 @@ final class Commands {
     private final List<Problem> problems = new ArrayList<>();
     private int left;
     private boolean isAnyRefuted;
+
+    /** The refusals if the second stage plans again midway, as PlannedCommand does. */
+    private Supplier<List<Problem>> replan = List::of;
 
     /**
      * @param changes after how many changes the command is killed
@@ -412,13 +416,10 @@ final class Commands {
         Facts facts = facts();
         List<SnapshotSet> sets = sets(facts);
         Set<GuardOverride> overrides = overrides();
-        Proposals proposals =
-                new Proposals(
-                        facts,
-                        C,
-                        sets,
-                        new Proposals.Options(
-                                Optional.empty(), VolumeSpec.Wish.NONE, overrides, this::proof));
+        Proposals.Options given =
+                new Proposals.Options(
+                        Optional.empty(), VolumeSpec.Wish.NONE, overrides, this::proof);
+        Proposals proposals = new Proposals(facts, C, sets, given);
         String etcd = options.get("--etcd");
         String member = options.get("--member");
         if (options.containsKey("--rollback")) {
@@ -442,6 +443,15 @@ final class Commands {
         }
         String set = options.get("--set");
         problems.addAll(proposals.givenUp(set));
+        if (stage == Stage.REST) {
+            replan =
+                    () -> {
+                        Facts now = facts().withContents(facts.contents());
+                        return new Proposals(now, C, sets, given)
+                                .ofSet(set, etcds, stage)
+                                .refusals();
+                    };
+        }
         return carryOut(proposals.ofSet(set, etcds, stage));
     }
 
@@ -490,6 +500,9 @@ final class Commands {
                 Volume volume =
                         account.make(wanted.spec().zone(), wanted.spec().snapshot(), wanted.tags());
                 made.put(change.target(), volume.id);
+                if (made.size() == news.size()) {
+                    mustNotRefuseItself();
+                }
                 continue;
             }
             Volume volume = account.volumes.get(id);
@@ -504,6 +517,13 @@ final class Commands {
         }
         List<String> way = wayHome(facts(), changes);
         return way.isEmpty() ? done() : new Answer(Map.of(), way, said(), "");
+    }
+
+    private void mustNotRefuseItself() {
+        List<Problem> refusals = replan.get();
+        if (!refusals.isEmpty()) {
+            throw new Wrong("refused: after creating its volumes, " + refusals.get(0).code());
+        }
     }
 
     /** What is printed as the next line, also after a command that was a step or was refused. */

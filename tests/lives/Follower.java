@@ -86,7 +86,7 @@ final class Follower {
                     return;
                 }
             }
-            account.pass(Duration.ofMinutes(3));
+            account.pass(life.pause);
             mustHaveLostNothing();
             if (answer.next().isEmpty() && n == 0 && !line.equals(Commands.VERIFY)) {
                 line = Commands.VERIFY; // What was typed is refused, since nothing is wrong.

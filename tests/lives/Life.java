@@ -27,12 +27,14 @@ final class Life {
     final Consumer<Account> beforeLook;
 
     final Reads reads;
+    final Duration pause;
     private final Random denials;
     private int sets;
 
     private Life(Plot plot, Consumer<Account> beforeLook) {
         this.beforeLook = beforeLook;
         reads = plot.reads();
+        pause = plot.pause();
         denials = new Random(plot.events().stream().mapToLong(Event::seed).sum());
         account = new Account(plot.members());
         story.add(

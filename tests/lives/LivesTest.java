@@ -11,8 +11,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
 
 /**
  * Clusters are led through random lives, in which all happens that public reports tell of. Then
@@ -23,6 +26,8 @@ import java.util.List;
 class LivesTest {
     private static final long FIRST = number("FIRST", 300);
     private static final int LIVES = (int) number("LIVES", 300);
+    private static final Duration PAUSE =
+            Duration.ofSeconds(number("PAUSE", Plot.BY_HAND.toSeconds()));
 
     private static long number(String variable, long usual) {
         return Long.parseLong(System.getenv().getOrDefault(variable, Long.toString(usual)));
@@ -33,12 +38,35 @@ class LivesTest {
         assertEquals("", String.join("\n\n", Lives.from(0, 300).faults()));
     }
 
+    /** Unlike a person, recover takes the next step at once. */
+    @Test
+    void steps_that_are_seconds_apart_cause_no_fault() {
+        Duration pause = Duration.ofSeconds(2);
+        assertEquals(
+                List.of(), Lives.from(0, 100, seed -> Plot.of(seed).withPause(pause)).faults());
+        assertEquals(
+                List.of(), Lives.from(0, 60, seed -> kopsUpdateAfterLoss(seed, pause)).faults());
+    }
+
+    private static Plot kopsUpdateAfterLoss(long seed, Duration pause) {
+        Random dice = new Random(seed);
+        List<Event> events =
+                Stream.of("snapshot-all", "volumes deleted", "kops update")
+                        .map(word -> new Event(word, dice.nextLong()))
+                        .toList();
+        return new Plot(Plot.of(seed).size(), false, events, true, Reads.ALLOWED, pause);
+    }
+
     /** A long run has other faults too. They are counted, and the design page reports them. */
     @ParameterizedTest
     @CsvSource({"ALLOWED, 0, 8", "DENIED, 8, 1", "SOMETIMES_DENIED, 9, 1"})
     void no_life_has_an_unacceptable_fault(Reads reads, int firstTenth, int tenths) {
         long first = FIRST + LIVES / 10 * firstTenth;
-        Lives lives = Lives.from(first, LIVES / 10 * tenths, seed -> Plot.of(seed).with(reads));
+        Lives lives =
+                Lives.from(
+                        first,
+                        LIVES / 10 * tenths,
+                        seed -> Plot.of(seed).with(reads).withPause(PAUSE));
         System.err.println("Reads " + reads + "\n" + lives);
         assertEquals("", String.join("\n\n", lives.unacceptable()));
     }

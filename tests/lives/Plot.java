@@ -1,5 +1,6 @@
 package lives;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,8 +13,15 @@ import java.util.function.Predicate;
  *
  * @param size an index of {@link #SIZES}
  * @param isFollowed whether somebody pastes the next lines in the end
+ * @param pause the time between two recovery steps
  */
-record Plot(int size, boolean isTerraform, List<Event> events, boolean isFollowed, Reads reads) {
+record Plot(
+        int size,
+        boolean isTerraform,
+        List<Event> events,
+        boolean isFollowed,
+        Reads reads,
+        Duration pause) {
     /** Each member with the letter of its zone, the smallest cluster first. */
     private static final List<String> SIZES =
             List.of(
@@ -23,6 +31,7 @@ record Plot(int size, boolean isTerraform, List<Event> events, boolean isFollowe
                     "a-1:a b-1:b c-1:c a-2:a b-2:b");
 
     private static final int MOST_EVENTS = 7;
+    static final Duration BY_HAND = Duration.ofMinutes(3);
 
     static Plot of(long seed) {
         Random dice = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -37,15 +46,19 @@ record Plot(int size, boolean isTerraform, List<Event> events, boolean isFollowe
         for (int n = 1 + dice.nextInt(MOST_EVENTS); n > 0; n--) {
             events.add(Vocabulary.draw(dice));
         }
-        return new Plot(size, isTerraform, List.copyOf(events), true, Reads.ALLOWED);
+        return new Plot(size, isTerraform, List.copyOf(events), true, Reads.ALLOWED, BY_HAND);
     }
 
     Plot unfollowed() {
-        return new Plot(size, isTerraform, events, false, reads);
+        return new Plot(size, isTerraform, events, false, reads, pause);
     }
 
     Plot with(Reads other) {
-        return new Plot(size, isTerraform, events, isFollowed, other);
+        return new Plot(size, isTerraform, events, isFollowed, other, pause);
+    }
+
+    Plot withPause(Duration other) {
+        return new Plot(size, isTerraform, events, isFollowed, reads, other);
     }
 
     long mishaps() {
@@ -66,13 +79,13 @@ record Plot(int size, boolean isTerraform, List<Event> events, boolean isFollowe
         for (int n = 0; n < events.size(); n++) {
             List<Event> fewer = new ArrayList<>(events);
             fewer.remove(n);
-            smaller.add(new Plot(size, isTerraform, fewer, isFollowed, reads));
+            smaller.add(new Plot(size, isTerraform, fewer, isFollowed, reads, pause));
         }
         if (isTerraform) {
-            smaller.add(new Plot(size, false, events, isFollowed, reads));
+            smaller.add(new Plot(size, false, events, isFollowed, reads, pause));
         }
         for (int less = 0; less < size; less++) {
-            smaller.add(new Plot(less, isTerraform, events, isFollowed, reads));
+            smaller.add(new Plot(less, isTerraform, events, isFollowed, reads, pause));
         }
         return smaller;
     }
