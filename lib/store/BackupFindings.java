@@ -45,6 +45,15 @@ public final class BackupFindings {
         return dangers;
     }
 
+    /** A wrong store looks like a deleted cluster: kops deletes the backups too (v1.36.2, vfsclientset, DeleteAllClusterState). */
+    static Problem clusterAbsent(String stateStore, String cluster, Severity severity) {
+        return new Problem(ProblemCode.STORE_UNREAD.word(), severity, stateStore,
+                "The state store " + stateStore + " does not contain the cluster " + cluster + ", so etcd-manager's files were not"
+                        + " checked. Set --state-store or KOPS_STATE_STORE to the cluster's own bucket and prefix, without the cluster's"
+                        + " name. If the cluster was deleted, recreate its spec with kops create -f, but do not run kops update yet",
+                "kops get clusters --state " + stateStore);
+    }
+
     /**
      * A leader that has read the command keeps it in memory, and has moved the data of all members away before it reads the
      * backup (etcd-manager v3.0.20260707, controller.go, run). A leader without the command then opens an empty etcd to clients.

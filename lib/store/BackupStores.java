@@ -51,6 +51,9 @@ public final class BackupStores {
     /** Where kops writes what its nodes read, as far as the last look showed. */
     private String base = "";
 
+    /** The cluster spec at the last look: blank if the store has none, and absent if it could not be read. */
+    private Optional<String> spec = Optional.empty();
+
     /** The members that the spec named at the last look, by etcd cluster. */
     public Map<String, List<String>> members() {
         return members;
@@ -74,26 +77,51 @@ public final class BackupStores {
     /**
      * What the stores of these etcd clusters hold; nothing where no state store is named. A store that cannot be read is a note.
      *
-     * @param notes is told of the stores that cannot be read
+     * @param notes is told of the stores that cannot be read, and of a state store that does not contain the cluster
      */
     public List<BackupStore> look(Connection connection, Map<String, String> env, String cluster, Collection<String> etcds,
                                   Consumer<Problem> notes) {
-        String named = named(env);
-        if (named.isEmpty()) {
+        readSpec(connection, named(env), cluster, notes);
+        return readStores(connection, named(env), cluster, etcds, notes).orElseGet(() -> {
+            notes.accept(BackupFindings.clusterAbsent(named(env), cluster, Severity.WARNING));
             return List.of();
+        });
+    }
+
+    private void readSpec(Connection connection, String named, String cluster, Consumer<Problem> notes) {
+        spec = Optional.empty();
+        members = Map.of();
+        if (named.isEmpty()) {
+            return;
         }
         if (!named.matches(BUCKET)) {
             notes.accept(unread(VARIABLE, "the value is not a valid state store (example: s3://my-kops-state)"));
-            return List.of();
+            return;
         }
-        List<BackupStore> stores = new ArrayList<>();
         String folder = named + "/" + cluster;
         base = folder;
         try (StoreReader reader = new StoreReader(connection, StoreReader.QUICK)) {
-            String spec = spec(connection, reader, folder);
-            members = ClusterSpec.members(spec);
-            Map<String, String> others = ClusterSpec.backupStores(spec);
-            base = ClusterSpec.configBase(spec).orElse(folder);
+            spec = Optional.of(spec(connection, reader, folder));
+            members = ClusterSpec.members(spec.get());
+            base = ClusterSpec.configBase(spec.get()).orElse(folder);
+        } catch (AwsFailure failure) {
+            notes.accept(unread(base.equals(folder) ? named : base, failure, base.equals(folder)));
+        }
+    }
+
+    /**
+     * The readable backup stores, or nothing if the state store does not contain the cluster. Only files that kops writes show that
+     * it does: the cluster spec, or control/etcd-cluster-spec (kops v1.36.2, etcdmanager/model.go). An operator may have put a marker
+     * or an exported backup into the wrong bucket.
+     */
+    private Optional<List<BackupStore>> readStores(Connection connection, String named, String cluster, Collection<String> etcds,
+                                                   Consumer<Problem> notes) {
+        if (spec.isEmpty()) {
+            return Optional.of(List.of());
+        }
+        List<BackupStore> stores = new ArrayList<>();
+        Map<String, String> others = ClusterSpec.backupStores(spec.get());
+        try (StoreReader reader = new StoreReader(connection, StoreReader.QUICK)) {
             for (String etcd : etcds) {
                 String store = others.getOrDefault(etcd, base + "/backups/etcd/" + etcd).replaceFirst("/$", "");
                 addresses.put(etcd, store);
@@ -105,13 +133,12 @@ public final class BackupStores {
                     stores.add(connection.ask("reading " + store, () -> BackupStore.of(etcd, store, reader.sizes(store),
                             name -> reader.text(store + "/" + name).orElse(""))));
                 } catch (AwsFailure failure) {
-                    notes.accept(unread(store, failure, store.startsWith(folder + "/backups/etcd/")));
+                    notes.accept(unread(store, failure, store.startsWith(named + "/" + cluster + "/backups/etcd/")));
                 }
             }
-        } catch (AwsFailure failure) {
-            notes.accept(unread(base.equals(folder) ? named : base, failure, base.equals(folder)));
         }
-        return stores;
+        boolean hasCluster = !spec.get().isBlank() || stores.stream().anyMatch(store -> store.members() > 0);
+        return hasCluster ? Optional.of(stores) : Optional.empty();
     }
 
     /**
@@ -177,8 +204,9 @@ public final class BackupStores {
      */
     public List<BackupStore> refuse(Connection connection, Map<String, String> env, String cluster, Map<String, String> versions,
                        Consumer<Problem> notes, Function<List<Problem>, ? extends RuntimeException> refusal) {
-        List<BackupStore> stores = look(connection, env, cluster, versions.keySet(),
-                unread -> notes.accept(unchecked(unread)));
+        readSpec(connection, named(env), cluster, unread -> notes.accept(unchecked(unread)));
+        List<BackupStore> stores = readStores(connection, named(env), cluster, versions.keySet(), unread -> notes.accept(unchecked(unread)))
+                .orElseThrow(() -> refusal.apply(List.of(BackupFindings.clusterAbsent(named(env), cluster, Severity.ERROR))));
         stores.forEach(store -> BackupFindings.otherVersion(store, versions.get(store.etcd())).ifPresent(notes));
         List<Problem> refusals = new ArrayList<>();
         for (BackupStore store : stores) {

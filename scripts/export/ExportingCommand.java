@@ -163,8 +163,14 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
         if (isToS3()) {
             env.putIfAbsent("KOPS_STATE_STORE", where.replaceFirst("^(s3://[^/]+).*", "$1"));
         }
+        List<Problem> problems = new ArrayList<>();
         List<BackupStore> all =
-                stores.look(session().connection(), env, exportedCluster(), etcds, report()::add);
+                stores.look(session().connection(), env, exportedCluster(), etcds, problems::add);
+        if (stores.named(console().env()).isEmpty()) {
+            // The export's bucket was only a guess, and need not contain the cluster.
+            problems.removeIf(problem -> problem.severity() == Problem.Severity.WARNING);
+        }
+        problems.forEach(report()::add);
         if (stores.members().isEmpty()) { // no spec was there
             return List.of();
         }
