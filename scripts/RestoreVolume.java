@@ -210,7 +210,8 @@ public final class RestoreVolume extends PlannedCommand {
         Facts facts = inspection.withContents(survey().withTroubles(all, clusters, session().queries()::impaired), clusters,
                 scope().etcds(), session().queries());
         survey().checkRecycleBin(facts, cluster);
-        return rollback == null ? restore(facts) : rollBack(facts);
+        return rollback == null ? restore(stores.withSpec(facts, session().connection(), console().env(), cluster, report()::add))
+                : rollBack(facts);
     }
 
     /** Looks at the snapshots, chooses what is restored from what, and shows the plan or carries it out. */

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The control-plane nodes of one kops cluster, and the volumes that they hold. */
@@ -19,6 +21,9 @@ final class ControlPlane {
      * its nodes may hold the volume of any of them.
      */
     private static final Pattern ONLY_ONE = Pattern.compile("(.*-)?[a-z]+(-[a-z]+)+-\\d[a-z]");
+
+    private static final Pattern DEFAULT_NAME =
+            Pattern.compile("(?:master|control-plane)-([a-z]{2}(?:-[a-z]+)+-\\d[a-z])");
 
     private final Facts facts;
     private final String cluster;
@@ -71,15 +76,27 @@ final class ControlPlane {
         return moved;
     }
 
-    /**
-     * The zone in which the node of the member's instance group is; empty where the tags of nodes
-     * do not tell.
-     */
-    Optional<String> zoneOfGroup(String member) {
+    /** The zone of the node whose group is named after a zone that ends like this. */
+    Optional<String> zoneOfGroupEndingIn(String end) {
+        return zoneOf(group -> group.endsWith(end) && ONLY_ONE.matcher(group).matches());
+    }
+
+    /** The zone of the group's node, unless the group may be one of several for that zone. */
+    Optional<String> zoneOfGroup(String name) {
+        boolean isOnePerZone = all.stream().map(Instance::zone).distinct().count() == all.size();
+        boolean isOnlyOne = isOnePerZone || ONLY_ONE.matcher(name).matches();
+        return isOnlyOne && !name.isEmpty() ? zoneOf(name::equals) : Optional.empty();
+    }
+
+    static Optional<String> zoneInName(String group) {
+        Matcher zone = DEFAULT_NAME.matcher(group);
+        return zone.matches() ? Optional.of(zone.group(1)) : Optional.empty();
+    }
+
+    private Optional<String> zoneOf(Predicate<String> isGroup) {
         Set<String> zones = new HashSet<>();
         for (Instance instance : all) {
-            String group = instance.tags().getOrDefault(GROUP, "");
-            if (group.endsWith(member) && ONLY_ONE.matcher(group).matches()) {
+            if (isGroup.test(instance.tags().getOrDefault(GROUP, ""))) {
                 zones.add(instance.zone());
             }
         }

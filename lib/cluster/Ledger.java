@@ -30,6 +30,7 @@ public final class Ledger {
     private final Map<String, List<Volume>> tagged = new HashMap<>();
     private Optional<Restores> restores = Optional.empty();
     private Optional<Holdings> holdings = Optional.empty();
+    private Optional<MemberGroups> groups = Optional.empty();
 
     /**
      * @param asked the generation whose readers must be satisfied; empty: the newest that shows
@@ -401,6 +402,19 @@ public final class Ledger {
      * volumes' zone.
      */
     public SortedSet<String> zonesOfNode(String etcd, String member) {
-        return new MovedNodes(nodes, atHome(), etcd, members(etcd).names()).zonesFor(member);
+        return new MovedNodes(nodes, groups(), atHome(), etcd, members(etcd).names())
+                .zonesFor(member);
+    }
+
+    /** The zone after which the member's instance group in the cluster spec is named. */
+    public Optional<String> specifiedZone(String etcd, String member) {
+        return groups().specifiedZone(etcd, member);
+    }
+
+    private MemberGroups groups() {
+        if (groups.isEmpty()) {
+            groups = Optional.of(new MemberGroups(this));
+        }
+        return groups.get();
     }
 }

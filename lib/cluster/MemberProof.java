@@ -84,8 +84,11 @@ final class MemberProof {
         if (listed.isEmpty()) {
             return ofData().orElseGet(() -> unproven(Known.UNNAMED, List.of()));
         }
-        List<String> specified = new ArrayList<>(facts.specified().getOrDefault(etcd, List.of()));
-        specified.sort(Comparator.naturalOrder());
+        List<String> specified =
+                facts.specified().getOrDefault(etcd, List.of()).stream()
+                        .map(MemberSpec::name)
+                        .sorted()
+                        .toList();
         if (!specified.isEmpty() && mayBeLast(specified, listed)) {
             return proven(specified, "the cluster spec");
         }

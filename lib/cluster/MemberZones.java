@@ -71,7 +71,7 @@ final class MemberZones {
         if (!ofNode.isEmpty()) {
             return !ofNode.contains(volume.zone()); // the node's group may have moved
         }
-        return volume.isTaggedFor(etcd) && isOutlier(member, volume);
+        return volume.isTaggedFor(etcd) && isOutlier(etcd, member, volume);
     }
 
     /**
@@ -85,7 +85,7 @@ final class MemberZones {
         return Trace.of(made).step() == Trace.Step.LIVE && there.size() <= nodes;
     }
 
-    private boolean isOutlier(String member, Volume volume) {
+    private boolean isOutlier(String etcd, String member, Volume volume) {
         Set<String> proven = new HashSet<>();
         int here = 0;
         int elsewhere = 0;
@@ -114,7 +114,14 @@ final class MemberZones {
         boolean isTie = elsewhere > 0 && elsewhere == here;
         return elsewhere > here
                 || breaksPattern(member, volume)
+                        && (elsewhere > 0 || !isConfirmed(etcd, member, volume))
                 || isTie && !keepsPattern(member, volume);
+    }
+
+    /** Whether the spec or an earlier attachment shows that the member belongs in this zone. */
+    private boolean isConfirmed(String etcd, String member, Volume volume) {
+        return ledger.specifiedZone(etcd, member).equals(Optional.of(volume.zone()))
+                || ledger.facts().wasOnNode(volume);
     }
 
     /** Whether all other volumes show the pattern, and this one does not. */

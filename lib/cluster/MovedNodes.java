@@ -14,20 +14,25 @@ import java.util.TreeSet;
 
 /**
  * Where the node of a member is, also when its group moved to another zone and the volumes stayed
- * behind. The name of the group tells. Where it does not, the nodes of each zone are counted
- * against the members whose volumes are there.
+ * behind. The member's group tells. Where it does not, the nodes of each zone are counted against
+ * the members whose volumes are there.
  *
  * @param volumes those at home in the kops cluster
  * @param members of the etcd cluster
  */
-record MovedNodes(ControlPlane nodes, List<Volume> volumes, String etcd, List<String> members) {
+record MovedNodes(
+        ControlPlane nodes,
+        MemberGroups groups,
+        List<Volume> volumes,
+        String etcd,
+        List<String> members) {
     /**
      * The zone of the member's node. Where its name does not tell, a zone that has a node too many,
      * if the member's own zone lacks one; else none.
      */
     SortedSet<String> zonesFor(String member) {
         SortedSet<String> zones = new TreeSet<>();
-        Optional<String> ofGroup = nodes.zoneOfGroup(member);
+        Optional<String> ofGroup = groups.zoneOfNode(etcd, member);
         // A node takes any volume of its zone, also where its group has taken another one's place.
         if (ofGroup.isPresent() && nodes.moved() < 2) {
             zones.add(ofGroup.get());
@@ -61,7 +66,7 @@ record MovedNodes(ControlPlane nodes, List<Volume> volumes, String etcd, List<St
                     zones.addAll(Collections.nCopies(Math.max(0, count), zone));
                     waiting.addAll(waitingIn(zone, -count));
                 });
-        return nodes.zoneOfGroup(member)
+        return groups.zoneOfNode(etcd, member)
                 .filter(zones::contains)
                 .orElse(zones.get(waiting.indexOf(member)));
     }

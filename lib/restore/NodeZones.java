@@ -81,7 +81,7 @@ final class NodeZones {
         if (!isOnlyOneWithoutNode(member)) {
             recorded.ifPresent(zones::add); // a node that waits may be another member's
         }
-        SortedSet<String> named = byName(member);
+        SortedSet<String> named = bySpec(member).orElseGet(() -> byName(member));
         // Where several members wait, the names tell which node is whose.
         boolean isOneOfThem =
                 !named.isEmpty() && zones.containsAll(named) && !isOnlyOneWithoutNode(member);
@@ -98,6 +98,10 @@ final class NodeZones {
         zones.removeIf(String::isEmpty);
         boolean isOne = zones.size() >= judged.quorum() && Set.copyOf(zones).size() == 1;
         return new TreeSet<>(isOne ? zones : List.of());
+    }
+
+    private Optional<SortedSet<String>> bySpec(String member) {
+        return ledger.specifiedZone(judged.etcd(), member).map(zone -> new TreeSet<>(Set.of(zone)));
     }
 
     /** kops names members after their zones. It did so where all others show it. */

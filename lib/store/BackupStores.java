@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 import aws.AwsFailure;
 import aws.AwsSettings;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import cluster.Clusters;
 import cluster.Facts;
+import cluster.MemberSpec;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
@@ -37,7 +39,7 @@ public final class BackupStores {
     /** By etcd cluster, the stores that were found at the last look. */
     private final Map<String, String> addresses = new TreeMap<>();
 
-    private Map<String, List<String>> members = Map.of();
+    private Map<String, List<MemberSpec>> members = Map.of();
 
     /**
      * What a cluster runs with, as its state store says.
@@ -55,7 +57,7 @@ public final class BackupStores {
     private Optional<String> spec = Optional.empty();
 
     /** The members that the spec named at the last look, by etcd cluster. */
-    public Map<String, List<String>> members() {
+    public Map<String, List<MemberSpec>> members() {
         return members;
     }
 
@@ -194,8 +196,15 @@ public final class BackupStores {
         return (url.isEmpty() ? env.getOrDefault(VARIABLE, "") : url).replaceFirst("/$", "");
     }
 
+    /** The facts with the members of the cluster spec, for planning a restore. */
+    public Facts withSpec(Facts facts, Connection connection, Map<String, String> env, String cluster, Consumer<Problem> notes) {
+        readSpec(connection, named(env), cluster, unread -> notes.accept(unchecked(unread)));
+        return facts.withSpecified(members);
+    }
+
     /**
-     * Refuses a restore while the stores of its etcd clusters would cost the restored data.
+     * Refuses a restore while the stores of its etcd clusters would cost the restored data. Call {@link #withSpec} first: the spec
+     * says where the stores are.
      *
      * @param versions by etcd cluster, the version of etcd whose data is restored; empty when nobody recorded it
      * @param notes    is told what does not speak against the restore
@@ -204,7 +213,6 @@ public final class BackupStores {
      */
     public List<BackupStore> refuse(Connection connection, Map<String, String> env, String cluster, Map<String, String> versions,
                        Consumer<Problem> notes, Function<List<Problem>, ? extends RuntimeException> refusal) {
-        readSpec(connection, named(env), cluster, unread -> notes.accept(unchecked(unread)));
         List<BackupStore> stores = readStores(connection, named(env), cluster, versions.keySet(), unread -> notes.accept(unchecked(unread)))
                 .orElseThrow(() -> refusal.apply(List.of(BackupFindings.clusterAbsent(named(env), cluster, Severity.ERROR))));
         stores.forEach(store -> BackupFindings.otherVersion(store, versions.get(store.etcd())).ifPresent(notes));
@@ -256,7 +264,7 @@ public final class BackupStores {
 
     /** The spec of a kops cluster, as far as backups need it. */
     public static final class ClusterSpec {
-        private static final String ETCD_NAME = "spec\\.etcdClusters\\.\\d+\\.name";
+        private static final String ETCDS = "spec.etcdClusters";
 
         private ClusterSpec() {}
 
@@ -269,37 +277,36 @@ public final class BackupStores {
         /** The backup store of each etcd cluster that names one. */
         public static Map<String, String> backupStores(String yaml) {
             Map<String, String> stores = new TreeMap<>();
-            ofEtcds(yaml, "backups\\.backupStore")
-                    .forEach((etcd, urls) -> urls.forEach(url -> stores.put(etcd, url)));
+            items(values(yaml), ETCDS).forEach((etcd, values) ->
+                    Optional.ofNullable(values.get("backups.backupStore")).ifPresent(url -> stores.put(etcd, url)));
             return stores;
         }
 
         /** The members of each etcd cluster. */
-        public static Map<String, List<String>> members(String yaml) {
-            return ofEtcds(yaml, "etcdMembers\\.\\d+\\.name");
+        public static Map<String, List<MemberSpec>> members(String yaml) {
+            Map<String, List<MemberSpec>> members = new TreeMap<>();
+            items(values(yaml), ETCDS).forEach((etcd, values) ->
+                    members.put(etcd, items(values, "etcdMembers").values().stream().map(ClusterSpec::member).toList()));
+            return members;
         }
 
-        /**
-         * @param path of the values that are wanted, as each etcd cluster has them
-         */
-        private static Map<String, List<String>> ofEtcds(String yaml, String path) {
-            Map<String, String> values = values(yaml);
-            Map<String, List<String>> found = new TreeMap<>();
+        private static MemberSpec member(Map<String, String> values) {
+            return new MemberSpec(values.get("name"), values.getOrDefault("instanceGroup", ""));
+        }
+
+        /** The items of a list by their names, each with its values by relative path. */
+        private static Map<String, Map<String, String>> items(Map<String, String> values, String list) {
+            Map<String, Map<String, String>> items = new LinkedHashMap<>();
             for (String key : values.keySet()) {
-                if (key.matches(ETCD_NAME)) {
-                    String etcd = key.replaceFirst("name$", "");
-                    List<String> ofEtcd = new ArrayList<>();
-                    values.forEach(
-                            (other, value) -> {
-                                if (other.startsWith(etcd)
-                                        && other.substring(etcd.length()).matches(path)) {
-                                    ofEtcd.add(value);
-                                }
-                            });
-                    found.put(values.get(key), ofEtcd);
+                if (key.matches(Pattern.quote(list) + "\\.\\d+\\.name")) {
+                    String prefix = key.replaceFirst("name$", "");
+                    Map<String, String> item = new LinkedHashMap<>();
+                    values.keySet().stream().filter(path -> path.startsWith(prefix))
+                            .forEach(path -> item.put(path.substring(prefix.length()), values.get(path)));
+                    items.put(values.get(key), item);
                 }
             }
-            return found;
+            return items;
         }
 
         /**

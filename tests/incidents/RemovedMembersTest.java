@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.MemberSpec;
 import cluster.QuorumJudgement;
 
 import org.junit.jupiter.api.Test;
@@ -95,7 +96,10 @@ class RemovedMembersTest {
     }
 
     private static String verdict(World world, String... members) {
-        Map<String, List<String>> spec = Map.of("main", List.of(members));
+        Map<String, List<MemberSpec>> spec =
+                Map.of(
+                        "main",
+                        List.of(members).stream().map(name -> new MemberSpec(name, "")).toList());
         Facts facts = DecisionsTest.facts(world).withSpecified(spec);
         Set<String> main = Set.of("main");
         EtcdCluster judged = QuorumJudgement.judge(facts, C, Optional.empty(), main).get(0);

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 
+import cluster.MemberSpec;
 import store.BackupStore.Marker;
 import store.BackupStores.ClusterSpec;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +39,10 @@ class BackupStoresTest {
     private static World.StoredObject object(String url, String text) {
         String[] parts = url.substring("s3://".length()).split("/", 2);
         return new World.StoredObject(parts[0], parts[1], text, Instant.EPOCH);
+    }
+
+    private static MemberSpec member(String name, String group) {
+        return new MemberSpec(name, group);
     }
 
     private static Harness.Ran verify(World world, String... args) {
@@ -293,7 +298,8 @@ class BackupStoresTest {
 
     @Test
     void the_spec_names_the_members_of_each_etcd_cluster() {
-        assertEquals(Map.of("main", List.of("a", "b"), "events", List.of("c")), ClusterSpec.members("""
+        assertEquals(Map.of("main", List.of(member("a", ""), member("b", "master-b")), "events", List.of(member("c", ""))),
+                ClusterSpec.members("""
                 spec:
                   etcdClusters:
                   - cpuRequest: 200m
