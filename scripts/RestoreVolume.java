@@ -111,15 +111,15 @@ public final class RestoreVolume extends PlannedCommand {
     private Optional<String> zone = Optional.empty();
 
     @Option(names = "--volume-type", paramLabel = "TYPE", converter = TextForm.VolumeType.class,
-            description = "the volume type (default: same as the lost volumes)")
+            description = "the volume type (default: from the survivors, spec or snapshot)")
     private Optional<String> volumeType = Optional.empty();
 
     @Option(names = "--iops", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "the IOPS (default: same as the lost volumes)")
+            description = "the IOPS (default: from the survivors, spec or snapshot)")
     private Optional<Integer> iops = Optional.empty();
 
     @Option(names = "--throughput", paramLabel = "MIBPS", converter = TextForm.Amount.class,
-            description = "the throughput (default: same as the lost volumes)")
+            description = "the throughput (default: from the survivors, spec or snapshot)")
     private Optional<Integer> throughput = Optional.empty();
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "5m",
@@ -297,6 +297,7 @@ public final class RestoreVolume extends PlannedCommand {
                 o.option() + " disabled a safety check; acknowledged writes may be lost")));
         restore.givenUp(report().startedAt()).forEach(report()::add);
         restore.maybeEmpty().forEach(report()::add);
+        restore.differingSettings().forEach(report()::add);
     }
 
     /** What only the end shows, and what remains to be done. */

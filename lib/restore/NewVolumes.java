@@ -4,12 +4,15 @@ import cluster.EtcdCluster;
 import cluster.Ledger;
 import cluster.LiveTags;
 import cluster.OwnTags;
+import cluster.Problem;
 import cluster.Volume;
 import cluster.VolumeName;
+import cluster.VolumeSettings;
 
 import restore.Restore.NewVolume;
 import restore.RestoreRequest.Piece;
 import restore.RestoreRequest.Stage;
+import restore.VolumeSpec.Wish;
 
 import sets.Labels;
 
@@ -22,8 +25,17 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** What the new volumes of a restore are made of: zone, size, type, encryption and first tags. */
-record NewVolumes(Ledger ledger, NodeZones zones, EtcdCluster judged, RestoreRequest request) {
+/**
+ * What the new volumes of a restore are made of: zone, size, type, encryption and first tags.
+ *
+ * @param made by piece, the volume that has already been created
+ */
+record NewVolumes(
+        Ledger ledger,
+        NodeZones zones,
+        EtcdCluster judged,
+        RestoreRequest request,
+        Map<Piece, Optional<Volume>> made) {
     /** The discovery tags other than Name, which the volume gets when it goes live. */
     private static final int ADDED_LATER = 5;
 
@@ -36,12 +48,37 @@ record NewVolumes(Ledger ledger, NodeZones zones, EtcdCluster judged, RestoreReq
     }
 
     VolumeSpec spec(Piece piece) {
+        Wish wish = request.wish();
+        VolumeSpec recorded = recorded(piece, wish);
+        VolumeSettings then = recorded(piece, Wish.NONE).settings();
+        List<Volume> allMade = made.values().stream().flatMap(Optional::stream).toList();
+        VolumeSettings now = current(piece).insteadOf(then, allMade);
+        VolumeSpec wanted = now.equals(then) ? recorded : recorded.with(now, wish);
+        Optional<VolumeSettings> actual = made.get(piece).map(VolumeSettings::of);
+        if (actual.isEmpty() || wanted.settings().matches(actual.get())) {
+            return wanted;
+        }
+        // A resumed restore keeps its plan id, even if it has retired the volume that it followed.
+        return recorded.settings().matches(actual.get())
+                ? recorded
+                : recorded.with(actual.get(), wish);
+    }
+
+    Optional<Problem> difference(Piece piece) {
+        return current(piece).difference(spec(piece).settings());
+    }
+
+    private CurrentSettings current(Piece piece) {
+        return new CurrentSettings(ledger.facts(), judged, request, piece);
+    }
+
+    private VolumeSpec recorded(Piece piece, Wish wish) {
         String zone = request.wish().zone().orElseGet(() -> zoneOf(piece));
         Optional<Volume> like = like(piece.member());
         if (piece.snapshot().isPresent()) {
-            return VolumeSpec.of(piece.snapshot().get(), zone, like, request.wish());
+            return VolumeSpec.of(piece.snapshot().get(), zone, like, wish);
         }
-        return VolumeSpec.emptyLike(like, zone, request.wish());
+        return VolumeSpec.emptyLike(like, zone, wish);
     }
 
     /** Where the member's node is. Where nothing tells, it comes back to the zone of its volume. */

@@ -149,6 +149,11 @@ public final class Restore {
         return warnings;
     }
 
+    /** Warnings about new volumes that differ from their snapshot's source or from the spec. */
+    public List<Problem> differingSettings() {
+        return plans.stream().flatMap(plan -> plan.differingSettings().stream()).toList();
+    }
+
     /** The KMS keys that encrypt the new volumes. */
     public Set<String> keys() {
         Set<String> keys = new TreeSet<>();

@@ -11,6 +11,7 @@ import cluster.OwnTags;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
+import cluster.Problem;
 import cluster.Reason.Code;
 import cluster.Times;
 import cluster.Trace;
@@ -52,9 +53,9 @@ final class RestorePlan {
         this.judged = judged;
         this.request = request;
         this.zones = new NodeZones(ledger, judged);
-        this.news = new NewVolumes(ledger, zones, judged, request);
         request.staged().forEach(piece -> made.put(piece, madeFor(piece)));
         made.values().forEach(volume -> volume.ifPresent(zones::proves));
+        this.news = new NewVolumes(ledger, zones, judged, request, made);
         for (Claim claim : judged.claimsNotRetired()) {
             Volume volume = claim.volume();
             String member = request.memberOf(volume);
@@ -193,6 +194,10 @@ final class RestorePlan {
         Map<String, NewVolume> all = new LinkedHashMap<>();
         made.keySet().forEach(piece -> all.put(target(piece), news.of(piece)));
         return all;
+    }
+
+    List<Problem> differingSettings() {
+        return made.keySet().stream().flatMap(piece -> news.difference(piece).stream()).toList();
     }
 
     List<PlannedChange> creations() {

@@ -3,6 +3,7 @@ package restore;
 import cluster.OwnTags;
 import cluster.Snapshot;
 import cluster.Volume;
+import cluster.VolumeSettings;
 
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -39,28 +40,15 @@ public record VolumeSpec(
             return type.flatMap(
                     named -> VolumeLimits.refusal(named, 0, iops.orElse(0), throughput.orElse(0)));
         }
-    }
 
-    /** What is known of the type of a volume: from the record of its snapshot, or by itself. */
-    private record Known(String type, int iops, int throughput) {
-        static Known of(Snapshot snapshot) {
-            Map<String, String> tags = snapshot.tags();
-            return new Known(
-                    tags.get(OwnTags.VOLUME_TYPE),
-                    number(tags, OwnTags.IOPS),
-                    number(tags, OwnTags.THROUGHPUT));
-        }
-
-        static Known of(Volume volume) {
-            return new Known(volume.type(), volume.iops(), volume.throughput());
-        }
-
-        /** Rates are of a type, and do not fit another one. */
-        Known as(Wish wish, boolean keepsRates) {
-            return new Known(
-                    wish.type.orElse(type),
-                    wish.iops.orElse(keepsRates ? iops : 0),
-                    wish.throughput.orElse(keepsRates ? throughput : 0));
+        /** IOPS and throughput belong to a type, and may not fit another one. */
+        private VolumeSettings applyTo(VolumeSettings known, boolean keepsRates) {
+            return new VolumeSettings(
+                            known.sizeGib(),
+                            type.orElse(known.type()),
+                            iops.orElse(keepsRates ? known.iops() : 0),
+                            throughput.orElse(keepsRates ? known.throughput() : 0))
+                    .fitted();
         }
     }
 
@@ -79,17 +67,14 @@ public record VolumeSpec(
      */
     static VolumeSpec of(Snapshot snapshot, String zone, Optional<Volume> like, Wish wish) {
         boolean isRecorded = snapshot.tags().containsKey(OwnTags.VOLUME_TYPE);
-        Known known =
-                isRecorded
-                        ? Known.of(snapshot)
-                        : like.map(Known::of).orElse(new Known("gp3", 0, 0));
-        String recordedType = snapshot.tags().getOrDefault(OwnTags.VOLUME_TYPE, "");
-        boolean isOfRecordedType = wish.type.orElse(recordedType).equals(recordedType);
+        VolumeSettings recorded = recordedOn(snapshot);
+        VolumeSettings otherwise =
+                like.map(VolumeSettings::of).orElse(new VolumeSettings(0, "gp3", 0, 0));
+        boolean isOfRecordedType = wish.type.orElse(recorded.type()).equals(recorded.type());
         String key = key(snapshot, isRecorded ? Optional.empty() : like);
-        return fitted(
+        return create(
                 zone,
-                Math.max(number(snapshot.tags(), OwnTags.SIZE_GIB), snapshot.sizeGib()),
-                known.as(wish, isOfRecordedType),
+                wish.applyTo(isRecorded ? recorded : recorded.orElse(otherwise), isOfRecordedType),
                 snapshot.encrypted() || !key.isEmpty(),
                 key,
                 snapshot.id());
@@ -105,27 +90,42 @@ public record VolumeSpec(
 
     /** An empty volume like another one, or with kops' own defaults if none is left. */
     static VolumeSpec emptyLike(Optional<Volume> like, String zone, Wish wish) {
-        Known known = like.map(Known::of).orElse(new Known("gp3", 3000, 125));
-        int size = like.map(Volume::sizeGib).orElse(20);
+        VolumeSettings known =
+                like.map(VolumeSettings::of).orElse(new VolumeSettings(20, "gp3", 3000, 125));
         boolean encrypted = like.filter(Volume::encrypted).isPresent();
         String key = like.map(Volume::kmsKey).orElse("");
-        return fitted(zone, size, known.as(wish, wish.type.isEmpty()), encrypted, key, "");
+        return create(zone, wish.applyTo(known, wish.type.isEmpty()), encrypted, key, "");
     }
 
-    /**
-     * CreateVolume takes iops for gp3, io1 and io2 and throughput for gp3 only; gp2 merely reports
-     * the ones it has.
-     */
-    private static VolumeSpec fitted(
-            String zone, int size, Known known, boolean encrypted, String key, String snapshot) {
-        boolean isGp3 = known.type.equals("gp3");
-        boolean hasIops = isGp3 || known.type.startsWith("io");
+    /** The settings of the snapshot's source volume, as far as they were recorded. */
+    static VolumeSettings recordedOn(Snapshot snapshot) {
+        Map<String, String> tags = snapshot.tags();
+        return new VolumeSettings(
+                        Math.max(VolumeSettings.number(tags, OwnTags.SIZE_GIB), snapshot.sizeGib()),
+                        tags.getOrDefault(OwnTags.VOLUME_TYPE, ""),
+                        VolumeSettings.number(tags, OwnTags.IOPS),
+                        VolumeSettings.number(tags, OwnTags.THROUGHPUT))
+                .fitted();
+    }
+
+    VolumeSettings settings() {
+        return new VolumeSettings(sizeGib, type, iops, throughput);
+    }
+
+    /** The same volume with other settings, except for those that the user has chosen. */
+    VolumeSpec with(VolumeSettings other, Wish wish) {
+        boolean isSameType = wish.type.orElse(other.type()).equals(other.type());
+        return create(zone, wish.applyTo(other, isSameType), encrypted, kmsKey, snapshot);
+    }
+
+    private static VolumeSpec create(
+            String zone, VolumeSettings settings, boolean encrypted, String key, String snapshot) {
         return new VolumeSpec(
                 zone,
-                size,
-                known.type,
-                hasIops ? known.iops : 0,
-                isGp3 ? known.throughput : 0,
+                settings.sizeGib(),
+                settings.type(),
+                settings.iops(),
+                settings.throughput(),
                 encrypted,
                 key,
                 snapshot);
@@ -147,11 +147,6 @@ public record VolumeSpec(
                 snapshot,
                 List.of(),
                 tags);
-    }
-
-    private static int number(Map<String, String> tags, String key) {
-        String value = tags.getOrDefault(key, "");
-        return value.matches("\\d{1,6}") ? Integer.parseInt(value) : 0;
     }
 
     /** As reports say it. */

@@ -1,3 +1,4 @@
+//SOURCES CurrentSettings.java
 //SOURCES HalfDiscarded.java
 //SOURCES JudgedEnd.java
 //SOURCES LeftBehind.java

@@ -25,6 +25,7 @@ import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
+import cluster.VolumeSettings;
 
 /** The option that names kops' state store, and the backup stores that etcd-manager keeps for a cluster of it. */
 public final class BackupStores {
@@ -291,7 +292,9 @@ public final class BackupStores {
         }
 
         private static MemberSpec member(Map<String, String> values) {
-            return new MemberSpec(values.get("name"), values.getOrDefault("instanceGroup", ""));
+            VolumeSettings volume = new VolumeSettings(VolumeSettings.number(values, "volumeSize"), values.getOrDefault("volumeType", ""),
+                    VolumeSettings.number(values, "volumeIops"), VolumeSettings.number(values, "volumeThroughput"));
+            return new MemberSpec(values.get("name"), values.getOrDefault("instanceGroup", ""), volume);
         }
 
         /** The items of a list by their names, each with its values by relative path. */

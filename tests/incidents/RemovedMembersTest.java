@@ -8,6 +8,7 @@ import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.MemberSpec;
 import cluster.QuorumJudgement;
+import cluster.VolumeSettings;
 
 import org.junit.jupiter.api.Test;
 
@@ -99,7 +100,9 @@ class RemovedMembersTest {
         Map<String, List<MemberSpec>> spec =
                 Map.of(
                         "main",
-                        List.of(members).stream().map(name -> new MemberSpec(name, "")).toList());
+                        List.of(members).stream()
+                                .map(name -> new MemberSpec(name, "", VolumeSettings.UNKNOWN))
+                                .toList());
         Facts facts = DecisionsTest.facts(world).withSpecified(spec);
         Set<String> main = Set.of("main");
         EtcdCluster judged = QuorumJudgement.judge(facts, C, Optional.empty(), main).get(0);

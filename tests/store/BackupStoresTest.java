@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 
 import cluster.MemberSpec;
+import cluster.VolumeSettings;
 import store.BackupStore.Marker;
 import store.BackupStores.ClusterSpec;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +43,7 @@ class BackupStoresTest {
     }
 
     private static MemberSpec member(String name, String group) {
-        return new MemberSpec(name, group);
+        return new MemberSpec(name, group, VolumeSettings.UNKNOWN);
     }
 
     private static Harness.Ran verify(World world, String... args) {

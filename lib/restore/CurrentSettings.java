@@ -1,0 +1,136 @@
+package restore;
+
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.MemberSpec;
+import cluster.Problem;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Volume;
+import cluster.VolumeSettings;
+
+import restore.RestoreRequest.Piece;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The size, type and performance that a member's volume should have today. Volumes can be modified
+ * after a snapshot, so its record may be out of date.
+ */
+record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, Piece piece) {
+    /**
+     * The settings of a surviving volume, otherwise those of the spec, otherwise those of a volume
+     * that kops has recreated from the spec.
+     *
+     * @param recorded applies where nothing shows a change
+     * @param made the volumes of this stage, which must not alter its plan
+     */
+    VolumeSettings insteadOf(VolumeSettings recorded, List<Volume> made) {
+        List<Volume> peers = peers();
+        peers.removeAll(made);
+        return peers.stream()
+                .filter(this::isSurvivor)
+                .findFirst()
+                .map(peer -> following(peer, recorded))
+                .or(() -> specified(recorded))
+                .or(
+                        () ->
+                                peers.stream()
+                                        .filter(peer -> peer.snapshot().isEmpty())
+                                        .findFirst()
+                                        .map(peer -> following(peer, recorded)))
+                .orElse(recorded)
+                .atLeast(piece.snapshot().map(Snapshot::sizeGib).orElse(0));
+    }
+
+    /** A warning if the new volume differs from its snapshot's source or from the spec. */
+    Optional<Problem> difference(VolumeSettings planned) {
+        List<String> others = new ArrayList<>();
+        piece.snapshot()
+                .map(VolumeSpec::recordedOn)
+                .filter(then -> !then.matches(planned))
+                .ifPresent(then -> others.add("its snapshot was taken of " + then.describe()));
+        specified(planned)
+                .filter(spec -> !planned.matches(spec))
+                .ifPresent(spec -> others.add("the cluster spec asks for " + spec.describe()));
+        if (others.isEmpty()) {
+            return Optional.empty();
+        }
+        String who = request.etcd() + "/" + piece.member();
+        String summary =
+                "The new volume is " + planned.describe() + ", but " + String.join(" and ", others);
+        return Optional.of(
+                new Problem(
+                        "VOLUME_SETTINGS_DIFFER",
+                        Problem.Severity.WARNING,
+                        who,
+                        summary,
+                        "to choose other settings, specify --volume-type, --iops or --throughput"));
+    }
+
+    /** The volumes that the spec configures like this member's: its own first, then by age. */
+    private List<Volume> peers() {
+        List<Volume> peers = new ArrayList<>();
+        judged.claimsOfMembers().forEach(claim -> peers.add(claim.volume()));
+        peers.removeIf(peer -> !inSpec(request.memberOf(peer)).equals(inSpec(piece.member())));
+        peers.sort(
+                Comparator.comparing((Volume peer) -> !isOwn(peer))
+                        .thenComparing(Volume::createdAt)
+                        .thenComparing(Volume::id));
+        return peers;
+    }
+
+    private boolean isOwn(Volume volume) {
+        return request.memberOf(volume).equals(piece.member());
+    }
+
+    /** The volume that is being replaced counts too, even if its data is of no use. */
+    private boolean isSurvivor(Volume volume) {
+        boolean isReplaced =
+                piece.snapshot()
+                        .map(snapshot -> SnapshotRecord.sourceVolume(snapshot).equals(volume.id()))
+                        .orElse(isOwn(volume));
+        return isReplaced
+                || request.survivors().isKept(volume)
+                || judged.member(request.memberOf(volume))
+                        .filter(EtcdCluster.Member::counted)
+                        .isPresent();
+    }
+
+    /**
+     * Members may differ on purpose, so a peer is followed only if it has changed since the set.
+     */
+    private VolumeSettings following(Volume peer, VolumeSettings recorded) {
+        VolumeSettings now = VolumeSettings.of(peer);
+        boolean isUnchanged =
+                facts.snapshots().values().stream()
+                        .filter(snapshot -> isInSameSet(snapshot, request.memberOf(peer)))
+                        .map(VolumeSpec::recordedOn)
+                        .anyMatch(then -> then.matches(now));
+        return isUnchanged ? recorded : now;
+    }
+
+    private boolean isInSameSet(Snapshot snapshot, String member) {
+        Optional<String> set = piece.snapshot().flatMap(own -> SnapshotRecord.of(own).set());
+        SnapshotRecord record = SnapshotRecord.of(snapshot);
+        return set.isPresent()
+                && record.set().equals(set)
+                && !record.contradicts(request.cluster(), request.etcd(), member);
+    }
+
+    /** A setting that the spec omits stays as it is. */
+    private Optional<VolumeSettings> specified(VolumeSettings otherwise) {
+        return Optional.of(inSpec(piece.member()))
+                .filter(spec -> !spec.equals(VolumeSettings.UNKNOWN))
+                .map(spec -> spec.orElse(otherwise).withKopsMinimums());
+    }
+
+    private VolumeSettings inSpec(String member) {
+        return facts.specOf(request.etcd(), member)
+                .map(MemberSpec::volume)
+                .orElse(VolumeSettings.UNKNOWN);
+    }
+}
