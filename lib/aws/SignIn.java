@@ -119,7 +119,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
     }
 
     private static String with(String command, String profile) {
-        return command + " --profile " + CommandWords.quoted(profile);
+        return command + CommandWords.option("--profile", profile);
     }
 
     /**

@@ -84,7 +84,7 @@ public record AwsErrors(
     private static String signIn(List<String> profiles, String again) {
         return switch (profiles.size()) {
             case 0 -> "aws configure sso";
-            case 1 -> again + " --profile " + CommandWords.quoted(profiles.get(0));
+            case 1 -> again + CommandWords.option("--profile", profiles.get(0));
             default -> "aws configure list-profiles";
         };
     }
@@ -114,7 +114,7 @@ public record AwsErrors(
     private String withProfile(String typed, String meant) {
         invocation.replace(typed, meant);
         List<String> words = invocation.arguments();
-        String option = words.contains(meant) ? "" : " --profile " + CommandWords.quoted(meant);
+        String option = words.contains(meant) ? "" : CommandWords.option("--profile", meant);
         return invocation.again(words) + option;
     }
 }

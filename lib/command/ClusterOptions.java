@@ -26,7 +26,7 @@ public abstract class ClusterOptions {
 
     /** The cluster as words, when only the environment names it: the printed command line must work elsewhere too. */
     final String clusterAgain(Map<String, String> env) {
-        return option().isPresent() ? "" : cluster(env).map(c -> " --cluster " + CommandWords.quoted(c)).orElse("");
+        return option().isPresent() ? "" : cluster(env).map(c -> CommandWords.option("--cluster", c)).orElse("");
     }
 
     /** For commands that take every cluster of the region when none is named. */

@@ -55,7 +55,7 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
     /** The typed command for another cluster. It omits --yes, so it shows its plan first. */
     String sameFor(String typed, String cluster) {
         invocation.replace(typed, cluster);
-        String option = " --cluster " + CommandWords.quoted(cluster);
+        String option = CommandWords.option("--cluster", cluster);
         return same(options.option().isPresent() ? "" : option, List.of());
     }
 

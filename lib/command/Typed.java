@@ -154,7 +154,24 @@ public final class Typed {
         public static String[] meant(CommandSpec spec, String... typed) {
             Words words = new Words(spec);
             words.read(List.of(typed));
+            spec.parser().allowOptionsAsOptionParameters(words.areValuesUnambiguous());
             return words.meant.toArray(String[]::new);
+        }
+
+        /**
+         * picocli rejects a value that looks like an option, even in --member=-h. That check is
+         * needed only if a value may have been forgotten, or an option takes a list.
+         */
+        private boolean areValuesUnambiguous() {
+            for (int n = 0; n + 1 < meant.size(); n++) {
+                OptionSpec option = spec.optionsMap().get(meant.get(n).split("=", 2)[0]);
+                int most = option == null ? 0 : option.arity().max();
+                boolean lacksValue = isOption(meant.get(n)) && meant.get(n + 1).startsWith("-");
+                if (most > 1 || most == 1 && lacksValue) {
+                    return false;
+                }
+            }
+            return meant.stream().anyMatch(word -> word.contains("=-"));
         }
 
         private void read(List<String> typed) {

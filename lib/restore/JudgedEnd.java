@@ -4,6 +4,7 @@ import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
+import cluster.NameOptions;
 import cluster.OwnTags;
 import cluster.Problem;
 import cluster.QuorumJudgement;
@@ -115,7 +116,7 @@ final class JudgedEnd {
 
     private Problem refusal(EtcdCluster etcd, String member, Volume volume, Reason reason) {
         String who = etcd.describe(member);
-        String named = "--etcd " + etcd.etcd() + " --member " + member;
+        String named = NameOptions.ofMember(etcd.etcd(), member);
         return Problem.error(
                 reason,
                 volume.id(),

@@ -5,6 +5,7 @@ import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
 import cluster.Facts;
+import cluster.NameOptions;
 import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -333,9 +334,9 @@ final class RestoreGuards {
                         + Plural.of(serving(), "member")
                         + ", so a quorum may be up. Adding snapshot data to it can lose"
                         + " acknowledged writes",
-                "give the lost member an empty volume: restore-volume --etcd "
-                        + request.etcd()
-                        + " --member MEMBER --empty. If quorum really is lost, stop every"
+                "give the lost member an empty volume: restore-volume "
+                        + NameOptions.ofMember(request.etcd(), "MEMBER")
+                        + " --empty. If quorum really is lost, stop every"
                         + " control-plane node first");
     }
 

@@ -3,6 +3,7 @@ package restore;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Membership;
+import cluster.NameOptions;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
@@ -237,10 +238,8 @@ final class VolumeGuards {
                             + old.member()
                             + " has a volume that is newer than the restore, so etcd-manager may"
                             + " have replaced the member",
-                    "start its node. If the member does not join: restore-volume --etcd "
-                            + request.etcd()
-                            + " --member "
-                            + old.member()
+                    "start its node. If the member does not join: restore-volume "
+                            + NameOptions.ofMember(request.etcd(), old.member())
                             + " --empty");
         }
     }
