@@ -106,11 +106,16 @@ public final class Connection {
             Endpoints.ProcessSettings process = new Endpoints.ProcessSettings(endpoints);
             Optional<SignIn> signIn = SignIn.of(files, name);
             AwsCredentialsProvider sdk = provider(profile.isPresent(), signIn, files, name);
+            Optional<SignIn.Missing> incomplete = IncompleteProfile.find(files, name);
             AwsCredentialsProvider credentials = () -> transport.signIn(() -> {
+                // The default chain may find credentials elsewhere, so it is tried first.
+                if (incomplete.isPresent() && sdk instanceof ProfileCredentialsProvider) {
+                    throw incomplete.get();
+                }
                 try {
                     return process.credentials(sdk);
                 } catch (RuntimeException failure) {
-                    throw SignIn.meaning(failure, signIn, files);
+                    throw incomplete.isPresent() ? incomplete.get() : SignIn.meaning(failure, signIn, files);
                 }
             });
             return new Connection(new Caller(found, profile), transport, credentials, endpoints, Optional.of(process));

@@ -4,6 +4,7 @@
 //SOURCES CallLog.java
 //SOURCES Connection.java
 //SOURCES Endpoints.java
+//SOURCES IncompleteProfile.java
 //SOURCES KeyStates.java
 //SOURCES Pages.java
 //SOURCES PermanentRefusal.java
