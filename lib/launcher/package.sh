@@ -14,7 +14,7 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     new=$cache/new.$$ folder=$new/etcd-ops
     mkdir -p "$folder/lib"
     cp -RL "$build/jars" "$build/start" "$build/completion.sh" "$folder" &&
-        cp -R "$root/jbang" "$root/jbang-catalog.json" "$root/README.md" "$root/docs" "$root/runbooks" "$folder" &&
+        cp -R "$root/jbang" "$root/jbang-catalog.json" "$folder" && copy_manual "$root" "$folder" &&
         cp -R "$root/lib/launcher" "$folder/lib" && show_version >"$folder/version" &&
         chmod -R u=rwX,go=rX "$folder" && chmod a-w "$folder/jbang" && find "$folder" -exec touch -t 198001010000 {} + &&
         { [ -z "$catalog" ] || write_catalog "$catalog"; } && { [ -z "$tarball" ] || write_archive "$tarball"; }
@@ -26,6 +26,14 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     [ -z "$tarball" ] || printf 'Packaged the commands in %s.\nTo run one: tar xzf %s && etcd-ops/verify-quorum-volumes\n' "$tarball" "$(quote "$tarball")"
     [ -z "$catalog" ] || printf 'Wrote a catalog for a web server or S3 bucket: %s/\nTo use it: jbang catalog add --name ops %s\n' \
         "$catalog" "$(quote "$catalog/jbang-catalog.json")"
+}
+
+copy_manual() { # from, to. The contributors' pages are included, because the manual links to them.
+    cp -R "$1/README.md" "$1/docs" "$1/runbooks" "$2" || return
+    for page in CONTRIBUTING.md tests/rehearsal/README.md tests/rehearsal/contract/README.md tests/released/README.md; do
+        copy=$2/$page
+        [ ! -f "$1/$page" ] || { mkdir -p "${copy%/*}" && cp "$1/$page" "$copy"; } || return
+    done
 }
 
 write_archive() { # file, or -. Each command is a link beside the launcher.
@@ -50,7 +58,7 @@ write_catalog() { # folder. Printed commands name the runbooks and docs next to 
         comma=''
         each_command add_alias
         printf '\n  }\n}\n'
-    } >"$new/catalog" && mkdir -p "$1" && cp -R "$folder/runbooks" "$folder/docs" "$1" &&
+    } >"$new/catalog" && mkdir -p "$1" && copy_manual "$folder" "$1" &&
         mv -f "$new/jar" "$1/etcd-ops.jar" && mv -f "$new/catalog" "$1/jbang-catalog.json"
 }
 

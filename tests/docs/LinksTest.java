@@ -3,9 +3,12 @@ package docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import support.Checkout;
+import support.Processes;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,13 +34,27 @@ class LinksTest {
 
     @Test
     void every_relative_link_and_anchor_resolves() throws IOException {
-        List<Path> pages = files(".*\\.md", ROOT);
+        assertLinksResolve(ROOT);
+    }
+
+    @Test
+    @Tag("slow")
+    void links_also_resolve_in_the_package_and_the_catalog(@TempDir Path folder) throws Exception {
+        String script = "\"$0\" package && tar xzf etcd-ops.tar.gz";
+        Processes.Ended packed = Processes.run(folder, "sh", "-c", script, ROOT + "/jbang");
+        assertEquals(0, packed.code(), packed.err());
+        assertLinksResolve(folder.resolve("etcd-ops"));
+        assertLinksResolve(folder.resolve("etcd-ops-catalog"));
+    }
+
+    private static void assertLinksResolve(Path root) throws IOException {
+        List<Path> pages = files(".*\\.md", root);
         assertFalse(pages.isEmpty());
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
             for (String link : matches(LINK, prose(page))) {
                 if (!resolves(page, link)) {
-                    broken.add(ROOT.relativize(page) + ": " + link);
+                    broken.add(root.relativize(page) + ": " + link);
                 }
             }
         }
