@@ -6,6 +6,7 @@
 //SOURCES FixTags.java
 //SOURCES GameDay.java
 //SOURCES InspectSnapshot.java
+//SOURCES ListSnapshots.java
 //SOURCES PracticeCloud.java
 //SOURCES PruneSnapshots.java
 //SOURCES Recover.java
@@ -76,7 +77,7 @@ public final class Completion implements Callable<Integer> {
                 new CommandLine(new CopySnapshots()), new CommandLine(new PruneSnapshots()), new CommandLine(new RestoreVolume()),
                 new CommandLine(new Recover()), new CommandLine(new Scheduled(console)),
                 new CommandLine(new SnapshotAll()), new CommandLine(new VerifyQuorumVolumes()),
-                new CommandLine(new VerifySnapshots()))
+                new CommandLine(new VerifySnapshots()), new CommandLine(new ListSnapshots()))
                 .forEach(command -> all.addSubcommand(command.getCommandName(), command));
         // The launcher itself runs these.
         List.of("clear-cache", "package", "test").forEach(name -> all.addSubcommand(name, CommandSpec.create()));

@@ -15,6 +15,7 @@
 
 package scripts;
 
+import command.HiddenEtcdOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -45,7 +46,7 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 
 /** Reads the set here, looks for copies there, and has EC2 copy what is missing. */
-@Command(name = "copy-snapshots",
+@Command(name = "copy-snapshots", modelTransformer = HiddenEtcdOption.class,
         description = {
             "Copy a snapshot set to another region or account. Shows a plan first.",
             "The copies can be restored there. Nothing is changed without --yes."},

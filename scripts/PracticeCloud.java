@@ -117,7 +117,7 @@ public final class PracticeCloud implements Callable<Integer> {
 
     private final Console console;
 
-    PracticeCloud(Console console) {
+    public PracticeCloud(Console console) {
         this.console = console;
     }
 

@@ -16,6 +16,10 @@
 
 package scripts;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import command.HiddenEtcdOption;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,8 +27,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,6 +36,9 @@ import java.util.stream.Collectors;
 import aws.AwsFailure;
 import ec2.Ec2Writer;
 import ec2.Lookout;
+import report.RowText;
+import scripts.retention.KeepOptions;
+import scripts.retention.RetentionView;
 import scripts.retention.SnapshotPruner;
 import command.PlanExecution.Guard;
 import command.PlannedCommand;
@@ -54,11 +61,12 @@ import report.Outcome;
 import restore.Proposal;
 import scripts.retention.Retention;
 import sets.Copies;
+import sets.Protection;
 import store.BackupStores;
 import cluster.Clusters;
 
 /** Reads every snapshot with a record of the cluster, and decides which sets are kept. */
-@Command(name = "prune-snapshots",
+@Command(name = "prune-snapshots", modelTransformer = HiddenEtcdOption.class,
         description = {
             "Delete snapshot sets according to a retention policy. Shows a plan first.",
             "Each snapshot set is deleted as a whole. Nothing is changed without --yes.",
@@ -79,32 +87,8 @@ public final class PruneSnapshots extends PlannedCommand {
     @Mixin
     private BackupStores stores;
 
-    @Option(names = "--keep-last", paramLabel = "N", converter = TextForm.Amount.class, description = "keep the latest N snapshot sets")
-    private int last;
-
-    @Option(names = "--keep-hourly", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "keep the latest snapshot set for each of the last N hours that have one")
-    private int hourly;
-
-    @Option(names = "--keep-daily", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "like --keep-hourly, for days (from 00:00 UTC)")
-    private int daily;
-
-    @Option(names = "--keep-weekly", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "like --keep-hourly, for weeks (from Monday)")
-    private int weekly;
-
-    @Option(names = "--keep-monthly", paramLabel = "N", converter = TextForm.Amount.class,
-            description = "like --keep-hourly, for months")
-    private int monthly;
-
-    @Option(names = "--keep-within", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "0s",
-            description = "keep all snapshot sets taken within this duration of the latest one, such as 7d")
-    private Duration within;
-
-    @Option(names = "--keep-set", paramLabel = "ID", converter = TextForm.SetName.class,
-            description = "keep this snapshot set; repeatable")
-    private Set<String> named = Set.of();
+    @Mixin
+    private KeepOptions keep;
 
     @Option(names = "--max-delete", paramLabel = "N", converter = TextForm.Amount.class,
             description = "refuse if the plan deletes more than N snapshot sets (default: no limit)")
@@ -115,7 +99,7 @@ public final class PruneSnapshots extends PlannedCommand {
     private Duration maxAge;
 
     @Option(names = "--deleted-cluster",
-            description = "delete all snapshot sets of an intentionally deleted cluster, except those kept by a --keep option")
+            description = "delete all snapshot sets of an intentionally deleted cluster, except protected ones and those kept by a --keep option")
     private boolean isDeletedCluster;
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
@@ -125,19 +109,17 @@ public final class PruneSnapshots extends PlannedCommand {
     /** Whether the region holds copies of a cluster that runs elsewhere. */
     private boolean isBackupRegion;
 
+    private Optional<RetentionView> view = Optional.empty();
+
     @Override
     protected void checkUsage() {
         namedCluster();
         if (!scope().etcds().isEmpty()) {
             throw wrongUsage("--etcd is not supported: a snapshot set is always deleted with all of its etcd clusters");
         }
-        if (policy().isEmpty() && !isDeletedCluster) {
+        if (keep.policy().isEmpty() && !isDeletedCluster) {
             throw wrongUsage("specify a retention policy, such as --keep-daily 7");
         }
-    }
-
-    private Retention.Policy policy() {
-        return new Retention.Policy(last, hourly, daily, weekly, monthly, within, named);
     }
 
     @Override
@@ -156,15 +138,15 @@ public final class PruneSnapshots extends PlannedCommand {
         }
         Facts told = stores.told(survey().withRecords(seen, clusters), session().connection(), console().env(), cluster, report()::add);
         Facts facts = survey().withTroubles(told, clusters, session().queries()::impaired);
-        named = named.stream().map(set -> names().set(set, cluster, snapshots)).collect(Collectors.toCollection(TreeSet::new));
+        keep.resolveNames(set -> names().set(set, cluster, snapshots));
         Instant now = console().time().instant();
         survey().checkClock(snapshots, now);
         Set<String> unusable = survey().unusableKeys(snapshots.stream().map(Snapshot::kmsKey).toList(), facts, cluster).keySet();
         return prune(cluster, facts, look -> {
             List<EtcdCluster> judged = QuorumJudgement.judge(look, cluster, scope().generation(), Set.of());
             Retention.Seen all = seen(look, judged, cluster, unusable);
-            return (isBackupRegion ? Retention.ofCopies(policy(), cluster, all, maxAge, now)
-                    : Retention.of(policy(), cluster, all, maxAge, now)).atMost(most);
+            return (isBackupRegion ? Retention.ofCopies(keep.policy(), cluster, all, maxAge, now)
+                    : Retention.of(keep.policy(), cluster, all, maxAge, now)).atMost(most);
         });
     }
 
@@ -175,15 +157,8 @@ public final class PruneSnapshots extends PlannedCommand {
 
     private Retention.Seen seen(Facts look, List<EtcdCluster> judged, String cluster, Set<String> unusable) {
         List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
-        Map<String, String> held = new HashMap<>();
-        try {
-            session().queries().imagesOf(snapshots.stream().map(Snapshot::id).toList())
-                    .forEach((snapshot, image) -> held.put(snapshot, "is used by " + image));
-        } catch (AwsFailure failure) {
-            survey().untold("", failure.getMessage()); // EC2 itself refuses to delete what an image uses
-        }
-        session().queries().lockedSnapshots().forEach(snapshot -> held.put(snapshot, "is locked"));
-        return new Retention.Seen(look, judged, snapshots, held, unusable);
+        Protection.Holds holds = new Protection.Holds(session().queries().lockedSnapshots(), survey().imagesOf(snapshots));
+        return new Retention.Seen(look, judged, snapshots, holds, unusable);
     }
 
     /** What is left may be the only copy of a cluster that was deleted by mistake. So there is one way, and it is a long one. */
@@ -205,12 +180,12 @@ public final class PruneSnapshots extends PlannedCommand {
         if (snapshots.isEmpty()) {
             throw names().refuseForWantOfVolumes();
         }
-        named = named.stream().map(set -> names().set(set, cluster, snapshots)).collect(Collectors.toCollection(TreeSet::new));
+        keep.resolveNames(set -> names().set(set, cluster, snapshots));
         Set<String> attached = seen.volumes().stream().filter(v -> v.attachedTo().isPresent()).map(Volume::id)
                 .collect(Collectors.toSet());
         return prune(cluster, session().queries().facts(attached), look -> {
             Retention.Seen all = seen(look, List.of(), cluster, Set.of());
-            return Retention.ofDeletedCluster(policy(), all, againstDeletion(look, cluster)).atMost(most);
+            return Retention.ofDeletedCluster(keep.policy(), all, againstDeletion(look, cluster), report().startedAt()).atMost(most);
         });
     }
 
@@ -229,6 +204,7 @@ public final class PruneSnapshots extends PlannedCommand {
 
     private Outcome prune(String cluster, Facts facts, Function<Facts, Retention> decision) {
         Retention first = decision.apply(facts);
+        view = Optional.of(new RetentionView(first, report(), isVerbose()));
         Plan plan = new Plan(first.changes());
         Lookout lookout = new Lookout(session().queries(), facts, Set.of());
         SnapshotPruner pruner = new SnapshotPruner(plan.changes(), lookout, new Ec2Writer(session().connection()));
@@ -308,19 +284,30 @@ public final class PruneSnapshots extends PlannedCommand {
             }
             Set<String> ids = decided.deleted().getOrDefault(set, List.of()).stream().map(Snapshot::id).collect(Collectors.toSet());
             if (!ids.equals(planned(set))) {
-                List<String> reasons = decided.kept().getOrDefault(set, List.of("its snapshots have changed"));
+                List<String> reasons = decided.kept().containsKey(set) ? decided.reasonsFor(set) : List.of("its snapshots have changed");
                 throw AwsFailure.changedMeanwhile(doing, String.join("; ", reasons));
             }
         }
     }
 
     private void explain(Retention retention) {
-        retention.kept().forEach((set, reasons) -> report().add(new Problem(ProblemCode.SET_KEPT.word(), Problem.Severity.NOTE, set,
-                "snapshot set " + set + " is kept: " + String.join("; ", reasons), "")));
+        retention.kept().keySet().forEach(set -> report().add(new Problem(ProblemCode.SET_KEPT.word(), Problem.Severity.NOTE, set,
+                "snapshot set " + set + " is kept: " + String.join("; ", retention.reasonsFor(set)), "")));
         if (!retention.deleted().isEmpty()) {
             report().add(new Problem(ProblemCode.GONE_FOR_GOOD.word(), Problem.Severity.NOTE, "",
                     ProblemCode.GONE_FOR_GOOD.sentence(), ProblemCode.GONE_FOR_GOOD.remedy()));
         }
+    }
+
+    @Override
+    protected void fill(ObjectNode json) {
+        ArrayNode sets = json.putArray("retention");
+        view.ifPresent(shown -> shown.fill(sets));
+    }
+
+    @Override
+    protected void table(PrintWriter out) {
+        view.ifPresentOrElse(shown -> shown.print(new RowText(out, console().hasColour(), console().width())), () -> super.table(out));
     }
 
     public static void main(String[] args) {

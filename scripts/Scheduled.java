@@ -29,6 +29,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import aws.AwsSettings;
 import command.TextForm;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,10 +59,12 @@ import report.Outcome;
 import report.Report;
 import command.ReportingCommand;
 import command.Typed;
+import scripts.retention.KeepOptions;
 import scripts.schedule.AgeMetric;
 import scripts.schedule.CronJobs;
 import scripts.schedule.Dockerfile;
 import scripts.schedule.Job;
+import scripts.schedule.Schedule;
 import scripts.schedule.Stack;
 import scripts.schedule.Target;
 import scripts.schedule.Zip;
@@ -71,6 +75,8 @@ import store.BackupStores;
         description = {
             "Generate a Lambda, systemd or CronJob deployment for scheduled snapshots.",
             "The jobs take, verify and prune snapshot sets. They never restore anything.",
+            "Retention defaults to --keep-hourly 24 --keep-daily 7 --keep-weekly 5.",
+            "Each --keep option overrides only its own default.",
             "For setup and alerting, see runbooks/scheduled-backups.md."},
         exitCodeList = {
             "0:the files were written, or the output was printed",
@@ -128,6 +134,13 @@ public final class Scheduled implements Callable<Integer> {
                     + "(default: KOPS_STATE_STORE)")
     private String stateStore;
 
+    @Option(names = "--interval", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "1h",
+            description = "the time between snapshot sets: " + Schedule.INTERVALS + " (default: ${DEFAULT-VALUE})")
+    private Duration interval;
+
+    @Mixin
+    private KeepOptions keep;
+
     static final class StateStoreUrl extends TextForm {
         StateStoreUrl() {
             super(BackupStores.BUCKET, "is not a state store URL such as s3://my-kops-state");
@@ -157,6 +170,7 @@ public final class Scheduled implements Callable<Integer> {
         if (starts && image == null) {
             throw new ParameterException(spec.commandLine(), "--start requires --cronjob, because the Lambda function has no etcd binary");
         }
+        Schedule schedule = schedule();
         if (dockerfile) {
             console.out().print(Dockerfile.text());
             return 0;
@@ -176,15 +190,27 @@ public final class Scheduled implements Callable<Integer> {
                     : "the cluster name is not valid for kops");
         }
         if (systemd != null) {
-            for (Map.Entry<String, String> unit : Job.Units.of(target(named), launcher()).entrySet()) {
+            for (Map.Entry<String, String> unit : Job.Units.of(target(named), schedule, launcher()).entrySet()) {
                 Files.writeString(systemd.resolve(unit.getKey()), unit.getValue());
             }
         } else {
             console.out().println(new ObjectMapper().writerWithDefaultPrettyPrinter()
-                    .writeValueAsString(template ? Stack.template(named, stateStore())
-                            : CronJobs.of(target(named), image, starts)));
+                    .writeValueAsString(template ? Stack.template(named, stateStore(), schedule)
+                            : CronJobs.of(target(named), schedule, image, starts)));
         }
         return 0;
+    }
+
+    private Schedule schedule() {
+        boolean isCustom = spec.commandLine().getParseResult().hasMatchedOption("--interval") || !keep.arguments(Map.of()).isEmpty();
+        if (isCustom && (zip != null || fleet || dockerfile)) {
+            throw new ParameterException(spec.commandLine(), "--interval and the --keep options require --template, --systemd or --cronjob");
+        }
+        if (!Schedule.supports(interval)) {
+            throw new ParameterException(spec.commandLine(),
+                    "--interval must be at least 5m, and divide an hour or a day evenly. Use one of " + Schedule.INTERVALS);
+        }
+        return Schedule.of(interval, keep);
     }
 
     private Target target(String named) {

@@ -16,6 +16,8 @@
 
 package scripts;
 
+import cluster.ProblemCode;
+import cluster.Times;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.function.Supplier;
 import ec2.Admission;
 import aws.AwsFailure;
 import ec2.Ec2Writer;
+import report.TimeText;
 import scripts.snapshots.SnapshotTaker.SnapshotStep;
 import scripts.snapshots.SnapshotTaker;
 import command.ClusterOptions;
@@ -44,6 +47,7 @@ import picocli.CommandLine.Option;
 import cluster.Problem;
 import report.Outcome;
 import report.ProgressBar;
+import sets.KeepUntil;
 import sets.SetFindings;
 import sets.SnapshotPlan;
 import sets.SnapshotSet;
@@ -69,7 +73,7 @@ import cluster.Clusters;
             "22:AWS API error, or AWS rejected every snapshot",
             "130:interrupted; re-run the command with --set to complete the snapshot set"},
         footer = {
-            "  ./jbang snapshot-all --cluster k8s.mycompany.tld --set before-maintenance",
+            "  ./jbang snapshot-all --cluster k8s.mycompany.tld --keep-for 30d",
             "  ./jbang snapshot-all --dry-run"})
 public final class SnapshotAll extends OpsCommand {
     @Mixin
@@ -101,6 +105,10 @@ public final class SnapshotAll extends OpsCommand {
             description = "lock the snapshots against deletion for this many days (governance mode)")
     private Integer lockDays;
 
+    @Option(names = "--keep-for", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
+            description = "protect the snapshot set from prune-snapshots for this long from now, such as 30d")
+    private Duration keepFor;
+
     /** One cluster's part of the run. The snapshots are renewed as they complete. */
     private record OfCluster(List<EtcdCluster> judged, SnapshotTaker taker, SnapshotPlan plan,
                              Map<SnapshotPlan.Source, Snapshot> snapshots) {
@@ -113,6 +121,13 @@ public final class SnapshotAll extends OpsCommand {
     @Override
     protected ClusterOptions options() {
         return cluster;
+    }
+
+    @Override
+    protected void checkUsage() {
+        if (keepFor != null && (keepFor.toSeconds() < 1 || keepFor.toDays() > 36_500)) {
+            throw wrongUsage("--keep-for must be from 1s to 36500d");
+        }
     }
 
     @Override
@@ -164,8 +179,7 @@ public final class SnapshotAll extends OpsCommand {
     /** All of a cluster or nothing, so that a run that is killed leaves whole sets. */
     private OfCluster take(Clusters index, List<EtcdCluster> judged, SnapshotTaker taker, Admission admission) {
         String cluster = judged.get(0).cluster();
-        Supplier<SnapshotPlan> planner = () -> SnapshotPlan.of(index, judged,
-                set == null ? List.of() : session().queries().snapshotsOfSet(set, cluster));
+        Supplier<SnapshotPlan> planner = () -> SnapshotPlan.of(index, judged, existing(cluster));
         SnapshotPlan plan;
         try {
             plan = dryRun ? planner.get() : admission.await(cluster, planner);
@@ -182,8 +196,21 @@ public final class SnapshotAll extends OpsCommand {
         Map<SnapshotPlan.Source, Snapshot> snapshots = taker.take(plan);
         taker.strays().forEach(report()::add);
         taker.labelsLeftOut(snapshots.keySet()).forEach(report()::add);
+        if (keepFor != null) {
+            taker.keep(snapshots, KeepUntil.after(report().startedAt(), keepFor));
+        }
         Optional.ofNullable(lockDays).ifPresent(days -> taker.lock(snapshots, days));
         return new OfCluster(judged, taker, plan, snapshots);
+    }
+
+    /** The snapshots that the named set already has. They get a warning, because they look like a new backup otherwise. */
+    private List<Snapshot> existing(String cluster) {
+        List<Snapshot> existing = set == null ? List.of() : session().queries().snapshotsOfSet(set, cluster);
+        Times.earliest(existing.stream().filter(snapshot -> !snapshot.isFailed()).toList(), Snapshot::startAt)
+                .map(at -> "snapshot set " + set + " already existed. Its snapshots from " + TimeText.withAge(at, report().startedAt())
+                        + ", were reused and lack all later writes")
+                .ifPresent(summary -> report().add(Problem.warning(ProblemCode.SET_REUSED, set, summary)));
+        return existing;
     }
 
     /** Comes after all snapshots, since a store may be slow. What the set had before may be older than the version of today. */

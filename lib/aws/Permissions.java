@@ -23,6 +23,7 @@ public final class Permissions {
     private static final String SNAPSHOT = "snapshot-all";
     private static final String VERIFY = "verify-quorum-volumes";
     private static final String VERIFY_SETS = "verify-snapshots";
+    private static final String LIST = "list-snapshots";
     private static final String PRUNE = "prune-snapshots";
     private static final String FIX = "fix-tags";
     private static final String RESTORE = "restore-volume";
@@ -102,10 +103,10 @@ public final class Permissions {
             row("Look", t -> t.is(VERIFY, PRUNE, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumeStatus"),
             row("Look", t -> t.is(VERIFY, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:ListVolumesInRecycleBin",
                     "ec2:ListSnapshotsInRecycleBin"),
-            row("Look", t -> t.is(PRUNE), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeLockedSnapshots",
+            row("Look", t -> t.is(PRUNE, LIST), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeLockedSnapshots",
                     "ec2:DescribeImages"),
             row("Look", t -> t.is(COPY), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeAvailabilityZones"),
-            row("LookAtKeys", t -> t.is(VERIFY, VERIFY_SETS, PRUNE, RESTORE), Permissions::keys, List.of(), "kms:DescribeKey"),
+            row("LookAtKeys", t -> t.is(VERIFY, VERIFY_SETS, LIST, PRUNE, RESTORE), Permissions::keys, List.of(), "kms:DescribeKey"),
             row("ListStateStore", Permissions::readsStore, t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
                     "s3:ListBucket"),
             row("ListStateStore", t -> t.is(VERIFY) && readsStore(t), t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
@@ -235,7 +236,7 @@ public final class Permissions {
         }
         boolean restores = t.is(RESTORE) && !t.has("--rollback");
         boolean readsSnapshots = t.is(INSPECT) && !t.has("--file");
-        return t.is(VERIFY, VERIFY_SETS, SNAPSHOT, PRUNE, RECOVER) || restores || readsSnapshots;
+        return t.is(VERIFY, VERIFY_SETS, LIST, SNAPSHOT, PRUNE, RECOVER) || restores || readsSnapshots;
     }
 
     /** EC2 as the service through which keys are used, in each region. */

@@ -32,6 +32,8 @@ public final class OwnTags {
     public static final String MAYBE_EMPTY = PREFIX + "maybe-empty";
     /** Of a snapshot: its volume was attached to nothing, so that nobody wrote to it. */
     public static final String AT_REST = PREFIX + "at-rest";
+    /** On a snapshot: the time before which prune-snapshots does not delete its snapshot set. */
+    public static final String KEEP_UNTIL = PREFIX + "keep-until";
 
     /** Of a volume that was made by a restore: one of the three below. */
     public static final String STATE = PREFIX + "state";

@@ -28,7 +28,8 @@ public record SnapshotRecord(
     public static final String OF_COPY = "vol-ffffffff";
     private static final Set<String> WHOLE = Set.of(OwnTags.SET, OwnTags.CLUSTER, OwnTags.ETCD, OwnTags.MEMBER, OwnTags.MEMBERS,
             OwnTags.ZONE, OwnTags.SOURCE_VOLUME);
-    private static final Set<String> BESIDE = Set.of(OwnTags.STATE, OwnTags.SOURCE_START_AT, OwnTags.MAYBE_EMPTY, OwnTags.AT_REST);
+    private static final Set<String> BESIDE = Set.of(OwnTags.STATE, OwnTags.SOURCE_START_AT, OwnTags.MAYBE_EMPTY, OwnTags.AT_REST,
+            OwnTags.KEEP_UNTIL);
     private static final Predicate<String> IS_SET_NAME = Pattern.compile(SET_NAME).asMatchPredicate();
 
     public static SnapshotRecord of(Snapshot snapshot) {

@@ -64,9 +64,13 @@ public final class NameResolver {
      * @param expectsVolumes false in a backup region, where a cluster without volumes is normal
      */
     public List<String> clusters(Facts facts, boolean expectsVolumes) {
+        return clusters(facts, scope.clusters(facts), expectsVolumes);
+    }
+
+    /** The same for clusters that the caller selected, for example by their snapshots. */
+    public List<String> clusters(Facts facts, List<String> clusters, boolean expectsVolumes) {
         String region = session.connection().region();
         List<String> seen = List.copyOf(QuorumJudgement.clusters(facts));
-        List<String> clusters = scope.clusters(facts);
         // Without any instance, finding the account ID takes another API call.
         String account =
                 facts.instances().values().stream()
@@ -176,8 +180,8 @@ public final class NameResolver {
             String otherTool = "for a snapshot from another tool, use restore-volume --snapshot";
             String remedy = sets.all().isEmpty() ? otherTool : ProblemCode.NO_SNAPSHOT.remedy();
             Problem problem = Problem.error(ProblemCode.NO_SNAPSHOT, name, what, remedy);
-            String verify = commands.of("verify-snapshots", "--cluster", cluster);
-            throw refuse.apply(List.of(problem), meantInstead(sets, name).orElse(verify));
+            String list = commands.of("list-snapshots", "--cluster", cluster);
+            throw refuse.apply(List.of(problem), meantInstead(sets, name).orElse(list));
         }
         return name;
     }

@@ -72,7 +72,7 @@ public abstract class ReportingCommand {
                     + "unless --output is given")
     private boolean isQuiet;
 
-    @Option(names = {"-v", "--verbose"}, description = "in table output, also show the notes that apply to every cluster")
+    @Option(names = {"-v", "--verbose"}, description = "in table output, also show details and general notes")
     private boolean isVerbose;
 
     @Option(names = "--report", paramLabel = "FILE", description = "also write the JSON report to this file")
@@ -141,6 +141,10 @@ public abstract class ReportingCommand {
 
     protected final ParameterException wrongUsage(String message) {
         return new ParameterException(spec.commandLine(), message);
+    }
+
+    protected final boolean isVerbose() {
+        return isVerbose;
     }
 
     protected final Console console() {
@@ -293,8 +297,9 @@ public abstract class ReportingCommand {
     private Outcome fail(Foreseen foreseen) {
         report.add(foreseen.problem());
         if (report.next().isEmpty()) {
+            String heading = foreseen.problem().id().isEmpty() ? foreseen.problem().code() : foreseen.problem().id();
             report.next(foreseen.outcome() == Outcome.REFUSED
-                    ? "# Read " + Launcher.pathOf("docs/codes.md", console.env()) + ", " + foreseen.problem().code()
+                    ? "# Read " + Launcher.pathOf("docs/codes.md", console.env()) + ", " + heading
                     : foreseen.tryCommand());
         }
         console.error(foreseen.getMessage(), foreseen.tryCommand());

@@ -149,6 +149,16 @@ public record Survey(Scope scope, AwsSession session, CommandLines commands, Rep
                 : "a volume in the zone of " + of + " was deleted. It may belong to this member";
     }
 
+    /** The AMIs by snapshot id. Optional, because EC2 itself refuses to delete such a snapshot. */
+    public Map<String, String> imagesOf(Collection<Snapshot> snapshots) {
+        try {
+            return session.queries().imagesOf(snapshots.stream().map(Snapshot::id).toList());
+        } catch (AwsFailure failure) {
+            untold("", failure.getMessage());
+            return Map.of();
+        }
+    }
+
     /** Notes that AWS did not return an optional detail. */
     public void untold(String resource, String why) {
         note(ProblemCode.UNTOLD, resource, why);

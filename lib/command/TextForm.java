@@ -291,7 +291,7 @@ public abstract class TextForm implements ITypeConverter<String> {
             return List.of(typed);
         }
 
-        private static String shortest(Duration duration) {
+        public static String shortest(Duration duration) {
             int unit = 1; // the short form has no weeks
             while (duration.toMillis() % UNITS.get(unit).toMillis() != 0) {
                 unit++;

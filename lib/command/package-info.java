@@ -3,6 +3,7 @@
 //SOURCES AwsSession.java
 //SOURCES ClusterOptions.java
 //SOURCES CommandLines.java
+//SOURCES HiddenEtcdOption.java
 //SOURCES Invocation.java
 //SOURCES NameResolver.java
 //SOURCES Names.java

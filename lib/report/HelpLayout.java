@@ -13,6 +13,7 @@ import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_SYNOPSIS_HE
 
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 import java.util.ArrayList;
@@ -63,7 +64,9 @@ public final class HelpLayout {
                 .exitCodeListHeading("%nExit codes:%n");
         command.getHelpSectionMap().put(SECTION_KEY_OPTION_LIST, HelpLayout::options);
         command.getHelpSectionMap()
-                .put(SEE_ALSO_KEY, help -> hasReport(help) ? help.createHeading(SEE_ALSO) : "");
+                .put(
+                        SEE_ALSO_KEY,
+                        help -> hasReport(help.commandSpec()) ? help.createHeading(SEE_ALSO) : "");
         return command.setHelpSectionKeys(
                 List.of(
                         SECTION_KEY_SYNOPSIS_HEADING,
@@ -79,25 +82,34 @@ public final class HelpLayout {
                         SEE_ALSO_KEY));
     }
 
-    private static boolean hasReport(Help help) {
-        return help.commandSpec().findOption("--report") != null;
+    private static boolean hasReport(CommandSpec command) {
+        return command.findOption("--report") != null;
+    }
+
+    /** The visible options of a command, grouped as in its help and in the command reference. */
+    public record Options(
+            List<OptionSpec> own, List<OptionSpec> dangerous, List<OptionSpec> global) {
+        public static Options of(CommandSpec command) {
+            List<String> names = hasReport(command) ? GLOBAL : List.of("--help", "--version");
+            List<OptionSpec> global =
+                    names.stream().map(command::findOption).filter(Objects::nonNull).toList();
+            List<OptionSpec> own = new ArrayList<>(command.options());
+            own.removeIf(OptionSpec::hidden);
+            List<OptionSpec> dangerous =
+                    own.stream()
+                            .filter(option -> DANGEROUS.contains(option.longestName()))
+                            .toList();
+            own.removeAll(global);
+            own.removeAll(dangerous);
+            return new Options(own, dangerous, global);
+        }
     }
 
     private static String options(Help help) {
-        List<String> names = hasReport(help) ? GLOBAL : List.of("--help", "--version");
-        List<OptionSpec> global =
-                names.stream()
-                        .map(help.commandSpec()::findOption)
-                        .filter(Objects::nonNull)
-                        .toList();
-        List<OptionSpec> own = new ArrayList<>(help.commandSpec().options());
-        List<OptionSpec> dangerous =
-                own.stream().filter(option -> DANGEROUS.contains(option.longestName())).toList();
-        own.removeAll(global);
-        own.removeAll(dangerous);
-        return section(help, "Options", own)
-                + section(help, "Dangerous options", dangerous)
-                + section(help, "Global options", global);
+        Options options = Options.of(help.commandSpec());
+        return section(help, "Options", options.own)
+                + section(help, "Dangerous options", options.dangerous)
+                + section(help, "Global options", options.global);
     }
 
     private static String section(Help help, String heading, List<OptionSpec> options) {

@@ -1,6 +1,5 @@
 package report;
 
-import cluster.Plural;
 import cluster.ProblemCode;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -12,8 +11,6 @@ import sets.RecoveryPoint.Source;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,9 +21,6 @@ import java.util.Optional;
 
 /** Shows a recovery point, its data loss and how the S3 backup compares, as rows and as JSON. */
 record RecoveryView(Report report, RecoveryPoint point) {
-    private static final DateTimeFormatter MINUTE =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
-
     /** How the newest S3 backup compares with the snapshots. */
     private enum Backup {
         NOT_NEEDED,
@@ -167,20 +161,11 @@ record RecoveryView(Report report, RecoveryPoint point) {
     }
 
     private String when(Instant at) {
-        Duration age = age(at);
-        String words = age.toMinutes() + " min";
-        if (age.toHours() >= 48) {
-            words = Plural.of(age.toDays(), "day");
-        } else if (age.toHours() >= 2) {
-            words = Plural.of(age.toHours(), "hour");
-        }
-        return MINUTE.format(at) + ", " + words + " ago";
+        return TimeText.withAge(at, report.startedAt());
     }
 
-    /** The clocks of this machine and of AWS can differ. */
     private Duration age(Instant at) {
-        Instant now = report.startedAt();
-        return at.isAfter(now) ? Duration.ZERO : Duration.between(at, now);
+        return TimeText.age(at, report.startedAt());
     }
 
     /** The recovery points of the report's own restore, or else those of its recovery steps. */

@@ -1,6 +1,7 @@
 package report;
 
 import cluster.EtcdCluster;
+import cluster.ProblemCode;
 import cluster.Verdict;
 
 import sets.SnapshotSet;
@@ -33,6 +34,10 @@ public final class ReportLine {
             report.failure().ifPresent(why -> line.append(": ").append(why.summary()));
         }
         report.qualifier().ifPresent(words -> line.append("; ").append(words));
+        report.problems().stream()
+                .filter(problem -> problem.is(ProblemCode.SET_REUSED))
+                .findFirst()
+                .ifPresent(reused -> line.append("; ").append(reused.summary()));
         RecoveryView.inOneLine(report).ifPresent(words -> line.append("; ").append(words));
         if (report.danger().isPresent()) {
             line.append("; do not run kops update, kops reconcile or terraform apply");

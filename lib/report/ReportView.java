@@ -8,11 +8,14 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.Snapshot;
+import cluster.Times;
 import cluster.Verdict;
 import cluster.Volume;
 
+import sets.KeepUntil;
 import sets.SnapshotSet;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -64,8 +67,15 @@ public record ReportView(Report report, boolean isVerbose) {
         Set<String> changed = new TreeSet<>();
         report.changes().forEach(change -> changed.add(change.etcd()));
         Map<SnapshotSet.Verdict, Integer> counted = new EnumMap<>(SnapshotSet.Verdict.class);
+        boolean isOneSet = report.sets().stream().map(SnapshotSet::set).distinct().count() == 1;
+        String headed = "";
         for (SnapshotSet set : report.sets()) {
-            if (areMany() && !isVerbose && SOUND.contains(set.verdict())) {
+            boolean isCounted = areMany() && !isVerbose && SOUND.contains(set.verdict());
+            if (!isShort() && (isOneSet || !isCounted) && !set.set().equals(headed)) {
+                headed = set.set();
+                found.add(heading(headed));
+            }
+            if (isCounted) {
                 counted.merge(set.verdict(), 1, Integer::sum);
             } else if (!isShort() || isWorthARow(set, changed)) {
                 found.add(Rows.of(set(set)));
@@ -75,7 +85,7 @@ public record ReportView(Report report, boolean isVerbose) {
             String sets = "snapshot sets of " + Plural.of(sound.getValue(), "etcd cluster");
             found.add(Rows.of(counted(sets, Tone.of(sound.getKey()), sound.getKey().word())));
         }
-        clusters(found);
+        found.addAll(clusters());
         add(found, planned(), changes());
         found.addAll(problems());
         if (!isShort() && !report.etcdClusters().isEmpty() && report.sets().isEmpty()) {
@@ -99,7 +109,27 @@ public record ReportView(Report report, boolean isVerbose) {
 
     // ---- clusters and sets
 
-    private void clusters(List<Rows> found) {
+    /** Shows the time of the oldest snapshot, so that a reused set does not look new. */
+    private Rows heading(String name) {
+        List<Snapshot> snapshots =
+                report.sets().stream()
+                        .filter(set -> set.set().equals(name))
+                        .flatMap(set -> set.snapshots().stream())
+                        .toList();
+        Instant now = report.startedAt();
+        List<Row> rows = new ArrayList<>(List.of(Row.labelled("Snapshot set", name)));
+        Times.earliest(snapshots, Snapshot::startAt)
+                .ifPresent(at -> rows.add(Row.labelled("Taken", TimeText.withAge(at, now))));
+        KeepUntil.inEffect(snapshots, now)
+                .filter(KeepUntil::isReadable)
+                .map(until -> TimeText.minute(until.time()) + " UTC")
+                .ifPresent(until -> rows.add(Row.labelled("Kept until", until)));
+        return new Rows("", rows);
+    }
+
+    /** The status of the volumes. */
+    public List<Rows> clusters() {
+        List<Rows> found = new ArrayList<>();
         Map<String, List<EtcdCluster>> byCluster = new LinkedHashMap<>();
         for (EtcdCluster etcd : report.etcdClusters()) {
             byCluster.computeIfAbsent(etcd.cluster(), name -> new ArrayList<>()).add(etcd);
@@ -121,6 +151,7 @@ public record ReportView(Report report, boolean isVerbose) {
             String others = Plural.of(healthy, "other cluster");
             found.add(Rows.of(counted(others, Tone.GOOD, Verdict.HEALTHY.word())));
         }
+        return found;
     }
 
     /** What is sound is not told one by one. */
@@ -242,6 +273,7 @@ public record ReportView(Report report, boolean isVerbose) {
     public List<Rows> problems() {
         List<Problem> problems = new ArrayList<>(report.problems());
         report.danger().ifPresent(problems::remove);
+        problems.removeIf(p -> p.is(ProblemCode.SET_KEPT)); // The retention table shows these.
         List<String> general = new ArrayList<>();
         if (!isVerbose) {
             // The member's own line says that it has no volume.

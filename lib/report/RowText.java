@@ -70,6 +70,32 @@ public final class RowText {
         print(rows.rows(), rows.title().isEmpty() ? 0 : DEEPER);
     }
 
+    public void print(Table table) {
+        List<Integer> starts = table.starts(width);
+        out.println();
+        columns(table.header(), starts);
+        table.rows().forEach(row -> columns(row, starts));
+        isBelowVerdict = false;
+    }
+
+    private void columns(Row row, List<Integer> starts) {
+        int at = 0;
+        for (int n = 0; n < row.cells().size(); n++) {
+            Row.Cell cell = row.cells().get(n);
+            int start = starts.get(n);
+            for (String part : broken(cell.text(), width - start)) {
+                if (n > 0 && at >= start) {
+                    out.println();
+                    at = 0;
+                }
+                out.print(" ".repeat(start - at) + painted(new Row.Cell(cell.tone(), part)));
+                at = start + part.length();
+            }
+        }
+        out.println();
+        print(row.below(), 2 * DEEPER);
+    }
+
     private void print(List<Row> rows, int indent) {
         // The rows without a title are heads, each with a paragraph of its own.
         List<Integer> widths = indent == 0 ? List.of() : widths(rows);

@@ -21,7 +21,9 @@
 //SOURCES Row.java
 //SOURCES RowText.java
 //SOURCES Rows.java
+//SOURCES Table.java
 //SOURCES TerminalText.java
+//SOURCES TimeText.java
 //SOURCES Tone.java
 //SOURCES VolumeTable.java
 //DEPS info.picocli:picocli:4.7.7

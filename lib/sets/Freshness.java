@@ -64,7 +64,8 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
                 Duration.ZERO);
     }
 
-    private static Optional<Passed> against(SnapshotSet set, List<String> members, Set<String> unusable) {
+    /** Why the set cannot be restored to these members; empty if it can. */
+    public static Optional<Passed> against(SnapshotSet set, List<String> members, Set<String> unusable) {
         if (set.verdict() == SnapshotSet.Verdict.ARCHIVED) {
             return Optional.of(new Passed(set, ProblemCode.SNAPSHOT_ARCHIVED, "is archived"));
         }

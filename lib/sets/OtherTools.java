@@ -38,7 +38,7 @@ final class OtherTools {
     private record Source(Part part, Instant since) {}
 
     /** A tool takes the snapshots of all volumes within this time. */
-    private static final Duration ONE_RUN = Duration.ofHours(1);
+    static final Duration ONE_RUN = Duration.ofHours(1);
 
     private final String cluster;
     private final Facts facts;

@@ -86,7 +86,7 @@ public final class SnapshotSets {
     }
 
     /** What came later is left out, so that the same name always means the same snapshots. */
-    private static List<SnapshotSet> upTo(Snapshot last, String cluster, Collection<Snapshot> snapshots, Facts facts) {
+    static List<SnapshotSet> upTo(Snapshot last, String cluster, Collection<Snapshot> snapshots, Facts facts) {
         List<Snapshot> until = snapshots.stream().filter(s -> !s.startAt().isAfter(last.startAt())).toList();
         return new OtherTools(cluster, of(cluster, until), until, facts).upTo(last);
     }
@@ -106,7 +106,7 @@ public final class SnapshotSets {
         return List.copyOf(newest.values());
     }
 
-    private static boolean mayBringQuorum(SnapshotSet set) {
+    static boolean mayBringQuorum(SnapshotSet set) {
         if (set.membersExpected().isEmpty() || set.isMarked() || set.isMaybeEmpty()) {
             return false;
         }

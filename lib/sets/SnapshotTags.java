@@ -12,8 +12,8 @@ import cluster.Volume;
 
 /** The tags that a snapshot must carry: our record, and the source volume's own tags, as far as the limits of EC2 allow. */
 public record SnapshotTags(Map<String, String> wanted, List<String> leftOut) {
-    /** The versions of etcd and kops are written last, see {@link #versions}. */
-    private static final int KEPT_FREE = 2;
+    /** Room for the tags that are written later: the two {@link #versions}, keep-until, and the mark for deletion. */
+    private static final int KEPT_FREE = 4;
 
     /** Our record first, then the live tags, then the rest by name; `aws:` keys are AWS's and cannot be written. */
     public static SnapshotTags of(String set, String cluster, SnapshotPlan.Source source) {

@@ -12,10 +12,10 @@ import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Verdict;
-import cluster.Volume;
 
 import sets.Copies;
 import sets.Freshness;
+import sets.Protection;
 import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
@@ -28,7 +28,6 @@ import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +43,7 @@ import java.util.stream.IntStream;
  * Which sets of one kops cluster are kept, each with its reasons, and which are deleted. A set is
  * kept or deleted as a whole, with the snapshots of all its etcd clusters.
  *
+ * @param sets the snapshots of every set, both newest first
  * @param kept the reasons by set, newest first
  * @param deleted the snapshots of every other set; sets that an earlier run began with come first,
  *     then the oldest
@@ -52,7 +52,8 @@ import java.util.stream.IntStream;
  * @param refusals what forbids to delete any set today
  */
 public record Retention(
-        Map<String, List<String>> kept,
+        Map<String, List<Snapshot>> sets,
+        Map<String, List<KeepReason>> kept,
         Map<String, List<Snapshot>> deleted,
         List<Snapshot> needed,
         List<Problem> refusals) {
@@ -63,18 +64,24 @@ public record Retention(
     private static final Duration GRACE = Duration.ofDays(1);
 
     /**
+     * Why a snapshot set is kept.
+     *
+     * @param brief a few words for a table cell
+     */
+    public record KeepReason(String brief, String detail) {}
+
+    /**
      * What the decision rests on.
      *
      * @param judged today's etcd clusters
      * @param snapshots every snapshot with a record of the kops cluster, with all its tags
-     * @param held why nobody may delete a snapshot, by its id
      * @param unusable KMS keys with which nothing can be made from a snapshot
      */
     public record Seen(
             Facts facts,
             List<EtcdCluster> judged,
             List<Snapshot> snapshots,
-            Map<String, String> held,
+            Protection.Holds holds,
             Set<String> unusable) {}
 
     /**
@@ -82,8 +89,10 @@ public record Retention(
      *
      * @param members by etcd cluster; empty if unknown
      * @param refusals the reasons why it may need any set soon
+     * @param isElsewhere whether it runs in another region or account
      */
-    private record Live(Map<String, List<String>> members, List<Problem> refusals) {
+    private record Live(
+            Map<String, List<String>> members, List<Problem> refusals, boolean isElsewhere) {
         /** The etcd clusters that have members. */
         Set<String> etcds() {
             Set<String> etcds = new TreeSet<>(members.keySet());
@@ -99,7 +108,13 @@ public record Retention(
             Policy policy, String cluster, Seen seen, Duration maxAge, Instant now) {
         Map<String, List<String>> today = new TreeMap<>();
         seen.judged.forEach(etcd -> today.put(etcd.etcd(), etcd.membersExpected()));
-        return of(policy, cluster, seen, maxAge, now, new Live(today, quorumsInDoubt(seen.judged)));
+        return of(
+                policy,
+                cluster,
+                seen,
+                maxAge,
+                now,
+                new Live(today, quorumsInDoubt(seen.judged), false));
     }
 
     /**
@@ -109,20 +124,14 @@ public record Retention(
      */
     public static Retention ofCopies(
             Policy policy, String cluster, Seen seen, Duration maxAge, Instant now) {
-        Map<String, String> held = new HashMap<>(seen.held);
-        for (Snapshot snapshot : seen.snapshots) {
-            if (!Copies.isCopy(snapshot)) {
-                held.put(snapshot.id(), "is not a copy");
-            }
-        }
         List<Problem> refusals = new ArrayList<>();
         for (String trace : Clusters.traces(seen.facts, cluster)) {
             String why = trace + " belongs to " + cluster + ", so a restore may be under way here";
             refusals.add(Problem.error(ProblemCode.QUORUM_IN_DOUBT, trace, why));
         }
-        Seen copies = new Seen(seen.facts, seen.judged, seen.snapshots, held, seen.unusable);
-        Live live = new Live(recentMembers(SnapshotSets.of(cluster, seen.snapshots)), refusals);
-        return of(policy, cluster, copies, maxAge, now, live);
+        Live live =
+                new Live(recentMembers(SnapshotSets.of(cluster, seen.snapshots)), refusals, true);
+        return of(policy, cluster, seen, maxAge, now, live);
     }
 
     /**
@@ -152,27 +161,35 @@ public record Retention(
                 });
         List<String> newest = whole.keySet().stream().limit(ALWAYS).toList();
         List<Freshness> fresh = freshness(cluster, seen, live, maxAge, now);
-        Map<String, List<String>> reasons = reasons(policy, seen, sets, whole);
+        Map<String, List<KeepReason>> reasons = reasons(policy, seen, sets, whole, now);
         for (String set : sets.keySet()) {
-            List<String> ofSet = reasons.get(set);
+            List<KeepReason> ofSet = reasons.get(set);
+            if (live.isElsewhere && !sets.get(set).stream().allMatch(Copies::isCopy)) {
+                ofSet.add(new KeepReason("not a copy", "it is not a copy"));
+            }
             if (newest.contains(set)) {
-                ofSet.add("one of the " + ALWAYS + " latest restorable snapshot sets");
+                String detail = "one of the " + ALWAYS + " latest restorable snapshot sets";
+                ofSet.add(new KeepReason("latest " + ALWAYS, detail));
             }
             for (Freshness of : fresh) {
                 if (of.counts().filter(counting -> counting.set().equals(set)).isPresent()) {
-                    ofSet.add("the latest restorable snapshot set for " + of.etcd());
+                    String detail = "the latest restorable snapshot set for " + of.etcd();
+                    ofSet.add(new KeepReason("latest restorable", detail));
                 }
             }
             if (newest.size() < ALWAYS) {
-                ofSet.add("fewer than " + ALWAYS + " snapshot sets are restorable");
+                String detail = "fewer than " + ALWAYS + " snapshot sets are restorable";
+                ofSet.add(new KeepReason("too few restorable", detail));
             } else if (!whole.containsKey(set)
                     && isInGrace(sets.get(set), whole.get(newest.get(0)))) {
-                ofSet.add(
+                String detail =
                         "not fully restorable, but less than a day older than the latest"
-                                + " restorable snapshot set");
+                                + " restorable snapshot set";
+                ofSet.add(new KeepReason("incomplete, recent", detail));
             }
             if (!ofSet.isEmpty() && sets.get(set).stream().anyMatch(SnapshotRecord::isMarked)) {
-                ofSet.add("already marked for deletion, so restore-volume skips it");
+                String detail = "already marked for deletion, so restore-volume skips it";
+                ofSet.add(0, new KeepReason("deletion blocked", detail));
             }
         }
         Set<String> needed = new TreeSet<>(newest);
@@ -194,20 +211,21 @@ public record Retention(
      * The same for a cluster that was deleted on purpose. Nobody restores it any more, so a set is
      * kept only if the policy names it, or if something forbids to delete it.
      */
-    public static Retention ofDeletedCluster(Policy policy, Seen seen, List<Problem> refusals) {
+    public static Retention ofDeletedCluster(
+            Policy policy, Seen seen, List<Problem> refusals, Instant now) {
         Map<String, List<Snapshot>> sets = bySet(seen.snapshots);
         Map<String, Instant> times = new LinkedHashMap<>();
         sets.forEach((set, of) -> times.put(set, of.get(0).startAt()));
-        return of(sets, reasons(policy, seen, sets, times), List.of(), refusals);
+        return of(sets, reasons(policy, seen, sets, times, now), List.of(), refusals);
     }
 
     /** A set that has a reason is kept, and every other one is deleted. */
     private static Retention of(
             Map<String, List<Snapshot>> sets,
-            Map<String, List<String>> reasons,
+            Map<String, List<KeepReason>> reasons,
             List<Snapshot> needed,
             List<Problem> refusals) {
-        Map<String, List<String>> kept = new LinkedHashMap<>();
+        Map<String, List<KeepReason>> kept = new LinkedHashMap<>();
         Map<String, List<Snapshot>> deleted = new LinkedHashMap<>();
         for (String set : sets.keySet()) {
             if (reasons.get(set).isEmpty()) {
@@ -216,7 +234,7 @@ public record Retention(
                 kept.put(set, reasons.get(set).stream().distinct().toList());
             }
         }
-        return new Retention(kept, inOrder(deleted), needed, refusals);
+        return new Retention(sets, kept, inOrder(deleted), needed, refusals);
     }
 
     /**
@@ -224,19 +242,25 @@ public record Retention(
      *
      * @param times of the sets that the policy counts, newest first
      */
-    private static Map<String, List<String>> reasons(
+    private static Map<String, List<KeepReason>> reasons(
             Policy policy,
             Seen seen,
             Map<String, List<Snapshot>> sets,
-            Map<String, Instant> times) {
+            Map<String, Instant> times,
+            Instant now) {
         Map<String, List<String>> byPolicy = policy.kept(times);
-        Map<String, List<String>> reasons = new LinkedHashMap<>();
+        Map<String, List<KeepReason>> reasons = new LinkedHashMap<>();
         for (String set : sets.keySet()) {
-            List<String> ofSet = new ArrayList<>(byPolicy.getOrDefault(set, List.of()));
-            if (policy.named().contains(set)) {
-                ofSet.add("listed in --keep-set");
+            List<KeepReason> ofSet = new ArrayList<>();
+            for (Protection held : Protection.of(sets.get(set), seen.facts, seen.holds, now)) {
+                ofSet.add(new KeepReason(held.brief(), held.detail()));
             }
-            sets.get(set).forEach(s -> ofSet.addAll(held(s, seen.facts, seen.held)));
+            if (policy.named().contains(set)) {
+                ofSet.add(new KeepReason("--keep-set", "listed in --keep-set"));
+            }
+            for (String rule : byPolicy.getOrDefault(set, List.of())) {
+                ofSet.add(new KeepReason(rule, rule));
+            }
             reasons.put(set, ofSet);
         }
         return reasons;
@@ -293,19 +317,24 @@ public record Retention(
         return sets;
     }
 
+    /** Every reason to keep the snapshot set, in full. Empty if it is deleted. */
+    public List<String> reasonsFor(String set) {
+        return kept.getOrDefault(set, List.of()).stream().map(KeepReason::detail).toList();
+    }
+
     /** The same, refused where more sets than this would be deleted. */
-    public Retention atMost(int sets) {
-        if (deleted.size() <= sets) {
+    public Retention atMost(int limit) {
+        if (deleted.size() <= limit) {
             return this;
         }
         String why =
                 Plural.of(deleted.size(), "snapshot set")
                         + " would be deleted, but --max-delete is "
-                        + sets;
+                        + limit;
         String hint = "if the plan is correct, use --max-delete " + deleted.size();
         List<Problem> all = new ArrayList<>(refusals);
         all.add(Problem.error(ProblemCode.MORE_THAN_MAX_DELETE, "", why, hint));
-        return new Retention(kept, deleted, needed, all);
+        return new Retention(sets, kept, deleted, needed, all);
     }
 
     /** Whether the set could bring back every etcd cluster that the kops cluster has today. */
@@ -320,26 +349,6 @@ public record Retention(
             lacking.remove(part.etcd());
         }
         return !parts.isEmpty() && lacking.isEmpty();
-    }
-
-    /** What forbids to delete the snapshot, whatever its age. */
-    private static List<String> held(Snapshot s, Facts facts, Map<String, String> byOthers) {
-        List<String> held = new ArrayList<>();
-        if (!SnapshotRecord.isOwn(s) || SnapshotRecord.hidesItsAge(s)) {
-            held.add(s.id() + " was not taken by snapshot-all");
-        }
-        if (byOthers.containsKey(s.id())) {
-            held.add(s.id() + " " + byOthers.get(s.id()));
-        }
-        if (s.tier().equals("archive")) {
-            held.add(s.id() + " is archived");
-        }
-        for (Volume volume : facts.volumes()) {
-            if (volume.exists() && volume.snapshot().equals(s.id())) {
-                held.add(volume.id() + " was created from it");
-            }
-        }
-        return held;
     }
 
     private static Map<String, List<Snapshot>> inOrder(Map<String, List<Snapshot>> deleted) {
@@ -478,7 +487,7 @@ public record Retention(
                 Map<String, List<String>> kept, Map<String, Instant> sets, Instant from) {
             for (Map.Entry<String, Instant> set : sets.entrySet()) {
                 if (!set.getValue().isBefore(from)) {
-                    keep(kept, set.getKey(), "within the --keep-within period");
+                    keep(kept, set.getKey(), "--keep-within");
                 }
             }
         }

@@ -1,4 +1,6 @@
+//SOURCES KeepOptions.java
 //SOURCES Retention.java
+//SOURCES RetentionView.java
 //SOURCES SnapshotPruner.java
 
 /**

@@ -23,12 +23,13 @@ public final class CronJobs {
      * @param image built from the {@link Dockerfile}
      * @param testsRestore whether a daily job starts etcd from the newest snapshot set
      */
-    public static Map<String, Object> of(Target target, String image, boolean testsRestore) {
-        List<Job> jobs = new ArrayList<>(Job.of(target.cluster()));
+    public static Map<String, Object> of(
+            Target target, Schedule schedule, String image, boolean testsRestore) {
+        List<Job> jobs = new ArrayList<>(schedule.jobs(target.cluster()));
         if (testsRestore) {
             List<String> words =
                     List.of("verify-snapshots", "--cluster", target.cluster(), "--start");
-            jobs.add(new Job("prove", "Verify", 20, "5", words));
+            jobs.add(new Job("prove", "Verify", Recurrence.daily(5, 20), words));
         }
         List<Map<String, Object>> items = new ArrayList<>();
         for (Job job : jobs) {
@@ -52,7 +53,7 @@ public final class CronJobs {
     }
 
     private static Map<String, Object> cronJob(Job job, Map<String, Object> pod) {
-        Map<String, Object> spec = map("schedule", job.minute() + " " + job.hour() + " * * *");
+        Map<String, Object> spec = map("schedule", job.when().cron() + " * * *");
         spec.put("timeZone", "Etc/UTC");
         spec.put("concurrencyPolicy", "Forbid");
         spec.put("startingDeadlineSeconds", 1_800);

@@ -10,26 +10,9 @@ import java.util.stream.Collectors;
  * One command that runs on a schedule.
  *
  * @param role   which permissions it shares with others: no role both makes and deletes snapshots
- * @param minute past each hour, in UTC
- * @param hour   of the day; {@code *} for every hour
  * @param words  the command line, beginning with the command
  */
-public record Job(String name, String role, int minute, String hour, List<String> words) {
-    /** A set is half an hour old when it is judged. So a set that is older than three hours means that three are missing. */
-    public static List<Job> of(String cluster) {
-        return List.of(
-                new Job("snapshot", "Snapshot", 5, "*", List.of("snapshot-all", "--cluster", cluster)),
-                new Job("verify-snapshots", "Verify", 35, "*",
-                        List.of("verify-snapshots", "--cluster", cluster, "--max-age", "3h")),
-                new Job("verify-volumes", "Verify", 45, "*", List.of("verify-quorum-volumes", "--cluster", cluster)),
-                new Job("prune", "Prune", 50, "4", List.of("prune-snapshots", "--cluster", cluster, "--keep-hourly", "24",
-                        "--keep-daily", "7", "--keep-weekly", "5", "--yes")));
-    }
-
-    boolean isHourly() {
-        return hour.equals("*");
-    }
-
+public record Job(String name, String role, Recurrence when, List<String> words) {
     /** The options of the command line, each with the word that follows it. */
     Map<String, List<String>> options() {
         Map<String, List<String>> options = new TreeMap<>();
@@ -52,12 +35,12 @@ public record Job(String name, String role, int minute, String hour, List<String
         }
 
         /** @param launcher the words that start a command; the first is an absolute path, as systemd wants it */
-        public static Map<String, String> of(Target target, String launcher) {
+        public static Map<String, String> of(Target target, Schedule schedule, String launcher) {
             String cluster = target.cluster();
             StringBuilder environment = new StringBuilder();
             target.environment().forEach((name, value) -> environment.append("\nEnvironment=" + name + "=" + value));
             Map<String, String> units = new TreeMap<>();
-            for (Job job : Job.of(cluster)) {
+            for (Job job : schedule.jobs(cluster)) {
                 String name = "etcd-ops-" + job.name();
                 units.put(name + ".service", """
                         [Unit]
@@ -76,12 +59,12 @@ public record Job(String name, String role, int minute, String hour, List<String
                         Description=Scheduled %s for %s
 
                         [Timer]
-                        OnCalendar=*-*-* %s:%02d:00 UTC
+                        OnCalendar=*-*-* %s UTC
                         Persistent=true
 
                         [Install]
                         WantedBy=timers.target
-                        """.formatted(job.words().get(0), cluster, job.hour(), job.minute()));
+                        """.formatted(job.words().get(0), cluster, job.when().calendar()));
             }
             return units;
         }

@@ -32,13 +32,13 @@ public final class Stack {
      * @param named      the cluster that is backed up where nobody names another one
      * @param stateStore the URL of the kops state store; empty if unknown
      */
-    public static Map<String, Object> template(String named, String stateStore) {
+    public static Map<String, Object> template(String named, String stateStore, Schedule schedule) {
         Target target = new Target(CLUSTER, "${AWS::Region}", stateStore);
         Map<String, Object> resources = new LinkedHashMap<>();
         resources.put("Failures", resource("SQS::Queue", "MessageRetentionPeriod", 1_209_600, "SqsManagedSseEnabled", true));
         resources.put("Alarms", resource("SNS::Topic",
                 "Subscription", List.of(map("Protocol", "email", "Endpoint", ref("Email")))));
-        Map<String, List<Job>> byRole = Job.byRole(Job.of(CLUSTER));
+        Map<String, List<Job>> byRole = Job.byRole(schedule.jobs(CLUSTER));
         byRole.forEach((role, jobs) -> addFunction(resources, role, jobs, target));
         resources.put("StartRole", role(service("scheduler"), map("start", policy(List.of(
                 allow("lambda:InvokeFunction", byRole.keySet().stream().map(role -> arn(role + "Function")).toList()),
@@ -49,7 +49,7 @@ public final class Stack {
                 "RoleName", name("start", "${AWS::Region}"));
         ofFleet.put("Condition", "HasFleet");
         resources.put("FleetRole", ofFleet);
-        Job.of(CLUSTER).forEach(job -> resources.put(words(job.name()) + "Schedule", schedule(job)));
+        schedule.jobs(CLUSTER).forEach(job -> resources.put(words(job.name()) + "Schedule", schedule(job)));
         return map("AWSTemplateFormatVersion", "2010-09-09",
                 "Description", "Scheduled snapshots of a kops cluster's etcd volumes, with checks, pruning and alarms",
                 "Parameters", map(
@@ -109,7 +109,7 @@ public final class Stack {
                 "AlarmDescription", jobs.get(0).words().get(0) + " for " + CLUSTER + " failed or did not run",
                 "Namespace", "AWS/Lambda", "MetricName", "Errors",
                 "Dimensions", List.of(map("Name", "FunctionName", "Value", ref(role + "Function"))),
-                "Statistic", "Sum", "Period", jobs.get(0).isHourly() ? 3_600 : 86_400,
+                "Statistic", "Sum", "Period", jobs.get(0).when().interval().toSeconds(),
                 "EvaluationPeriods", 3, "DatapointsToAlarm", 1, "Threshold", 0,
                 "ComparisonOperator", "GreaterThanThreshold", "TreatMissingData", "missing",
                 "AlarmActions", List.of(ref("Alarms")), "InsufficientDataActions", List.of(ref("Alarms"))));
@@ -122,7 +122,7 @@ public final class Stack {
             words.addAll(IN_TIME);
         }
         return resource("Scheduler::Schedule",
-                "ScheduleExpression", "cron(" + job.minute() + " " + job.hour() + " * * ? *)",
+                "ScheduleExpression", "cron(" + job.when().cron() + " * * ? *)",
                 "FlexibleTimeWindow", map("Mode", "OFF"),
                 "Target", map("Arn", arn(job.role() + "Function"), "RoleArn", arn("StartRole"), "Input", event(words),
                         "RetryPolicy", map("MaximumRetryAttempts", 3, "MaximumEventAgeInSeconds", 3_000),

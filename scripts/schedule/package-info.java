@@ -2,6 +2,8 @@
 //SOURCES CronJobs.java
 //SOURCES Dockerfile.java
 //SOURCES Job.java
+//SOURCES Recurrence.java
+//SOURCES Schedule.java
 //SOURCES Scheduled.java
 //SOURCES Stack.java
 //SOURCES Target.java

@@ -1,5 +1,6 @@
 package scripts.snapshots;
 
+import cluster.OwnTags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,6 +22,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import report.Report.Change.Status;
 import report.Report.Change;
+import sets.KeepUntil;
 import sets.Labels;
 import sets.SnapshotPlan;
 import sets.SnapshotPlan.SnapshotCall;
@@ -313,6 +315,19 @@ public final class SnapshotTaker {
             if (!tags.isEmpty() && !writer.stop().isAsked()) {
                 step("tag", source, snapshot.id(), tags, () -> writer.tag(List.of(snapshot.id()), tags));
             }
+        });
+    }
+
+    /** Protects the snapshots from pruning, and updates them in the map. A longer protection is never shortened. */
+    public void keep(Map<Source, Snapshot> snapshots, KeepUntil until) {
+        String time = until.time().toString();
+        Map<String, String> tags = Map.of(OwnTags.KEEP_UNTIL, time);
+        snapshots.replaceAll((source, snapshot) -> {
+            if (writer.stop().isAsked() || KeepUntil.inEffect(List.of(snapshot), until.time()).isPresent()) {
+                return snapshot;
+            }
+            boolean isTagged = step("tag", source, snapshot.id(), tags, () -> writer.tag(List.of(snapshot.id()), tags));
+            return isTagged ? snapshot.withTag(OwnTags.KEEP_UNTIL, time) : snapshot;
         });
     }
 

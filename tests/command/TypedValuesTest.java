@@ -19,6 +19,7 @@ import report.Console;
 import scripts.CopySnapshots;
 import scripts.FixTags;
 import scripts.InspectSnapshot;
+import scripts.ListSnapshots;
 import scripts.PruneSnapshots;
 import scripts.RestoreVolume;
 import scripts.Scheduled;
@@ -42,6 +43,7 @@ class TypedValuesTest {
                     new VerifyQuorumVolumes(),
                     new VerifySnapshots(),
                     new SnapshotAll(),
+                    new ListSnapshots(),
                     new FixTags(),
                     new RestoreVolume(),
                     new PruneSnapshots(),
@@ -67,7 +69,8 @@ class TypedValuesTest {
                 .map(t -> new Row(List.of(options.split(" ")), t, List.of(meant.split(" "))));
     }
 
-    private static final String DURATIONS = "--max-age --max-skew --timeout --keep-within --within";
+    private static final String DURATIONS =
+            "--max-age --max-skew --timeout --keep-within --within --keep-for --interval";
 
     static final List<Row> ROWS =
             Stream.of(

@@ -48,6 +48,7 @@ class UnknownNamesTest {
         Harness user = Harness.in(cloud);
         return switch (words.get(0)) {
             case "verify-quorum-volumes" -> user.verify(args);
+            case "list-snapshots" -> user.list(args);
             case "verify-snapshots" -> user.verifySnapshots(args);
             case "fix-tags" -> user.fixTags(args);
             case "restore-volume" -> user.restoreVolume(args);
@@ -66,6 +67,7 @@ class UnknownNamesTest {
                 "verify-quorum-volumes --etcd prod | main, events",
                 "verify-quorum-volumes --cluster k8s.mycompany.tdl | k8s.mycompany.tld",
                 "verify-snapshots --cluster k8s.mycompany.tdl | k8s.mycompany.tld",
+                "list-snapshots --cluster k8s.mycompany.tdl | k8s.mycompany.tld",
                 "verify-snapshots --etcd mian | main",
                 "verify-quorum-volumes --region eu-centrl-1 | eu-central-1",
                 "snapshot-all --cluster k8s.mycompany.tdl | k8s.mycompany.tld",
@@ -110,7 +112,7 @@ class UnknownNamesTest {
                         + " | inspect-snapshot --cluster k8s.mycompany.tld --set=s1",
                 "verify-quorum-volumes --etcd mian | verify-quorum-volumes --etcd main",
                 "inspect-snapshot --cluster k8s.mycompany.tld --set s2"
-                        + " | verify-snapshots --cluster k8s.mycompany.tld"
+                        + " | list-snapshots --cluster k8s.mycompany.tld"
             })
     void a_slip_of_the_fingers_is_put_right(String typed, String meant) {
         assertEquals(meant, tried(run(typed)));

@@ -21,8 +21,9 @@ public final class OutputExcerpt {
                             "\\b\\d{8}T\\d{6}Z(?:-[0-9a-f]{4})?",
                             "\\b\\d{4}-\\d\\d-\\d\\d(?:[T ]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?Z?)?",
                             "(?<= \\d\\d:\\d\\d:\\d\\d) +\\d+(?= )", // a size in aws s3 ls
+                            "(?<=-)\\d{8}-\\d{6}\\b", // in a snapshot set name
                             "(?<=Z-)\\d{6}\\b",
-                            "\\b\\d+(?:\\.\\d+)? ?(?:ms|s|min|h|(?:second|minute|hour|day)s?)\\b",
+                            "\\b\\d+(?:\\.\\d+)? ?(?:ms|s|min|m|h|d|(?:second|minute|hour|day)s?)\\b",
                             "\\b\\d+(?:\\.\\d+)? ?(?:bytes|[kKMG]i?B)\\b",
                             "(?<=revision )\\d+",
                             "(?<=127\\.0\\.0\\.1:)\\d+",

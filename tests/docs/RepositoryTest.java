@@ -31,6 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import cluster.PlannedChange;
 import report.Outcome;
+import scripts.ListSnapshots;
 import sets.SnapshotSet;
 import scripts.CopySnapshots;
 import scripts.FixTags;
@@ -66,14 +67,16 @@ public class RepositoryTest {
             "lib/command", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.", "picocli.",
                     "com.fasterxml.jackson."),
             "scripts/copies", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
-            "scripts/retention", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
+            "scripts/retention", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "command.", "picocli.",
+                    "com.fasterxml.jackson."),
+            "scripts/listing", List.of("java.", "cluster.", "sets.", "report.", "store.", "com.fasterxml.jackson."),
             "scripts/snapshots", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
             "scripts/volumes", List.of("java.", "cluster.", "restore.", "process.", "report.", "aws.", "ec2."),
             "scripts/recovery", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.", "store.",
                     "image.", "command.", "com.fasterxml.jackson."),
             "scripts/metrics", List.of("java.", "cluster.", "sets."),
             "scripts/inspect", List.of("java.", "cluster.", "report.", "image.", "com.fasterxml.jackson."),
-            "scripts/schedule", List.of("java.", "aws.", "com.fasterxml.jackson."),
+            "scripts/schedule", List.of("java.", "aws.", "command.", "scripts.retention.", "com.fasterxml.jackson."),
             "scripts/proof", List.of("java.", "javax.net.ssl.", "etcd.", "cluster.", "process.", "report.", "image.", "picocli.",
                     "com.fasterxml.jackson."),
             "scripts/export", List.of("java.", "cluster.", "process.", "report.", "aws.", "ec2.", "store.", "command.", "image.", "picocli.",
@@ -220,9 +223,9 @@ public class RepositoryTest {
         return folder.replaceFirst("^(lib/|" + REHEARSAL + ")", "").replace('/', '.');
     }
 
-    static Stream<Class<?>> commands() {
+    public static Stream<Class<?>> commands() {
         return Stream.of(CopySnapshots.class, FixTags.class, GameDay.class, InspectSnapshot.class, PruneSnapshots.class,
-                Recover.class,
+                ListSnapshots.class, Recover.class,
                 RestoreVolume.class, SnapshotAll.class, VerifyQuorumVolumes.class, VerifySnapshots.class);
     }
 

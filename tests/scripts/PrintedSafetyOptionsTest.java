@@ -52,7 +52,7 @@ class PrintedSafetyOptionsTest {
                     COPY,
                     List.of("--lock 7", "--kms-key alias/backups"),
                     SNAPSHOT,
-                    List.of("--lock 7", "--max-skew 30s"),
+                    List.of("--lock 7", "--max-skew 30s", "--keep-for 7d"),
                     VERIFY,
                     List.of("--max-age 5h", "--max-skew 30s"));
 

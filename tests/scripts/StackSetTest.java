@@ -8,9 +8,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import org.junit.jupiter.api.Test;
 
+import scripts.retention.KeepOptions;
+import scripts.schedule.Schedule;
 import scripts.schedule.Stack;
 import scripts.schedule.Stack.Fleet;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
@@ -22,6 +25,7 @@ import java.util.stream.StreamSupport;
  * StackSet-NAME-UUID.
  */
 class StackSetTest {
+    private static final Schedule HOURLY = Schedule.of(Duration.ofHours(1), new KeepOptions());
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** No region has a longer name. */
@@ -92,7 +96,7 @@ class StackSetTest {
 
     @Test
     void a_machine_starts_the_functions_and_roles_that_a_stack_set_makes() {
-        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", ""));
+        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", "", HOURLY));
         Map<String, String> names = inStackSet("etcd-ops");
         TreeSet<String> made = new TreeSet<>();
         for (String function : new String[] {"Snapshot", "Verify"}) {
@@ -123,7 +127,7 @@ class StackSetTest {
 
     @Test
     void the_longest_name_that_the_template_takes_fits_into_a_role() {
-        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", ""));
+        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", "", HOURLY));
         String pattern = stack.at("/Parameters/Name/AllowedPattern").asText();
         String longest = "";
         while (("x" + longest).matches(pattern)) {
@@ -136,7 +140,7 @@ class StackSetTest {
     /** AWS Lambda takes code only from a bucket of its own region. */
     @Test
     void each_region_may_have_a_bucket_of_its_own() {
-        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", ""));
+        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", "", HOURLY));
         Map<String, String> names = inStackSet("etcd-ops");
         assertEquals(
                 "my-etcd-ops-" + REGION,
@@ -153,7 +157,7 @@ class StackSetTest {
         assertEquals(
                 "two-snapshot",
                 property(
-                        JSON.valueToTree(Stack.template("two.tld", "")),
+                        JSON.valueToTree(Stack.template("two.tld", "", HOURLY)),
                         "SnapshotFunction/Properties/FunctionName",
                         names));
     }

@@ -22,6 +22,7 @@ import report.Console;
 import scripts.CopySnapshots;
 import scripts.FixTags;
 import scripts.InspectSnapshot;
+import scripts.ListSnapshots;
 import scripts.PruneSnapshots;
 import scripts.Recover;
 import scripts.RestoreVolume;
@@ -36,6 +37,10 @@ public final class Harness {
 
     /** What a run showed: exit code and both streams. */
     public record Ran(int code, String out, String err) {
+        public Ran {
+            ReportSchema.check(out);
+        }
+
         public JsonNode json() {
             try {
                 return JSON.readTree(out);
@@ -165,6 +170,10 @@ public final class Harness {
 
     public Ran verifySnapshots(String... args) {
         return run(new VerifySnapshots()::run, args);
+    }
+
+    public Ran list(String... args) {
+        return run(new ListSnapshots()::run, args);
     }
 
     public Ran prune(String... args) {

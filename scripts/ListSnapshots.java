@@ -1,0 +1,200 @@
+///usr/bin/env jbang "$0" "$@" ; exit $?
+//DESCRIPTION List the recovery points: snapshot sets and the latest S3 backups. Read-only.
+//JAVA 17+
+//RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/aws/package-info.java
+//SOURCES ../lib/cluster/package-info.java
+//SOURCES ../lib/command/package-info.java
+//SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/report/package-info.java
+//SOURCES ../lib/restore/package-info.java
+//SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/steps/package-info.java
+//SOURCES ../lib/store/package-info.java
+//SOURCES listing/package-info.java
+
+package scripts;
+
+import aws.AwsFailure;
+import aws.KeyStates;
+
+import cluster.Clusters;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Plural;
+import cluster.Problem;
+import cluster.QuorumJudgement;
+import cluster.Snapshot;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import command.ClusterOptions;
+import command.OpsCommand;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+import report.CommandWords;
+import report.Outcome;
+import report.Row;
+import report.RowText;
+import report.Rows;
+
+import scripts.listing.Backup;
+import scripts.listing.BackupList;
+import scripts.listing.Inventory;
+
+import sets.Protection;
+import sets.SnapshotSets;
+
+import store.BackupStore;
+import store.BackupStores;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Lists the backups of one or all clusters, including clusters that have no volumes left. */
+@Command(
+        name = "list-snapshots",
+        description =
+                "List the recovery points: snapshot sets and the latest S3 backups. Read-only.",
+        exitCodeList = {
+            "0:the recovery points were listed, even if there are none",
+            "1:internal error, or JBang could not build the script",
+            "2:usage error",
+            "20:refused: the cluster was not found",
+            "22:AWS API error",
+            "130:interrupted"
+        },
+        footer = {
+            "  ./jbang list-snapshots --cluster k8s.mycompany.tld",
+            "  ./jbang list-snapshots | jq -r '.recovery_points[].name'"
+        })
+public final class ListSnapshots extends OpsCommand {
+    @Mixin private ClusterOptions.AnyCluster cluster;
+
+    @Mixin private BackupStores stores;
+
+    /** Empty until everything was read, so that a failure does not look like a lack of backups. */
+    private Optional<BackupList> list = Optional.empty();
+
+    @Override
+    protected ClusterOptions options() {
+        return cluster;
+    }
+
+    @Override
+    protected Outcome work() {
+        Facts region = session().queries().volumesAndNodes();
+        List<String> selected =
+                scope().cluster().map(List::of).orElseGet(() -> allClusters(region));
+        List<String> clusters = names().clusters(region, selected, false);
+        Set<String> locked = lockedSnapshots();
+        List<Backup> backups = new ArrayList<>();
+        for (String name : clusters) {
+            Facts facts = session().queries().withAllOf(List.of(name), region);
+            List<Backup> found = backups(name, facts, locked);
+            if (found.isEmpty()) {
+                names().mustHaveTrace(facts, name);
+                report().next(commands().of("snapshot-all", "--cluster", name));
+            }
+            backups.addAll(found);
+        }
+        list = Optional.of(new BackupList(backups, report().startedAt()));
+        report().count("recovery_points", backups.size());
+        report().qualify(Plural.of(backups.size(), "recovery point"));
+        return Outcome.DONE;
+    }
+
+    private List<String> allClusters(Facts region) {
+        Set<String> clusters = new TreeSet<>(QuorumJudgement.clusters(region));
+        List<Snapshot> snapshots = session().queries().snapshotsOfSets(Optional.empty());
+        clusters.addAll(SnapshotSets.byCluster(snapshots).keySet());
+        return List.copyOf(clusters);
+    }
+
+    private Set<String> lockedSnapshots() {
+        try {
+            return session().queries().lockedSnapshots();
+        } catch (AwsFailure failure) {
+            survey().untold("", failure.getMessage());
+            return Set.of();
+        }
+    }
+
+    private List<Backup> backups(String name, Facts facts, Set<String> locked) {
+        // Every kops cluster has these two, and their S3 backups can outlive all volumes.
+        Set<String> etcds = new LinkedHashSet<>(List.of("main", "events"));
+        etcds.addAll(QuorumJudgement.etcds(new Clusters(facts), name));
+        etcds.addAll(scope().etcds());
+        List<BackupStore> s3 =
+                stores.look(session().connection(), console().env(), name, etcds, this::warn);
+
+        Map<String, List<String>> members = new HashMap<>();
+        Facts specified = s3.isEmpty() ? facts : facts.withSpecified(stores.members());
+        for (EtcdCluster etcd :
+                QuorumJudgement.judge(specified, name, scope().generation(), Set.of())) {
+            members.put(etcd.etcd(), etcd.membersExpected());
+        }
+        Collection<Snapshot> snapshots = facts.snapshots().values();
+        List<String> keys = snapshots.stream().map(Snapshot::kmsKey).toList();
+        Set<String> unusable = new KeyStates(session().connection()).unusable(keys).keySet();
+        Protection.Holds holds = new Protection.Holds(locked, survey().imagesOf(snapshots));
+        return new Inventory(name, facts, members, holds, unusable, report().startedAt())
+                .backups(s3, etcd -> scope().etcds().isEmpty() || scope().etcds().contains(etcd));
+    }
+
+    /** An unreadable backup store is only a note elsewhere, but here it leaves rows out. */
+    private void warn(Problem note) {
+        report().add(
+                        new Problem(
+                                note.code(),
+                                Problem.Severity.WARNING,
+                                note.resource(),
+                                note.summary(),
+                                note.hint()));
+    }
+
+    @Override
+    protected void fill(ObjectNode json) {
+        list.ifPresent(all -> all.fill(json.putArray("recovery_points")));
+    }
+
+    @Override
+    protected void details(PrintWriter out) {
+        if (list.isEmpty()) {
+            return;
+        }
+        RowText text = new RowText(out, console().hasColour(), console().width());
+        for (String name : report().clusters()) {
+            BackupList ofCluster = list.get().of(name);
+            if (report().clusters().size() > 1) {
+                String count = Plural.of(ofCluster.backups().size(), "recovery point");
+                text.print(paragraph("Cluster " + CommandWords.quoted(name) + ": " + count));
+            }
+            if (!ofCluster.backups().isEmpty()) {
+                text.print(ofCluster.table(isVerbose()));
+            }
+        }
+        if (stores.named(console().env()).isEmpty()) {
+            text.print(paragraph("S3 backups are not listed. Add --state-store to see them."));
+        }
+    }
+
+    private static Rows paragraph(String text) {
+        return new Rows("", List.of(Row.prose(text)));
+    }
+
+    public static void main(String[] args) {
+        main(new ListSnapshots(), args);
+    }
+}

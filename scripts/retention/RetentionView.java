@@ -1,0 +1,137 @@
+package scripts.retention;
+
+import cluster.PlannedChange;
+import cluster.Plural;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Verdict;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import report.CommandWords;
+import report.Report;
+import report.Report.Change.Status;
+import report.ReportView;
+import report.Row;
+import report.RowText;
+import report.Rows;
+import report.Table;
+import report.TimeText;
+import report.Tone;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Shows what happens to each snapshot set, as a table and as JSON. */
+public record RetentionView(Retention retention, Report report, boolean isVerbose) {
+    public void print(RowText text) {
+        ReportView common = new ReportView(report, isVerbose);
+        text.headline(report);
+        if (report.etcdClusters().stream().anyMatch(etcd -> etcd.verdict() != Verdict.HEALTHY)) {
+            common.clusters().forEach(text::print);
+        }
+        Map<String, Status> deletions = new HashMap<>();
+        for (Report.Change change : report.changes()) {
+            if (change.action().equals(PlannedChange.Action.DELETE_SNAPSHOT.word())) {
+                deletions.put(change.resource(), change.status());
+            }
+        }
+        List<Row> rows =
+                retention.sets().keySet().stream().map(set -> row(set, deletions)).toList();
+        if (!rows.isEmpty()) {
+            text.print(new Table(Row.of("ACTION", "SNAPSHOT SET", "TIME UTC", "REASON"), rows, 1));
+        }
+        text.print(new Rows("", List.of(Row.prose(total(deletions.values())))));
+        common.problems().forEach(text::print);
+        common.next().forEach(text::print);
+    }
+
+    private Row row(String set, Map<String, Status> deletions) {
+        List<Snapshot> snapshots = retention.sets().get(set);
+        Row row = action(snapshots, deletions).and(set, TimeText.minute(time(set)), reason(set));
+        if (!isVerbose) {
+            return row;
+        }
+        List<Row> details = new ArrayList<>();
+        retention.reasonsFor(set).forEach(reason -> details.add(Row.prose("- " + reason)));
+        for (Snapshot snapshot : snapshots) {
+            String member =
+                    SnapshotRecord.of(snapshot)
+                            .membership()
+                            .map(of -> CommandWords.quoted(of.etcd() + "/" + of.member()))
+                            .orElse("");
+            details.add(action(List.of(snapshot), deletions).and(snapshot.id(), member));
+        }
+        return row.with(details);
+    }
+
+    private static Row action(List<Snapshot> snapshots, Map<String, Status> deletions) {
+        List<Status> statuses =
+                snapshots.stream()
+                        .map(Snapshot::id)
+                        .filter(deletions::containsKey)
+                        .map(deletions::get)
+                        .toList();
+        if (statuses.isEmpty()) {
+            return Row.of(Tone.GOOD, "keep");
+        }
+        if (statuses.contains(Status.PLANNED)) {
+            return Row.of(Tone.BAD, "delete");
+        }
+        if (statuses.stream().allMatch(RetentionView::isDeleted)) {
+            return Row.of(Tone.BAD, "deleted");
+        }
+        if (statuses.stream().anyMatch(RetentionView::isDeleted)) {
+            return Row.of(Tone.DOUBTFUL, "partial");
+        }
+        return Row.of(Tone.DOUBTFUL, statuses.contains(Status.FAILED) ? "failed" : "skipped");
+    }
+
+    private static boolean isDeleted(Status status) {
+        return status == Status.DONE || status == Status.ALREADY;
+    }
+
+    private String reason(String set) {
+        if (retention.kept().containsKey(set)) {
+            return retention.kept().get(set).get(0).brief();
+        }
+        boolean isMarked = retention.sets().get(set).stream().anyMatch(SnapshotRecord::isMarked);
+        return isMarked ? "deletion started" : "no rule keeps it";
+    }
+
+    /** Retention counts from the newest snapshot of a set. */
+    private Instant time(String set) {
+        return retention.sets().get(set).get(0).startAt();
+    }
+
+    private String total(Collection<Status> deletions) {
+        String keep = "Total: keep " + Plural.of(retention.kept().size(), "snapshot set");
+        if (deletions.isEmpty()) {
+            return keep + ", delete none.";
+        }
+        long deleted = deletions.stream().filter(RetentionView::isDeleted).count();
+        String progress =
+                deleted == 0
+                        ? "Nothing was deleted."
+                        : "Deleted " + Plural.of(deleted, "snapshot") + ".";
+        String snapshots = Plural.of(deletions.size(), "snapshot");
+        return "%s, delete %d with %s. %s"
+                .formatted(keep, retention.deleted().size(), snapshots, progress);
+    }
+
+    public void fill(ArrayNode list) {
+        for (String set : retention.sets().keySet()) {
+            ObjectNode node =
+                    list.addObject()
+                            .put("set", set)
+                            .put("point_at", Report.second(time(set)))
+                            .put("keep", retention.kept().containsKey(set));
+            retention.reasonsFor(set).forEach(node.putArray("reasons")::add);
+        }
+    }
+}

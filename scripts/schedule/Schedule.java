@@ -1,0 +1,56 @@
+package scripts.schedule;
+
+import command.TextForm.DurationForm;
+
+import scripts.retention.KeepOptions;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * How often snapshot sets are taken and which are kept. All deployments get their jobs from here.
+ *
+ * @param retention the --keep options for prune-snapshots
+ */
+public record Schedule(Duration interval, List<String> retention) {
+    /** Each option overrides only its own default, so that adding one never deletes more. */
+    private static final Map<String, Integer> DEFAULT_RETENTION =
+            Map.of("--keep-hourly", 24, "--keep-daily", 7, "--keep-weekly", 5);
+
+    /** The age check fails once this many snapshot sets in a row are missing. */
+    private static final int MISSED_RUNS = 3;
+
+    /** Cron fields restart every hour and day, so only their divisors give evenly spaced runs. */
+    public static final String INTERVALS =
+            "5m, 6m, 10m, 12m, 15m, 20m, 30m, 1h, 2h, 3h, 4h, 6h, 8h, 12h, 1d";
+
+    public static boolean supports(Duration interval) {
+        return List.of(INTERVALS.split(", ")).contains(DurationForm.shortest(interval));
+    }
+
+    public static Schedule of(Duration interval, KeepOptions keep) {
+        return new Schedule(interval, keep.arguments(DEFAULT_RETENTION));
+    }
+
+    List<Job> jobs(String cluster) {
+        String maxAge = DurationForm.shortest(interval.multipliedBy(MISSED_RUNS));
+        List<String> take = List.of("snapshot-all", "--cluster", cluster);
+        List<String> checkAge =
+                List.of("verify-snapshots", "--cluster", cluster, "--max-age", maxAge);
+        List<String> checkVolumes = List.of("verify-quorum-volumes", "--cluster", cluster);
+        List<String> prune = new ArrayList<>(List.of("prune-snapshots", "--cluster", cluster));
+        prune.addAll(retention);
+        prune.add("--yes");
+        return List.of(
+                new Job(
+                        "snapshot",
+                        "Snapshot",
+                        new Recurrence(interval, Duration.ofMinutes(5)),
+                        take),
+                new Job("verify-snapshots", "Verify", Recurrence.hourly(35), checkAge),
+                new Job("verify-volumes", "Verify", Recurrence.hourly(45), checkVolumes),
+                new Job("prune", "Prune", Recurrence.daily(4, 50), prune));
+    }
+}
