@@ -12,23 +12,23 @@ import java.util.stream.Stream;
  * @param nameColumn the index of the column that shrinks to fit the terminal
  */
 public record Table(Row header, List<Row> rows, int nameColumn) {
-    private static final int GAP = 2;
-
     /** The most that the last column takes from the names, and the least that they keep. */
-    private static final int RESERVED = 12;
+    private static final int RESERVED = 11;
 
     /** The position at which each column starts. */
     List<Integer> starts(int width) {
         int last = header.cells().size() - 1;
         int[] widths = IntStream.rangeClosed(0, last).map(this::widest).toArray();
         widths[last] = Math.min(widths[last], RESERVED);
-        int excess = IntStream.of(widths).sum() + GAP * last - width;
+        int free = width - IntStream.of(widths).sum();
+        int gap = free >= 2 * last ? 2 : 1;
+        int excess = gap * last - free;
         if (excess > 0) {
             widths[nameColumn] = Math.max(RESERVED, widths[nameColumn] - excess);
         }
         List<Integer> starts = new ArrayList<>(List.of(0));
         for (int n = 0; n < last; n++) {
-            starts.add(starts.get(n) + widths[n] + GAP);
+            starts.add(starts.get(n) + widths[n] + gap);
         }
         return starts;
     }

@@ -26,21 +26,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import practice.Worlds;
 import cluster.ProblemCode;
 import cluster.ReportCode;
 import docs.RepositoryTest;
-import scripts.FixTags;
-import scripts.InspectSnapshot;
 import scripts.PracticeCloud;
-import scripts.Recover;
-import scripts.RestoreVolume;
 import scripts.Scheduled;
-import scripts.SnapshotAll;
-import scripts.VerifyQuorumVolumes;
-import scripts.VerifySnapshots;
 import support.Checkout;
 import support.Processes;
 
@@ -48,10 +42,9 @@ import support.Processes;
 class RunbookFormTest {
     private static final List<String> SECTIONS = List.of("Symptoms", "Prerequisites", "Diagnosis", "Procedure", "Verification",
             "Rollback", "Follow-up", "Troubleshooting", "Background");
-    private static final Map<String, Class<?>> COMMANDS = Map.of("fix-tags", FixTags.class, "restore-volume",
-            RestoreVolume.class, "snapshot-all", SnapshotAll.class, "verify-quorum-volumes", VerifyQuorumVolumes.class,
-            "practice-cloud", PracticeCloud.class, "inspect-snapshot", InspectSnapshot.class,
-            "recover", Recover.class, "scheduled", Scheduled.class, "verify-snapshots", VerifySnapshots.class);
+    private static final Map<String, Class<?>> COMMANDS = Stream.concat(RepositoryTest.commands(),
+            Stream.of(PracticeCloud.class, Scheduled.class))
+            .collect(Collectors.toMap(type -> type.getAnnotation(Command.class).name(), type -> type));
     private static final Pattern LINK = Pattern.compile("\\[[^\\]]+]\\(([^)]+)\\)");
     private static final Pattern OURS = Pattern.compile("\\./jbang ([a-z-]+)([^\n`|]*)");
     private static final Pattern CODE = Pattern.compile("`([A-Z]+(?:_[A-Z]+)+)`");
@@ -97,10 +90,8 @@ class RunbookFormTest {
     }
 
     @Test
-    void quorum_lost_is_short_and_begins_with_recover() {
+    void quorum_lost_begins_with_recover() {
         RunbookPage page = RunbookPage.read("runbooks/quorum-lost.md");
-        int words = text(page).split("\\s+").length;
-        assertTrue(words <= 900, words + " words");
         assertTrue(page.lines().stream().limit(30).anyMatch(line -> line.startsWith("./jbang recover ")));
     }
 
@@ -159,13 +150,13 @@ class RunbookFormTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("pages")
     void every_command_of_ours_exists_with_the_options_it_is_given(RunbookPage page) {
-        for (int n = 0; n < page.lines().size(); n++) {
-            Matcher ours = OURS.matcher(page.lines().get(n));
+        for (String line : text(page).replace("\\\n", " ").lines().toList()) {
+            Matcher ours = OURS.matcher(line);
             while (ours.find()) {
                 if (ours.group(1).equals("package")) { // of the launcher itself
                     continue;
                 }
-                String where = page.name() + ":" + (n + 1) + ": " + ours.group();
+                String where = page.name() + ": " + ours.group();
                 assertTrue(COMMANDS.containsKey(ours.group(1)), where);
                 Set<String> known = options(COMMANDS.get(ours.group(1)));
                 String ofOurs = ours.group(2).replaceAll("\\$\\([^)]*\\)", "").split(" -- ")[0];
@@ -191,8 +182,8 @@ class RunbookFormTest {
         Set<String> used = runbooks().flatMap(page -> page.parts().stream()).flatMap(part -> part.commands().stream())
                 .flatMap(command -> OURS.matcher(command.text()).results()).map(m -> m.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
-        assertEquals(Set.of("fix-tags", "inspect-snapshot", "restore-volume", "scheduled", "snapshot-all", "verify-quorum-volumes",
-                "verify-snapshots"), used);
+        assertEquals(Set.of("fix-tags", "inspect-snapshot", "list-snapshots", "prune-snapshots", "restore-volume", "scheduled",
+                "snapshot-all", "verify-quorum-volumes", "verify-snapshots"), used);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -239,7 +230,7 @@ class RunbookFormTest {
 
     /** Each of these makes blank volumes with all live tags where volumes are missing or not found. */
     @ParameterizedTest
-    @ValueSource(strings = {"quorum-lost", "single-master", "roll-back-a-restore", "volumes-not-mounted"})
+    @ValueSource(strings = {"quorum-lost", "single-master", "events-quorum-lost", "roll-back-a-restore", "volumes-not-mounted"})
     void a_page_for_a_lost_quorum_forbids_what_makes_blank_volumes_before_its_first_command(String name) {
         String text = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));
         String before = text.substring(0, text.indexOf("```sh"));

@@ -72,6 +72,19 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
     /** A command as typed, with its further lines, which are indented. */
     record Command(int line, String text) {}
 
+    /** The blocks under a second-level heading. */
+    List<Block> section(String heading) {
+        int start = lines.indexOf("## " + heading) + 1;
+        if (start == 0) {
+            throw new IllegalArgumentException(name + " has no section " + heading);
+        }
+        long end = start + lines.stream().skip(start).takeWhile(l -> !l.startsWith("## ")).count();
+        return parts.stream()
+                .flatMap(part -> part.blocks().stream())
+                .filter(block -> block.end() > start && block.end() <= end)
+                .toList();
+    }
+
     public static Stream<RunbookPage> all() {
         List<String> names = new ArrayList<>(List.of("README.md"));
         for (String folder : List.of("docs", "runbooks")) {

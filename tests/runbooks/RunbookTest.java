@@ -38,6 +38,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,11 @@ class RunbookTest {
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("otherPages")
     void a_page_shows_what_it_says(RunbookPage.Part part) throws Exception {
+        follow(part, folder);
+    }
+
+    /** Sets up the scenario, pastes the blocks and checks their output. */
+    static void follow(RunbookPage.Part part, Path folder) throws Exception {
         assertFalse(part.commands().isEmpty(), part + " names a world and has no block");
         mustHaveTools(part);
         World world = Worlds.named(part.world());
@@ -123,8 +129,11 @@ class RunbookTest {
                                 said -> {})
                         : PracticeCluster.open(world, settings)) {
             Map<String, String> env =
-                    new CommandRunner(bench.cloud(), world, bench.environment(Worlds.CLUSTER))
-                            .settings();
+                    new HashMap<>(
+                            new CommandRunner(
+                                            bench.cloud(), world, bench.environment(Worlds.CLUSTER))
+                                    .settings());
+            env.put("EVIDENCE", Files.createDirectory(folder.resolve("evidence")).toString());
             if (!part.incident().isEmpty()) {
                 List<String> said =
                         RunbookShell.run(
@@ -147,7 +156,7 @@ class RunbookTest {
         }
     }
 
-    private Optional<Path> etcdManager(RunbookPage.Part part) throws Exception {
+    private static Optional<Path> etcdManager(RunbookPage.Part part) throws Exception {
         if (!part.runs().equals("etcd-manager")) {
             return Optional.empty();
         }
@@ -164,7 +173,7 @@ class RunbookTest {
         }
     }
 
-    private static void mustHaveTools(RunbookPage.Part part) {
+    static void mustHaveTools(RunbookPage.Part part) {
         String typed =
                 part.commands().stream()
                                 .map(RunbookPage.Command::text)
@@ -188,8 +197,7 @@ class RunbookTest {
                 });
     }
 
-    private static void compare(RunbookPage.Part part, List<List<String>> answers)
-            throws IOException {
+    static void compare(RunbookPage.Part part, List<List<String>> answers) throws IOException {
         List<Executable> checks = new ArrayList<>();
         Iterator<List<String>> remaining = answers.iterator();
         StringBuilder transcript = new StringBuilder();

@@ -137,7 +137,7 @@ class ListSnapshotsTest {
             Harness.Ran ran = tool.list("--etcd", "main").mustEnd("done", 0);
             assertEquals(List.of(newest, "s1", kept), ran.texts(POINTS, "name"));
             assertEquals(List.of(), ran.texts("problems", "code"));
-            assertEquals(4, rows(tool.list("-o", "table")).size());
+            assertTrue(rows(tool.list("-o", "table")).get(2).endsWith(kept + " ok - S3, kept"));
             assertTrue(
                     cloud.journal().stream()
                             .allMatch(call -> call.action().matches("(Describe|List|Get).*")));

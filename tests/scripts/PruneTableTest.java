@@ -94,7 +94,7 @@ class PruneTableTest {
         String prefix = "x".repeat(63);
         try (Cloud cloud = withSets(prefix)) {
             String table = table(cloud, "");
-            assertTrue(table.contains("delete  " + prefix + "4\n"), table);
+            assertTrue(table.contains("delete " + prefix + "4\n"), table);
             assertTrue(
                     table.lines().allMatch(line -> line.length() <= 80 || line.contains("jbang")),
                     table);

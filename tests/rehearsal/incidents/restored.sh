@@ -1,7 +1,9 @@
 #!/bin/sh
-# Somebody went back to the set night-1, and gave the volume of member a up. New nodes run, and no etcd has started on the
-# restored volumes yet.
-set -eu
-. tests/rehearsal/incidents/.incident
-./jbang restore-volume --set night-1 --discard-survivors --yes
-for zone in a b c; do launch_node eu-central-1$zone; done
+# A healthy cluster was taken back to the snapshot set night-1 by mistake. etcd runs on the restored quorum.
+set -e
+. runbooks/commands.sh
+./jbang snapshot-all --set night-1
+etcdctl --command-timeout 180s put /registry/namespaces/too-late 'after the snapshots'
+stop_etcd $(nodes)
+./jbang restore-volume --etcd main --set night-1 --discard-survivors --yes --report "$EVIDENCE/restore.json"
+start_quorum $(nodes)

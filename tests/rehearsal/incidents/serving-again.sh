@@ -7,5 +7,5 @@ for address in 10.0.1.10 10.0.2.10 10.0.3.10 10.0.3.99; do
     etcdctl --command-timeout 180s put /registry/masterleases/$address '{"kind":"Endpoints"}'
 done
 etcdctl --command-timeout 180s put /registry/namespaces/too-late 'after the snapshots'
-./jbang snapshot-all --set what-is-left
+./jbang snapshot-all --report "$EVIDENCE/snapshot-all.json" # like recover, which gives it no name
 etcdctl --command-timeout 180s del /registry/namespaces/too-late

@@ -1,0 +1,6 @@
+#!/bin/sh
+# A snapshot set is taken. Then the data goes bad on a volume that looks healthy. A deletion stands for the corruption.
+set -eu
+etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the snapshots'
+./jbang snapshot-all --set night-1
+etcdctl --command-timeout 180s del /registry/namespaces/shop

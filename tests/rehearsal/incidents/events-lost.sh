@@ -1,0 +1,10 @@
+#!/bin/sh
+# A snapshot set is taken. Then the events volumes of members b and c are lost.
+set -eu
+. tests/rehearsal/incidents/.incident
+./jbang snapshot-all --set night-1
+for member in b c; do
+    terminate_node eu-central-1$member
+    delete_volume events $member
+    launch_node eu-central-1$member
+done

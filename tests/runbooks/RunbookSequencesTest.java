@@ -1,0 +1,98 @@
+package runbooks;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import runbooks.RunbookPage.Block;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Follows runbooks twice, and from one into the next. Only the pages prepare each other's state.
+ */
+@Tag("slow")
+class RunbookSequencesTest {
+    private static final String SHOP = "/registry/namespaces/shop";
+    private static final String TOO_LATE = "/registry/namespaces/too-late";
+
+    @TempDir private Path folder;
+    private final List<Block> blocks = new ArrayList<>();
+
+    private static List<Block> section(String page, String heading) {
+        return RunbookPage.read("runbooks/" + page + ".md").section(heading);
+    }
+
+    private void type(String command, String... expected) {
+        blocks.add(
+                new Block(
+                        List.of(new RunbookPage.Command(0, command)),
+                        0,
+                        List.of(),
+                        List.of(expected)));
+    }
+
+    private void follow(String name, String incident) throws Exception {
+        RunbookTest.follow(
+                new RunbookPage.Part(name, 0, "three-masters", "etcd", "", incident, blocks),
+                folder);
+    }
+
+    @Test
+    void maintenance_sets_survive_the_schedule_and_the_rollback_uses_the_latest() throws Exception {
+        type("etcdctl --command-timeout 180s put " + SHOP + " first");
+        blocks.addAll(section("before-maintenance", "Procedure"));
+        // Four, so that one is pruned even if the hour changes meanwhile.
+        type("for n in 1 2 3 4; do ./jbang snapshot-all --quiet; done");
+        type(
+                """
+                ./jbang $(./jbang scheduled --cronjob image | jq -r \\
+                  '.. | .args? // empty | select(.[0] == "prune-snapshots")[]') -o table
+                """,
+                "deleted ...",
+                "keep maintenance-20261227-094000 2026-12-27 09:40 until 2027-01-26");
+        type("etcdctl put " + SHOP + " second");
+        blocks.addAll(section("before-maintenance", "Procedure"));
+        type("./jbang list-snapshots -o table | grep -c maintenance-", "2");
+        type("etcdctl put " + SHOP + " broken && etcdctl put " + TOO_LATE + " lost; unset SET");
+        blocks.addAll(section("before-maintenance", "Rollback"));
+        type("unset SAVED; on_any_node etcdctl get " + SHOP, "second");
+        blocks.addAll(section("after-a-restore", "Prerequisites"));
+        blocks.addAll(section("after-a-restore", "Follow-up"));
+        follow("maintenance-twice", "");
+    }
+
+    @Test
+    void a_restore_is_rolled_back_and_repeated_without_losing_a_write() throws Exception {
+        List<Block> restore = section("quorum-lost", "Manual procedure");
+        blocks.addAll(section("quorum-lost", "Diagnosis"));
+        blocks.addAll(restore.subList(0, restore.size() - 1));
+        blocks.addAll(section("roll-back-a-restore", "Procedure"));
+        type("./jbang verify-quorum-volumes | jq -r .outcome", "lost");
+        blocks.addAll(restore.subList(1, restore.size()));
+        blocks.addAll(section("quorum-lost", "Verification"));
+        type("unset SAVED");
+        blocks.addAll(section("after-a-restore", "Follow-up").subList(0, 3));
+        type("jq '.not_in[].objects_lost' \"$EVIDENCE/after-lost.json\"", "0");
+        follow("restore-twice", "tests/rehearsal/incidents/quorum-lost.sh");
+    }
+
+    @Test
+    void events_is_restored_in_the_middle_of_the_procedure_for_main() throws Exception {
+        type("etcdctl --command-timeout 180s put " + SHOP + " 'before the snapshots'");
+        type("./jbang snapshot-all --quiet --set night-1");
+        type("etcdctl put " + TOO_LATE + " 'after the snapshots'");
+        type("(. tests/rehearsal/incidents/.incident && lose_both b && lose_both c)");
+        List<Block> main = section("quorum-lost", "Manual procedure");
+        List<Block> events = section("events-quorum-lost", "Procedure");
+        blocks.addAll(section("quorum-lost", "Diagnosis"));
+        blocks.addAll(main.subList(0, main.size() - 1));
+        blocks.addAll(events.subList(0, events.size() - 1));
+        type("jq -r '.changes[0].etcd' \"$EVIDENCE/3-plan.json\"", "main");
+        blocks.add(main.get(main.size() - 1));
+        blocks.addAll(section("quorum-lost", "Verification"));
+        follow("main-and-events", "");
+    }
+}
