@@ -226,8 +226,8 @@ class TagsAndSetsTablesTest {
         Volume volume = new Volume("vol-1", "in-use", "zone", Instant.EPOCH, 20, "gp3", 3000, 0, true, "key", "", List.of(),
                 tags);
         SnapshotTags made = SnapshotTags.of("s1", "c.tld", new SnapshotPlan.Source(volume, "main", "a", List.of("a", "b"), false));
-        assertEquals(48, made.wanted().size()); // EC2 takes 50, and the versions of etcd and kops come later
-        assertEquals(7, made.dropped()); // of 41 labels, beside 12 tags of the record and 2 live tags
+        assertEquals(46, made.wanted().size()); // EC2 takes 50, and two versions, keep-until and the pruning mark come later
+        assertEquals(9, made.dropped()); // of 41 labels, beside 12 tags of the record and 2 live tags
         assertEquals(Map.ofEntries(Map.entry("etcd-ops/set", "s1"), Map.entry("etcd-ops/run", "s1"),
                 Map.entry("etcd-ops/cluster", "c.tld"), Map.entry("etcd-ops/etcd", "main"), Map.entry("etcd-ops/member", "a"),
                 Map.entry("etcd-ops/members", "a,b"), Map.entry("etcd-ops/zone", "zone"),

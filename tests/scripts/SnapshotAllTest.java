@@ -203,7 +203,7 @@ class SnapshotAllTest {
             Harness.Ran ran = snapshotAll(cloud, "--state-store", StateStore.URL);
             assertEquals(0, ran.code(), ran.err());
             Map<String, String> tags = tagsOfMain(cloud, "a");
-            assertEquals(50, tags.size());
+            assertEquals(48, tags.size()); // leaves room for keep-until and the pruning mark
             assertEquals(StateStore.ETCD_VERSION, tags.get("etcd-ops/etcd-version"));
             assertEquals("a/a", tags.get("k8s.io/etcd/main"));
             assertEquals("eu-central-1a", tags.get("etcd-ops/zone"));
