@@ -30,7 +30,8 @@ class TrialRunbookTest {
 
     /** A neighbour with tags to repair, snapshots to prune, and volumes that EC2 would delete. */
     private static final World NEIGHBOUR =
-            RestoreFixture.nodesGone(RestoreFixture.withSet(Worlds.named("three-masters"))).withVolumes(volume -> volume.untag("k8s.io/role/master"));
+            RestoreFixture.nodesGone(RestoreFixture.withSet(Worlds.named("three-masters")))
+                    .withVolumes(volume -> volume.untag("k8s.io/role/master"));
 
     @TempDir private Path folder;
 
