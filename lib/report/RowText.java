@@ -79,20 +79,23 @@ public final class RowText {
     }
 
     private void columns(Row row, List<Integer> starts) {
+        // TerminalText colours and escapes only whole lines.
+        StringBuilder line = new StringBuilder();
         int at = 0;
         for (int n = 0; n < row.cells().size(); n++) {
             Row.Cell cell = row.cells().get(n);
             int start = starts.get(n);
             for (String part : broken(cell.text(), width - start)) {
                 if (n > 0 && at >= start) {
-                    out.println();
+                    out.println(line.toString());
+                    line.setLength(0);
                     at = 0;
                 }
-                out.print(" ".repeat(start - at) + painted(new Row.Cell(cell.tone(), part)));
+                line.append(" ".repeat(start - at) + painted(new Row.Cell(cell.tone(), part)));
                 at = start + part.length();
             }
         }
-        out.println();
+        out.println(line.toString());
         print(row.below(), 2 * DEEPER);
     }
 

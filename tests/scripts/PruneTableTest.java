@@ -16,6 +16,7 @@ import support.RestoreFixture;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The table of prune-snapshots says what happens to each snapshot set. */
@@ -63,6 +64,15 @@ class PruneTableTest {
                     rows(table));
             assertTrue(table.contains("keep 3 snapshot sets, delete 1 with 6 snapshots"), table);
             assertFalse(table.contains("snap-") || table.contains("etcd-ops/"), table);
+        }
+    }
+
+    @Test
+    void a_terminal_shows_deletions_in_red() {
+        try (Cloud cloud = withSets("h")) {
+            Harness terminal = Harness.in(cloud).onTerminal().with(Map.of());
+            String table = terminal.prune("--cluster", Worlds.CLUSTER, "--keep-last", "1").out();
+            assertTrue(table.contains("\n\033[31mdelete\033[0m  h3 "), table);
         }
     }
 
