@@ -53,6 +53,7 @@ import scripts.recovery.Preflight;
 import scripts.recovery.RecoverView;
 import scripts.recovery.StepRunner;
 
+import steps.CommandStep;
 import steps.Step;
 
 import store.BackupStores;
@@ -341,16 +342,21 @@ public final class Recover extends OpsCommand {
         return commands().same(List.of("--yes", "--plan", runner.now().planId()));
     }
 
-    private Report runCommand(List<String> words, Optional<String> store, PrintStream progress) {
+    private Report runCommand(
+            CommandStep.Command which,
+            List<String> given,
+            Optional<String> store,
+            PrintStream progress) {
         ReportingCommand command =
-                switch (words.get(0)) {
-                    case "snapshot-all" -> new SnapshotAll();
-                    case "verify-quorum-volumes" -> new VerifyQuorumVolumes();
-                    case "fix-tags" -> new FixTags();
-                    case "restore-volume" -> new RestoreVolume();
-                    default -> throw new IllegalStateException("not a recovery step: " + words);
+                switch (which) {
+                    case SNAPSHOT_ALL -> new SnapshotAll();
+                    case VERIFY_QUORUM_VOLUMES -> new VerifyQuorumVolumes();
+                    case FIX_TAGS -> new FixTags();
+                    case RESTORE_VOLUME -> new RestoreVolume();
+                    case INSPECT_SNAPSHOT ->
+                            throw new IllegalStateException("only suggested, never run");
                 };
-        List<String> arguments = new ArrayList<>(words.subList(1, words.size()));
+        List<String> arguments = new ArrayList<>(given);
         arguments.addAll(commands().aws().asArguments());
         Map<String, String> env = new HashMap<>(console().env());
         store.ifPresent(url -> env.put("KOPS_STATE_STORE", url));

@@ -11,6 +11,9 @@ import sets.SetProof;
 import sets.SnapshotSet;
 
 import steps.Account;
+import steps.CommandStep;
+import steps.NodeStep;
+import steps.QuestionStep;
 import steps.Recovery;
 import steps.Step;
 import steps.WayHome;
@@ -46,7 +49,7 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
                         facts, cluster, scope.etcds(), scope.generation(), inspects, known, now);
         Recovery recovery = WayHome.plan(account, done, WayHome.MOST_STEPS);
         List<Step> steps = new ArrayList<>(recovery.steps());
-        int shown = !steps.isEmpty() && steps.get(0).isSaving() ? 2 : 1;
+        int shown = !steps.isEmpty() && steps.get(0) instanceof CommandStep.Save ? 2 : 1;
         steps.stream().limit(shown).forEach(step -> report.next(line(step, cluster, store)));
         recovery.aid().ifPresent(step -> report.next(line(step, cluster, store)));
         recovery.followUp().ifPresent(steps::add);
@@ -67,17 +70,19 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         List<WayStep> way = new ArrayList<>();
         for (Step step : steps) {
             Duration takes = Duration.ofSeconds(step.seconds());
-            List<VolumeSummary> volumes = step.isQuestion() ? inQuestion : List.of();
+            List<VolumeSummary> volumes = step instanceof QuestionStep ? inQuestion : List.of();
             String line = line(step, cluster, store);
-            way.add(new WayStep(line, step.does(), takes, step.recovery(), volumes));
+            way.add(new WayStep(line, step.does(), takes, step.recoveryPoints(), volumes));
         }
         return way;
     }
 
     /** The command of a step, ready to paste. */
     public String line(Step step, String cluster, List<String> store) {
-        return step.kind() == Step.Kind.COMMAND
-                ? commands.of(step.words(), step.readsStore() ? store : List.of())
-                : new StepLines(commands.aws(), commands.invocation().env(), cluster).of(step);
+        if (step instanceof CommandStep command) {
+            return commands.of(command.words(), command.readsStore() ? store : List.of());
+        }
+        StepLines lines = new StepLines(commands.aws(), commands.invocation().env(), cluster);
+        return step instanceof NodeStep onNodes ? lines.of(onNodes) : lines.of((QuestionStep) step);
     }
 }

@@ -3,7 +3,8 @@ package command;
 import report.CommandWords;
 import report.Launcher;
 
-import steps.Step;
+import steps.NodeStep;
+import steps.QuestionStep;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +13,12 @@ import java.util.TreeMap;
 
 /** The lines of steps that are no commands of ours: for nodes, and for a person. */
 record StepLines(AwsOptions aws, Map<String, String> env, String cluster) {
-    String of(Step step) {
-        if (step.isQuestion()) {
-            return "# Read "
-                    + Launcher.pathOf(step.words().get(0), env)
-                    + ", "
-                    + String.join(": ", step.words().subList(1, step.words().size()));
-        }
+    String of(QuestionStep step) {
+        String runbook = Launcher.pathOf(step.question().runbook(), env);
+        return "# Read " + runbook + ", " + step.question().heading() + ": " + step.does();
+    }
+
+    String of(NodeStep step) {
         return onNodes(step.words(), step.etcds());
     }
 

@@ -22,26 +22,43 @@ import java.util.Optional;
  *     restored
  */
 public record Proposal(
+        Kind kind,
         Facts facts,
         String cluster,
         Plan plan,
         List<Problem> refusals,
         List<String> words,
         Optional<Restore> restore) {
-    /** Of a command that makes no volume. */
-    public Proposal(Facts facts, String cluster, Plan plan, List<Problem> refusals) {
-        this(facts, cluster, plan, refusals, List.of(), Optional.empty());
+    /** What the command is for. */
+    public enum Kind {
+        RESTORE,
+        CREATE_EMPTY,
+        ROLLBACK,
+        FIX_TAGS,
+        RETIRE,
+        MANAGE_SNAPSHOTS
     }
 
-    Proposal(Facts facts, String cluster, Plan plan, List<Problem> refusals, List<String> words) {
-        this(facts, cluster, plan, refusals, words, Optional.empty());
+    /** For a command that copies or deletes snapshots. */
+    public Proposal(Facts facts, String cluster, Plan plan, List<Problem> refusals) {
+        this(Kind.MANAGE_SNAPSHOTS, facts, cluster, plan, refusals, List.of(), Optional.empty());
+    }
+
+    Proposal(
+            Kind kind,
+            Facts facts,
+            String cluster,
+            Plan plan,
+            List<Problem> refusals,
+            List<String> words) {
+        this(kind, facts, cluster, plan, refusals, words, Optional.empty());
     }
 
     /** The same, with something more that speaks against it. */
     public Proposal refusing(List<Problem> more) {
         List<Problem> all = new ArrayList<>(refusals);
         all.addAll(more);
-        return new Proposal(facts, cluster, plan, all, words, restore);
+        return new Proposal(kind, facts, cluster, plan, all, words, restore);
     }
 
     /** Whether the command would change something. */

@@ -9,6 +9,7 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
 
+import restore.Proposal.Kind;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 import restore.TagFixes.ByHand;
@@ -104,7 +105,7 @@ public final class Proposals {
         RestoreChoice choice = choice(etcds);
         Map<String, Set<String>> newest = choice.newestRestorable();
         if (newest.isEmpty()) {
-            return impossible(choice.nothingProposed(), restoreWords(etcds));
+            return impossible(Kind.RESTORE, choice.nothingProposed(), restoreWords(etcds));
         }
         String set = newest.keySet().iterator().next();
         Set<String> first = newest.get(set);
@@ -112,7 +113,7 @@ public final class Proposals {
             return ofSet(choice, set, etcds, stage, List.of("--set", set));
         }
         if (etcds.size() > 1) {
-            return impossible(noCommonSet(first, set), restoreWords(etcds));
+            return impossible(Kind.RESTORE, noCommonSet(first, set), restoreWords(etcds));
         }
         List<String> words = new ArrayList<>();
         first.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
@@ -149,8 +150,8 @@ public final class Proposals {
             words.addAll(List.of("--stage", stage.word()));
         }
         return choice.ofSet(set, stage, wordsToName)
-                .map(restore -> proposal(restore, words))
-                .orElseGet(() -> impossible(choice.nothingOf(set), words));
+                .map(restore -> proposal(Kind.RESTORE, restore, words))
+                .orElseGet(() -> impossible(Kind.RESTORE, choice.nothingOf(set), words));
     }
 
     /** What is given up with this set, or was before. */
@@ -167,8 +168,8 @@ public final class Proposals {
         List<String> words = restoreWords(etcds, "--member", member, "--empty");
         RestoreChoice choice = choice(etcds);
         return choice.ofNothing(member)
-                .map(restore -> proposal(restore, words))
-                .orElseGet(() -> impossible(choice.nothingLacks(member), words));
+                .map(restore -> proposal(Kind.CREATE_EMPTY, restore, words))
+                .orElseGet(() -> impossible(Kind.CREATE_EMPTY, choice.nothingLacks(member), words));
     }
 
     /** What to do instead, if a restore from a set is refused because only a member is missing. */
@@ -185,7 +186,7 @@ public final class Proposals {
     public Proposal ofSnapshot(Snapshot snapshot, String etcd, String member) {
         Set<String> etcds = Set.of(etcd);
         List<String> words = restoreWords(etcds, "--member", member, "--snapshot", snapshot.id());
-        return proposal(choice(etcds).ofSnapshot(snapshot, etcd, member), words);
+        return proposal(Kind.RESTORE, choice(etcds).ofSnapshot(snapshot, etcd, member), words);
     }
 
     /** {@code restore-volume --rollback}. */
@@ -193,16 +194,18 @@ public final class Proposals {
         Rollback rollback = new Rollback(judgement.ledger(), restore, etcds);
         List<String> words = restoreWords(etcds, "--rollback", restore);
         if (!rollback.isKnown()) {
-            return impossible(unknown(restore), words);
+            return impossible(Kind.ROLLBACK, unknown(restore), words);
         }
-        return new Proposal(facts, cluster, rollback.plan(), rollback.refusals(), words);
+        return new Proposal(
+                Kind.ROLLBACK, facts, cluster, rollback.plan(), rollback.refusals(), words);
     }
 
     /** A rollback that is under way. Once a retired spare has its tags back, no trace is left. */
     public Proposal ofBegunRollback(String restore, Set<String> etcds) {
         return new Rollback(judgement.ledger(), restore, etcds).isKnown()
                 ? ofRollback(restore, etcds)
-                : new Proposal(facts, cluster, new Plan(List.of()), List.of());
+                : new Proposal(
+                        Kind.ROLLBACK, facts, cluster, new Plan(List.of()), List.of(), List.of());
     }
 
     private Problem unknown(String restore) {
@@ -220,7 +223,7 @@ public final class Proposals {
         SpareVolume spare = new SpareVolume(judgement, volume);
         List<String> words =
                 List.of("fix-tags", "--cluster", cluster, "--volume", volume, "--retire");
-        return new Proposal(facts, cluster, spare.plan(), spare.refusals(), words);
+        return new Proposal(Kind.RETIRE, facts, cluster, spare.plan(), spare.refusals(), words);
     }
 
     /**
@@ -254,12 +257,13 @@ public final class Proposals {
         return words;
     }
 
-    private Proposal proposal(Restore restore, List<String> words) {
+    private Proposal proposal(Kind kind, Restore restore, List<String> words) {
         List<Problem> refusals = restore.refusals(facts.troubles());
-        return new Proposal(facts, cluster, restore.plan(), refusals, words, Optional.of(restore));
+        return new Proposal(
+                kind, facts, cluster, restore.plan(), refusals, words, Optional.of(restore));
     }
 
-    private Proposal impossible(Problem refusal, List<String> words) {
-        return new Proposal(facts, cluster, new Plan(List.of()), List.of(refusal), words);
+    private Proposal impossible(Kind kind, Problem refusal, List<String> words) {
+        return new Proposal(kind, facts, cluster, new Plan(List.of()), List.of(refusal), words);
     }
 }

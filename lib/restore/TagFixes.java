@@ -109,7 +109,7 @@ public final class TagFixes {
     }
 
     Proposal proposal() {
-        return new Proposal(facts, cluster, plan(), refusals(), words());
+        return new Proposal(Proposal.Kind.FIX_TAGS, facts, cluster, plan(), refusals(), words());
     }
 
     /** The command that makes these fixes, with its options. */

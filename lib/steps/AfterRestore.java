@@ -60,7 +60,7 @@ record AfterRestore(Account before, Way way) {
     /** A restore among the steps knows the answer. For one that is done, the volumes tell. */
     private boolean revisionGoesBack(EtcdCluster etcd) {
         return way.steps().stream()
-                .flatMap(step -> step.recovery().stream())
+                .flatMap(step -> step.recoveryPoints().stream())
                 .filter(point -> point.etcd().equals(etcd.etcd()))
                 .findFirst()
                 .map(RecoveryPoint::revisionGoesBack)

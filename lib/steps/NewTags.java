@@ -7,6 +7,8 @@ import cluster.PlannedChange;
 import cluster.Trace;
 import cluster.Volume;
 
+import steps.NodeStep.Operation;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,20 +97,22 @@ final class NewTags {
     private List<Step> steps() {
         String rereads = "make etcd-manager read the corrected tags";
         if (!renamed.isEmpty() && stopped.isEmpty()) {
-            List<String> words = List.of("snapshot-all", "--cluster", ledger.cluster());
             String saves = "take a snapshot set, as older ones may have wrong member names";
-            return List.of(step("restart_etcd", renamed, rereads), Step.command(words, saves, 60));
+            return List.of(
+                    step(Operation.RESTART_ETCD, renamed, rereads),
+                    new CommandStep.Save(ledger.cluster(), saves));
         }
         if (!renamed.isEmpty()) {
-            return List.of(step("stop_etcd", renamed, rereads));
+            return List.of(step(Operation.STOP_ETCD, renamed, rereads));
         }
         if (!stopped.isEmpty()) {
-            return List.of(step("start_all", stopped, "start etcd on the re-tagged volumes"));
+            return List.of(
+                    step(Operation.START_ALL, stopped, "start etcd on the re-tagged volumes"));
         }
         return List.of();
     }
 
-    private Step step(String function, SortedSet<String> nodes, String does) {
-        return Step.onNodes(function, nodes, etcds, does, 60);
+    private Step step(Operation operation, SortedSet<String> nodes, String does) {
+        return operation.on(nodes, etcds, does, 60);
     }
 }

@@ -6,6 +6,8 @@ import cluster.EtcdCluster.Member;
 import cluster.Instance;
 import cluster.Volume;
 
+import steps.NodeStep.Operation;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +38,8 @@ record NodeSteps(Way way) {
         volumes.replaceAll(volume -> unused.contains(volume) ? volume.free() : volume);
         String does = "detach the node's unused volumes";
         way.take(
-                way.onNodes("detach_unused", List.of(node.id()), Set.of(etcd.etcd()), does, 30),
+                way.onNodes(
+                        Operation.DETACH_UNUSED, List.of(node.id()), Set.of(etcd.etcd()), does, 30),
                 way.facts().withVolumes(volumes));
     }
 
@@ -53,7 +56,8 @@ record NodeSteps(Way way) {
             if (!nodes.isEmpty()) {
                 String does = "let the members with empty volumes join one at a time";
                 Set<String> etcds = Set.of(etcd.etcd());
-                Step step = way.onNodes("join_in_turn", nodes, etcds, does, 180 * nodes.size());
+                Step step =
+                        way.onNodes(Operation.JOIN_IN_TURN, nodes, etcds, does, 180 * nodes.size());
                 way.take(step, way.knowing(filled));
                 return true;
             }

@@ -22,7 +22,7 @@ import java.util.Optional;
  * What only a person can decide, and the page that helps to decide it. The list is short on
  * purpose: what can be looked up is looked up.
  */
-enum Question {
+public enum Question {
     WHICH_VOLUME("volumes-not-mounted.md", "Two volumes for one member"),
     WHOSE_VOLUME("volumes-not-mounted.md", "Untagged volume or removed member"),
     WHICH_MEMBERS("volumes-not-mounted.md", "Untagged volume or removed member"),
@@ -50,9 +50,16 @@ enum Question {
     /**
      * @param what is to be decided, in words that no shell reads as anything else
      */
-    Step asked(String what) {
-        List<String> words = List.of("runbooks/" + page, heading, what);
-        return new Step(Step.Kind.QUESTION, words, List.of(), what, 0);
+    QuestionStep asked(String what) {
+        return new QuestionStep(this, what);
+    }
+
+    public String runbook() {
+        return "runbooks/" + page;
+    }
+
+    public String heading() {
+        return heading;
     }
 
     /**
@@ -60,7 +67,7 @@ enum Question {
      *
      * @param refusals why the commands that might have helped were refused
      */
-    static Step of(Facts facts, EtcdCluster etcd, List<Problem> refusals) {
+    static QuestionStep of(Facts facts, EtcdCluster etcd, List<Problem> refusals) {
         for (Claim claim : etcd.claims()) {
             if (isOnAnotherMachine(claim, refusals)) {
                 return WHO_WORKS_WITH_IT.asked(
@@ -125,7 +132,7 @@ enum Question {
     }
 
     /** The S3 backup is the last resort, because it loses every later write. */
-    private static Step withoutSet(RemainingData left, List<Problem> refusals) {
+    private static QuestionStep withoutSet(RemainingData left, List<Problem> refusals) {
         String etcd = left.etcd().etcd();
         List<Claim> survivors = left.survivors();
         if (!survivors.isEmpty()) {
@@ -152,12 +159,11 @@ enum Question {
     }
 
     boolean isAskedBy(Step step) {
-        return step.isQuestion()
-                && step.words().subList(0, 2).equals(List.of("runbooks/" + page, heading));
+        return step instanceof QuestionStep asked && asked.question() == this;
     }
 
     /** The newest set cannot be restored, and an older one lacks what was written since. */
-    static Step goBack(EtcdCluster etcd, String set) {
+    static QuestionStep goBack(EtcdCluster etcd, String set) {
         return WHICH_SET.asked(
                 "whether to restore "
                         + etcd.etcd()
@@ -167,7 +173,7 @@ enum Question {
     }
 
     /** The next step depends on the data of these volumes, and their snapshots were not read. */
-    static Step whatIsOn(Map<String, Unread> unread) {
+    static QuestionStep whatIsOn(Map<String, Unread> unread) {
         return WHAT_DATA.asked(
                 "the data on "
                         + String.join(", ", unread.keySet())
@@ -176,10 +182,8 @@ enum Question {
     }
 
     /** Adds to a question why the data could not answer it. */
-    static Step withCause(Step question, Map<String, Unread> unread) {
-        String what = question.does() + ". " + remedy(unread);
-        List<String> words = List.of(question.words().get(0), question.words().get(1), what);
-        return new Step(Step.Kind.QUESTION, words, List.of(), what, 0);
+    static QuestionStep withCause(QuestionStep step, Map<String, Unread> unread) {
+        return step.question().asked(step.does() + ". " + remedy(unread));
     }
 
     private static String remedy(Map<String, Unread> unread) {

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param recheck the verify command to re-run after each step
  * @param aid a read-only command that helps to answer the question, if that is the only step
  * @param followUp the runbook to read once the steps of a restore are done. It is a {@link
- *     Step.Kind#QUESTION}, but nothing waits for an answer
+ *     QuestionStep}, but nothing waits for an answer
  * @param inQuestion the volumes concerned if the next step is a question, otherwise empty
  */
 public record Recovery(

@@ -420,7 +420,8 @@ record RestoreSteps(Way way, boolean mayStop) {
 
     private boolean wereStopped(Set<String> etcds) {
         return way.steps().stream()
-                .anyMatch(step -> step.isStopping() && step.etcds().containsAll(etcds));
+                .filter(Step::leavesEtcdStopped)
+                .anyMatch(step -> etcds.stream().noneMatch(etcd -> step.stops(etcd).isEmpty()));
     }
 
     private boolean mayServe(Set<String> etcds) {

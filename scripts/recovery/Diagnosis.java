@@ -7,8 +7,10 @@ import cluster.Problem;
 import cluster.Volume;
 
 import sets.RecoveryPoint;
-import sets.RecoveryPoint.DataLoss;
 
+import steps.CommandStep;
+import steps.NodeStep;
+import steps.QuestionStep;
 import steps.Recovery;
 import steps.Step;
 
@@ -49,7 +51,7 @@ public record Diagnosis(
     public List<RecoveryPoint> recoveryPoints() {
         Map<String, RecoveryPoint> worst = new LinkedHashMap<>();
         for (Step step : steps()) {
-            for (RecoveryPoint point : step.recovery()) {
+            for (RecoveryPoint point : step.recoveryPoints()) {
                 worst.merge(point.etcd(), point, Diagnosis::worse);
             }
         }
@@ -65,13 +67,20 @@ public record Diagnosis(
     }
 
     boolean restoresQuorum(String etcd) {
-        return steps().stream().anyMatch(step -> restoresQuorum(step, etcd));
+        return steps().stream().anyMatch(step -> step.restoresQuorum(etcd));
     }
 
-    /** Whether the step forms a new quorum of this etcd cluster from snapshots. */
-    static boolean restoresQuorum(Step step, String etcd) {
-        return step.recovery().stream()
-                .anyMatch(point -> point.etcd().equals(etcd) && point.loss() != DataLoss.NONE);
+    /** The steps that create or retag volumes. */
+    List<CommandStep.Change> changes() {
+        return steps().stream()
+                .filter(CommandStep.Change.class::isInstance)
+                .map(CommandStep.Change.class::cast)
+                .toList();
+    }
+
+    /** A question can only be the last step. */
+    boolean endsWithQuestion() {
+        return steps().stream().anyMatch(QuestionStep.class::isInstance);
     }
 
     /**
@@ -80,8 +89,10 @@ public record Diagnosis(
     public String planId() {
         List<String> lines = new ArrayList<>(List.of(cluster));
         for (Step step : steps()) {
-            if (step.kind() == Step.Kind.ON_NODES || step.proposal().isPresent()) {
-                lines.add(lines.size() + " " + step.words() + step.etcds());
+            if (step instanceof NodeStep onNodes) {
+                lines.add(lines.size() + " " + onNodes.words() + onNodes.etcds());
+            } else if (step instanceof CommandStep.Change change) {
+                lines.add(lines.size() + " " + change.words() + List.of());
             }
         }
         recoveryPoints().forEach(point -> lines.add(point.etcd() + " " + point.loss()));

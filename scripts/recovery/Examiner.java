@@ -24,6 +24,7 @@ import sets.RecoveryPoint.DataLoss;
 import sets.SnapshotSets;
 
 import steps.Account;
+import steps.CommandStep;
 import steps.Recovery;
 import steps.Step;
 import steps.WayHome;
@@ -154,9 +155,9 @@ public final class Examiner {
             risks.addAll(warnings(found, ProblemCode.NEWEST_SET));
         }
         for (Step step : steps) {
-            for (RecoveryPoint point : step.recovery()) {
-                if (point.loss() != DataLoss.NONE) {
-                    risks.addAll(leftBehind(step.proposal().orElseThrow(), point));
+            for (RecoveryPoint point : step.recoveryPoints()) {
+                if (point.loss() != DataLoss.NONE && step instanceof CommandStep.Change change) {
+                    risks.addAll(leftBehind(change.proposal(), point));
                     risks.addAll(warnings(found, ProblemCode.IN_RECYCLE_BIN));
                     backups.forEach(store -> newerBackup(store, point).ifPresent(risks::add));
                 }

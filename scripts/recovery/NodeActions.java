@@ -4,7 +4,7 @@ import static scripts.recovery.NodeCommands.call;
 
 import cluster.ProblemCode;
 
-import steps.Step;
+import steps.NodeStep;
 
 import store.BackupStore;
 
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * recovery if it fails.
  */
 record NodeActions(NodeCommands commands, Path evidence, Consumer<String> progress) {
-    void execute(Step step) throws Halt {
+    void execute(NodeStep step) throws Halt {
         run(step.etcds(), step.words());
     }
 

@@ -265,7 +265,7 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeQueries nodes, Ec2Wr
 
     private Check dryRuns() {
         List<Proposal> proposals = new ArrayList<>();
-        now.steps().forEach(step -> step.proposal().ifPresent(proposals::add));
+        now.changes().forEach(step -> proposals.add(step.proposal()));
         if (isDrill) {
             now.etcds().forEach(etcd -> trialRestore(etcd).ifPresent(proposals::add));
         }
@@ -278,7 +278,7 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeQueries nodes, Ec2Wr
             failures.add(failure.getMessage());
             hint = failure.permanent().isPresent() ? "" : hint;
         }
-        if (isDrill || now.steps().stream().anyMatch(Step::isStopping)) {
+        if (isDrill || now.steps().stream().anyMatch(Step::leavesEtcdStopped)) {
             for (Volume volume : etcdVolumes()) {
                 if (failures.isEmpty() && now.facts().runningHolderOf(volume).isPresent()) {
                     nodes.checkDetach(volume).ifPresent(failures::add);

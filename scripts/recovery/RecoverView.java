@@ -39,7 +39,7 @@ public record RecoverView(
         ReportView common = new ReportView(report, false);
         List<Rows> blocks = new ArrayList<>(common.first());
         if (blocks.isEmpty() && hasWork) {
-            boolean isOpen = runner.now().steps().stream().anyMatch(Step::isQuestion);
+            boolean isOpen = runner.now().endsWithQuestion();
             String loss =
                     isOpen
                             ? "Unknown. It depends on your decision."
@@ -125,7 +125,7 @@ public record RecoverView(
         runner.uncopied().forEach(etcd -> texts.add(StepRunner.copying(etcd)));
         steps.forEach(step -> texts.add(step.does()));
         long seconds = steps.stream().mapToLong(Step::seconds).sum();
-        if (!steps.isEmpty() && steps.get(steps.size() - 1).isQuestion()) {
+        if (runner.now().endsWithQuestion()) {
             texts.add("stop for your decision: " + texts.remove(texts.size() - 1));
         } else {
             for (String member : runner.now().emptyMembers()) {

@@ -12,6 +12,11 @@ import report.Report;
 
 import sets.SnapshotSet;
 
+import steps.CommandStep;
+import steps.CommandStep.Command;
+import steps.NodeStep;
+import steps.NodeStep.Effect;
+import steps.QuestionStep;
 import steps.Step;
 
 import java.io.PrintStream;
@@ -36,7 +41,11 @@ public final class StepRunner {
 
     /** Runs another command of etcd-ops in this process. */
     public interface Commands {
-        Report run(List<String> words, Optional<String> stateStore, PrintStream progress);
+        Report run(
+                Command command,
+                List<String> arguments,
+                Optional<String> stateStore,
+                PrintStream progress);
     }
 
     /** A step that was begun. */
@@ -107,7 +116,7 @@ public final class StepRunner {
 
     /** Throws if these steps must not begin. It is checked before every step. */
     public void check() throws Halt {
-        if (!now.steps().isEmpty() && now.steps().get(0).isQuestion()) {
+        if (!now.steps().isEmpty() && now.steps().get(0) instanceof QuestionStep) {
             throw new Halt(ProblemCode.DECISION_NEEDED, "Decide: " + now.steps().get(0).does());
         }
         for (Step step : now.steps()) {
@@ -125,12 +134,12 @@ public final class StepRunner {
     public void run() throws Halt {
         saveCopies();
         refresh(); // The confirmation and the copies can take minutes.
-        List<List<String>> history = new ArrayList<>();
+        List<Object> history = new ArrayList<>();
         Diagnosis before = now;
         while (!now.steps().isEmpty()) {
             checkAgain();
             Step step = now.steps().get(0);
-            List<String> name = join(step.words(), step.etcds());
+            Object name = identity(step);
             boolean isStuck =
                     !history.isEmpty()
                             && history.get(history.size() - 1).equals(name)
@@ -147,6 +156,11 @@ public final class StepRunner {
             incident.rememberVolumes(now);
         }
         finish();
+    }
+
+    /** Equal for steps that would do the same. A proposal also holds the facts, which change. */
+    private static Object identity(Step step) {
+        return step instanceof CommandStep.Change change ? change.proposal().plan().id() : step;
     }
 
     private void checkAgain() throws Halt {
@@ -223,29 +237,35 @@ public final class StepRunner {
     }
 
     private void execute(Step step) throws Halt {
-        String name = step.words().get(0);
-        if (step.kind() == Step.Kind.ON_NODES) {
-            List<String> targets = step.words().subList(1, step.words().size());
-            if (step.isStopping() || name.equals("join_in_turn")) {
-                stopped.stopping(targets, step.etcds(), now);
-            }
-            nodes.execute(step);
-            incident.forgetRetags(targets, step.etcds());
-            if (name.equals("start_nodes")) {
-                nodes.awaitBoot();
-            }
-            return;
+        if (step instanceof NodeStep onNodes) {
+            executeOnNodes(onNodes);
+        } else if (step instanceof CommandStep.Change change) {
+            apply(change);
+        } else {
+            CommandStep other = (CommandStep) step;
+            // An unhealthy cluster is expected here, and has other outcomes than these.
+            haltOn(command(other.command(), other.arguments()), FAILURES);
         }
-        step.recovery().forEach(incident::restoring);
-        for (PlannedChange change :
-                step.proposal().map(p -> p.plan().changes()).orElse(List.of())) {
+    }
+
+    private void executeOnNodes(NodeStep step) throws Halt {
+        if (step.has(Effect.STOPS)) {
+            stopped.stopping(step.targets(), step.etcds(), now);
+        }
+        nodes.execute(step);
+        incident.forgetRetags(step.targets(), step.etcds());
+        if (step.has(Effect.BOOTS)) {
+            nodes.awaitBoot();
+        }
+    }
+
+    private void apply(CommandStep.Change step) throws Halt {
+        step.recoveryPoints().forEach(incident::restoring);
+        for (PlannedChange change : step.proposal().plan().changes()) {
             Retag.of(change, now).ifPresent(incident::retagging);
         }
-        List<String> confirmation =
-                step.proposal()
-                        .map(p -> List.of("--yes", "--plan", p.plan().id()))
-                        .orElse(List.of());
-        Report report = command(join(step.words(), confirmation));
+        List<String> confirmation = List.of("--yes", "--plan", step.proposal().plan().id());
+        Report report = command(step.command(), join(step.arguments(), confirmation));
         justDone = done(report);
         for (Problem problem : report.problems()) {
             boolean isImport = problem.code().equals(ProblemCode.TERRAFORM.word());
@@ -256,9 +276,12 @@ public final class StepRunner {
                 incident.followUp(problem);
             }
         }
-        // snapshot-all and verify report an unhealthy cluster with other outcomes than these.
-        boolean isPartial = step.proposal().isPresent() && report.outcome() == Outcome.PARTIAL;
-        if (isPartial || FAILURES.contains(report.outcome())) {
+        haltOn(report, FAILURES);
+        haltOn(report, Set.of(Outcome.PARTIAL));
+    }
+
+    private static void haltOn(Report report, Set<Outcome> outcomes) throws Halt {
+        if (outcomes.contains(report.outcome())) {
             String cause = report.failure().map(Problem::summary).orElse(report.outcome().word());
             throw new Halt(ProblemCode.STEP_FAILED, cause);
         }
@@ -317,7 +340,7 @@ public final class StepRunner {
         for (String node : now.nodeIds()) {
             attempt("sync on " + node, () -> nodes.syncFiles(node));
         }
-        Report report = command(List.of("snapshot-all", "--cluster", now.cluster()));
+        Report report = command(Command.SNAPSHOT_ALL, List.of("--cluster", now.cluster()));
         boolean isRestorable =
                 report.sets().stream().allMatch(s -> s.verdict() == SnapshotSet.Verdict.RESTORABLE);
         newSet = report.sets().stream().map(SnapshotSet::set).findFirst().filter(s -> isRestorable);
@@ -356,8 +379,9 @@ public final class StepRunner {
         }
     }
 
-    private Report command(List<String> words) {
-        String file = Report.RUN_TIME.format(stop.clock().instant()) + "-" + words.get(0) + ".json";
+    private Report command(Command command, List<String> arguments) {
+        String file =
+                Report.RUN_TIME.format(stop.clock().instant()) + "-" + command.alias() + ".json";
         List<String> saved = List.of("--report", incident.folder().resolve(file).toString());
         Lines shown =
                 new Lines(
@@ -367,7 +391,7 @@ public final class StepRunner {
                             }
                         });
         PrintStream stream = new PrintStream(shown, true, StandardCharsets.UTF_8);
-        Report report = commands.run(join(words, saved), now.stateStore(), stream);
+        Report report = commands.run(command, join(arguments, saved), now.stateStore(), stream);
         changes.addAll(report.changes());
         return report;
     }

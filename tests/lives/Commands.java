@@ -32,6 +32,9 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 import sets.SnapshotTags;
 
+import steps.CommandStep;
+import steps.NodeStep;
+import steps.QuestionStep;
 import steps.Step;
 import steps.WayHome;
 
@@ -541,17 +544,18 @@ final class Commands {
                                 account.now),
                         done,
                         1)) {
-            List<String> words = step.words();
-            lines.add(
-                    switch (step.kind()) {
-                        case COMMAND -> "./jbang " + String.join(" ", words);
-                        case ON_NODES -> Shell.line(step.etcds(), words);
-                        case QUESTION ->
-                                "# Read "
-                                        + words.get(0)
-                                        + ", "
-                                        + String.join(": ", words.subList(1, words.size()));
-                    });
+            if (step instanceof CommandStep command) {
+                lines.add("./jbang " + String.join(" ", command.words()));
+            } else if (step instanceof NodeStep onNodes) {
+                lines.add(Shell.line(onNodes.etcds(), onNodes.words()));
+            } else if (step instanceof QuestionStep asked) {
+                lines.add(
+                        "# Read %s, %s: %s"
+                                .formatted(
+                                        asked.question().runbook(),
+                                        asked.question().heading(),
+                                        asked.does()));
+            }
         }
         return lines;
     }

@@ -113,11 +113,26 @@ class UnfinishedRecoveryTest extends RecoverFixture {
     @ValueSource(booleans = {false, true})
     void the_start_after_a_tag_fix_is_resumed_unless_it_was_done_by_hand(boolean isDoneByHand) {
         String id = Worlds.id("vol", "spare");
-        Map<String, String> retired = Map.of("Name", "retired.c.etcd-main." + C, "etcd-ops/retired-by", "spare-" + id + ".1",
-                "etcd-ops/parked/KubernetesCluster", C, "etcd-ops/parked/k8s.io/etcd/main", "c/a,b,c",
-                "etcd-ops/cluster", C, "etcd-ops/etcd", "main", "etcd-ops/member", "c");
+        Map<String, String> retired =
+                Map.of(
+                        "Name",
+                        "retired.c.etcd-main." + C,
+                        "etcd-ops/retired-by",
+                        "spare-" + id + ".1",
+                        "etcd-ops/parked/KubernetesCluster",
+                        C,
+                        "etcd-ops/parked/k8s.io/etcd/main",
+                        "c/a,b,c",
+                        "etcd-ops/cluster",
+                        C,
+                        "etcd-ops/etcd",
+                        "main",
+                        "etcd-ops/member",
+                        "c");
         World.Volume spare = THREE.volume(main("c")).id(id).detached().tags(retired);
-        start(HEALTHY.plus(spare).withVolume(main("c"), volume -> volume.untag("k8s.io/etcd/main")));
+        start(
+                HEALTHY.plus(spare)
+                        .withVolume(main("c"), volume -> volume.untag("k8s.io/etcd/main")));
         nodes.failing.add("start_all");
         Harness.Ran first = recover("--yes").mustEnd("partial", 21);
         assertTrue(first.err().contains("start_all went wrong"), first.err());

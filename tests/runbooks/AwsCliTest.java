@@ -145,8 +145,11 @@ class AwsCliTest {
         try (Cloud cloud = Cloud.start(world)) {
             Map<String, String> env = environment(cloud, world, "InService");
             env.put("AWS_SHARED_CREDENTIALS_FILE", file.toString());
-            Harness.Ran ran = new Harness.Ran(0, sh(env, "./jbang verify-quorum-volumes --profile prod || :"), "");
-            String line = ran.texts("way", "line").stream()
+            Harness.Ran ran =
+                    new Harness.Ran(
+                            0, sh(env, "./jbang verify-quorum-volumes --profile prod || :"), "");
+            String line =
+                    ran.texts("way", "line").stream()
                             .filter(step -> step.contains("commands.sh"))
                             .findFirst()
                             .orElseThrow();

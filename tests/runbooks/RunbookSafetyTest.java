@@ -353,7 +353,8 @@ class RunbookSafetyTest {
     @CsvSource({"events main, start_all", "events, start_all", "events main, join_in_turn"})
     void the_API_servers_start_once_and_after_all_comparisons(String etcds, String function)
             throws Exception {
-        nodesFirst("*'ETCD=events main'*) exit 1 ;; i-1*hash_data*) echo \"compare ${typed%%;*}\" >>\"$CALLS\"");
+        nodesFirst(
+                "*'ETCD=events main'*) exit 1 ;; i-1*hash_data*) echo \"compare ${typed%%;*}\" >>\"$CALLS\"");
         Processes.Ended ended =
                 sh("ETCD='" + etcds + "' sh runbooks/commands.sh " + function + " i-1");
         assertEquals(0, ended.code(), ended.err());

@@ -426,7 +426,18 @@ class WayHomeTest {
                         NOW);
         List<String> lines = new ArrayList<>();
         for (Step step : WayHome.from(account, List.of(), WayHome.MOST_STEPS)) {
-            lines.add(String.join(" ", step.words()));
+            if (step instanceof CommandStep command) {
+                lines.add(String.join(" ", command.words()));
+            } else if (step instanceof NodeStep onNodes) {
+                lines.add(String.join(" ", onNodes.words()));
+            } else if (step instanceof QuestionStep asked) {
+                lines.add(
+                        String.join(
+                                " ",
+                                asked.question().runbook(),
+                                asked.question().heading(),
+                                asked.does()));
+            }
         }
         return lines;
     }
