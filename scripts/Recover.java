@@ -10,6 +10,7 @@
 
 package scripts;
 
+import cluster.NameOptions;
 import aws.AwsFailure;
 import aws.Connection;
 
@@ -356,7 +357,7 @@ public final class Recover extends OpsCommand {
                     case INSPECT_SNAPSHOT ->
                             throw new IllegalStateException("only suggested, never run");
                 };
-        List<String> arguments = new ArrayList<>(given);
+        List<String> arguments = new ArrayList<>(NameOptions.joined(given));
         arguments.addAll(commands().aws().asArguments());
         Map<String, String> env = new HashMap<>(console().env());
         store.ifPresent(url -> env.put("KOPS_STATE_STORE", url));
@@ -433,6 +434,7 @@ public final class Recover extends OpsCommand {
         }
         checks.forEach(check -> check.problems().forEach(report::add));
         now.risks().forEach(report::add);
+        now.differingSettings().forEach(report::add);
         incident.followUps().forEach(report::add);
     }
 

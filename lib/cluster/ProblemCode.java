@@ -117,7 +117,7 @@ public enum ProblemCode implements ReportCode {
                     + " --backup-store=STORE --etcd-version=VERSION configure-cluster"),
     BACKUPS("the contents of etcd-manager's backup store", ""),
     NEWEST_WAY_BACK("which recovery option has the newest data", "see runbooks/quorum-lost.md, Diagnosis"),
-    STORE_UNREAD("etcd-manager's backup store is unreadable and was not checked",
+    STORE_UNREAD("etcd-manager's backup store was not checked: it is unreadable, or the state store lacks the cluster",
             "allow s3:ListBucket and s3:GetObject, or specify another state store: --state-store s3://BUCKET"),
     IN_RECYCLE_BIN("a volume or snapshot that the cluster is missing can be recovered from the Recycle Bin",
             "aws ec2 restore-volume-from-recycle-bin --volume-id ID"),
@@ -132,6 +132,8 @@ public enum ProblemCode implements ReportCode {
     ENCRYPTION_DIFFERS("EC2 encrypted a volume that was requested unencrypted (EBS encryption by default)",
             "set encryptedVolume: true for this member in the cluster spec. With Terraform, regenerate the configuration"
                     + " before importing. Do not apply a plan that replaces an etcd volume"),
+    VOLUME_SETTINGS_DIFFER("a new volume's size, type or performance differs from its snapshot's source or from the cluster spec",
+            "to choose other settings, specify --volume-type, --iops or --throughput"),
     LABELS_LEFT_OUT("a new volume, snapshot or copy lacks some of your tags because of a policy or tag limit",
             "if you need them (etcd does not), correct cloudLabels in the cluster spec once the cluster is healthy"),
     LEADER("tagging volumes does not start etcd",

@@ -131,7 +131,7 @@ public final class AwsOptions {
     }
 
     private static String again(String option, Object value) {
-        return value == null ? "" : " " + option + " " + CommandWords.quoted(value.toString());
+        return value == null ? "" : CommandWords.option(option, value.toString());
     }
 
     /** The endpoint among arguments that are not parsed yet. */

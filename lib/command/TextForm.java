@@ -160,7 +160,7 @@ public abstract class TextForm implements ITypeConverter<String> {
     /** A member's name becomes a part of a DNS name, and no part of a DNS name is longer than 63 characters. */
     public static final class MemberName extends TextForm {
         public MemberName() {
-            super("[A-Za-z0-9][A-Za-z0-9_-]{0,62}", "is not a valid member name: use up to 63 letters, digits, dashes and underscores");
+            super("[A-Za-z0-9_-]{1,63}", "is not a valid member name: use up to 63 letters, digits, dashes and underscores");
         }
     }
 

@@ -4,6 +4,7 @@ import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.MemberSpec;
 import cluster.Problem;
+import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
@@ -62,13 +63,7 @@ record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, 
         String who = request.etcd() + "/" + piece.member();
         String summary =
                 "The new volume is " + planned.describe() + ", but " + String.join(" and ", others);
-        return Optional.of(
-                new Problem(
-                        "VOLUME_SETTINGS_DIFFER",
-                        Problem.Severity.WARNING,
-                        who,
-                        summary,
-                        "to choose other settings, specify --volume-type, --iops or --throughput"));
+        return Optional.of(Problem.warning(ProblemCode.VOLUME_SETTINGS_DIFFER, who, summary));
     }
 
     /** The volumes that the spec configures like this member's: its own first, then by age. */

@@ -78,6 +78,14 @@ public record Diagnosis(
                 .toList();
     }
 
+    /** Warnings about new volumes whose size or type is not what their snapshot recorded. */
+    public List<Problem> differingSettings() {
+        return changes().stream()
+                .flatMap(change -> change.proposal().restore().stream())
+                .flatMap(restore -> restore.differingSettings().stream())
+                .toList();
+    }
+
     /** A question can only be the last step. */
     boolean endsWithQuestion() {
         return steps().stream().anyMatch(QuestionStep.class::isInstance);

@@ -48,6 +48,12 @@ class HyphenatedValuesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"-a", "-h"})
+    void a_member_can_begin_with_a_hyphen(String name) {
+        followPrintedCommands(Worlds.CLUSTER, "cilium", name);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"-one", "--yes"})
     void a_cluster_and_an_etcd_cluster_can_begin_with_a_hyphen(String name) {
         followPrintedCommands(name, "cilium", "a");
