@@ -113,7 +113,7 @@ public final class Permissions {
                     "s3:GetLifecycleConfiguration"),
             row("ReadStateStore", Permissions::readsStore, Permissions::files, List.of(), "s3:GetObject"),
             row("UseStateStoreKey", Permissions::readsStore, Permissions::keysOfAnyRegion, BY_STATE_STORE, "kms:Decrypt"),
-            row("UseStateStoreKey", t -> exports(t) && t.has("--yes"), Permissions::keysOfAnyRegion, BY_STATE_STORE,
+            row("UseStateStoreKey", t -> t.is(RECOVER) || exports(t) && t.has("--yes"), Permissions::keysOfAnyRegion, BY_STATE_STORE,
                     "kms:GenerateDataKey"),
 
             // The names say of which moment the data is, and nothing there is ever replaced.
@@ -321,6 +321,10 @@ public final class Permissions {
         Map<String, List<String>> given = new TreeMap<>(recover.given());
         given.put("--yes", List.of());
         given.put("--inspect", List.of());
+        given.put("--snapshot", List.of()); // A step may restore another tool's snapshot, which lacks our tags.
+        if (!readsStore(recover)) {
+            given.put(STORE, List.of("s3://" + ANY)); // The nodes' manifests will name the bucket.
+        }
         return Stream.of(VERIFY, SNAPSHOT, FIX, RESTORE, RECOVER)
                 .map(command -> new Task(command, recover.region(), recover.cluster(), given)).toList();
     }

@@ -334,10 +334,12 @@ class RecoverTest extends RecoverFixture {
         assertNothingChanged();
     }
 
-    @Test
-    void its_IAM_policy_allows_the_whole_recovery() {
+    @ParameterizedTest
+    @ValueSource(strings = {"--iam-policy", "--iam-policy --state-store s3://my-kops-state"})
+    void its_IAM_policy_allows_the_whole_recovery(String options) {
         start(LOST);
-        String policy = recover("--iam-policy", "--state-store", "s3://my-kops-state").out();
+        String policy = recover(options.split(" ")).out();
+        assertTrue(policy.contains("\"kms:GenerateDataKey\""), "keep_backup writes with SSE-KMS");
         String ofNodes =
                 "{\"Effect\":\"Allow\",\"Action\":\"ec2:AttachVolume\",\"Resource\":\"*\"}";
         account.cloud().policy(policy.replaceFirst("\\[", "[" + ofNodes + ","));
