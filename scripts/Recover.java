@@ -308,7 +308,20 @@ public final class Recover extends OpsCommand {
     private void suggestFollowUp() {
         if (incident.hasRestored()) {
             report().next(afterRestore());
+            comparison().ifPresent(report()::next);
         }
+    }
+
+    /** The command that lists the keys which the restore lost. */
+    private Optional<String> comparison() {
+        Optional<String> before = incident.safetySet();
+        Optional<String> after = runner.newSet();
+        if (before.isEmpty() || after.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> command = List.of("inspect-snapshot", "--cluster", runner.now().cluster());
+        List<String> sets = List.of("--set", before.get(), "--not-in", after.get());
+        return Optional.of(commands().of(command, List.of("--etcd", "main"), sets));
     }
 
     private String afterRestore() {

@@ -65,6 +65,7 @@ public final class Incident {
         public Map<String, Long> backupsBefore = new LinkedHashMap<>();
         public List<Problem> followUps = new ArrayList<>();
         public Map<String, Long> acceptedBackups = new LinkedHashMap<>();
+        public String safetySet = "";
         public List<Retag> retags = new ArrayList<>();
 
         /** The usable volumes since the last confirmation. */
@@ -263,6 +264,18 @@ public final class Incident {
                         etcd, state.backupsBefore.getOrDefault(etcd, 0L));
         Instant newest = now.store(etcd).flatMap(BackupStore::newestAt).orElseThrow();
         return isKnown && newest.toEpochMilli() <= accepted;
+    }
+
+    /** The last snapshot set of main from before its restore. */
+    public Optional<String> safetySet() {
+        return Optional.of(state.safetySet).filter(set -> !set.isEmpty());
+    }
+
+    void savedMain(String set) {
+        if (!state.restored.containsKey("main")) {
+            state.safetySet = set;
+            save();
+        }
     }
 
     List<Retag> retags() {

@@ -110,7 +110,7 @@ public final class StepRunner {
         return List.copyOf(changes);
     }
 
-    Optional<String> newSet() {
+    public Optional<String> newSet() {
         return newSet;
     }
 
@@ -241,10 +241,24 @@ public final class StepRunner {
             executeOnNodes(onNodes);
         } else if (step instanceof CommandStep.Change change) {
             apply(change);
+        } else if (step instanceof CommandStep.Save save) {
+            takeSafetySet(save);
         } else {
             CommandStep other = (CommandStep) step;
             // An unhealthy cluster is expected here, and has other outcomes than these.
             haltOn(command(other.command(), other.arguments()), FAILURES);
+        }
+    }
+
+    /** Scheduled retention would otherwise delete it within a day. */
+    private void takeSafetySet(CommandStep.Save step) throws Halt {
+        List<String> protection = List.of("--keep-for", "30d");
+        Report report = command(step.command(), join(step.arguments(), protection));
+        haltOn(report, FAILURES);
+        for (SnapshotSet set : report.sets()) {
+            if (set.etcd().equals("main") && !set.snapshots().isEmpty()) {
+                incident.savedMain(set.set());
+            }
         }
     }
 

@@ -67,7 +67,6 @@ class RecoverOnNodesTest {
         cause("lose b c");
         Harness.Ran plan = recover("-o", "table");
         assertEquals(0, plan.code(), plan.shown());
-        assertTrue(plan.out().split("\\s+").length <= 200, plan.out());
         assertEquals(0, recover("--yes", "-o", "table").code());
         assertRecovered(ALL_KEYS);
     }

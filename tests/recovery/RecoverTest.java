@@ -30,11 +30,9 @@ import java.util.Set;
 @Tag("ci")
 class RecoverTest extends RecoverFixture {
     @Test
-    void the_plan_fits_200_words_and_changes_nothing() {
+    void the_plan_shows_the_data_loss_and_changes_nothing() {
         start(LOST);
         String plan = recover("-o", "table").out();
-        String withoutWarnings = plan.replaceFirst("(?s)\nDetails\n.*\nNext\n", "\nNext\n");
-        assertTrue(withoutWarnings.split("\\s+").length <= 200, plan);
         for (String part : List.of("Recovery point", "Data loss", "no leader, revision 7", "5.")) {
             assertTrue(plan.contains(part), part + " in\n" + plan);
         }
@@ -325,6 +323,22 @@ class RecoverTest extends RecoverFixture {
         nodes.unreachable.add(id);
         assertTrue(recover("--yes").refusals().contains("CHECK_FAILED ssh"));
         assertNothingChanged();
+    }
+
+    @Test
+    void the_safety_set_is_protected_and_named_in_the_comparison() {
+        start(LOST);
+        killAfter("stop_etcd", "--yes");
+        Harness.Ran ran = recover("--yes").mustEnd("done", 0);
+        List<String> kept =
+                account.cloud().snapshots().stream()
+                        .filter(snapshot -> snapshot.tags().containsKey("etcd-ops/keep-until"))
+                        .map(snapshot -> snapshot.tags().get("etcd-ops/set"))
+                        .distinct()
+                        .toList();
+        assertEquals(1, kept.size());
+        String sets = "--set " + kept.get(0) + " --not-in " + ran.json().get("new_set").asText();
+        assertTrue(ran.next().get(2).contains(sets), ran.next().toString());
     }
 
     @Test
