@@ -56,6 +56,7 @@ final class NodeUnderTest implements AutoCloseable {
             export ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:$client
             export ETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:$client
             export ETCD_LISTEN_PEER_URLS=http://127.0.0.1:$peer
+            if rm /rootfs/var/tmp/slow-start 2>/dev/null; then sleep 10; fi
             /opt/etcd-vVERSION/usr/local/bin/etcd &
             wait
             """;
