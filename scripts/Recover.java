@@ -10,12 +10,12 @@
 
 package scripts;
 
-import cluster.NameOptions;
 import aws.AwsFailure;
 import aws.Connection;
 
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.NameOptions;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.VolumeSummary;

@@ -176,7 +176,7 @@ class UnfinishedRecoveryTest extends RecoverFixture {
                    "survivors": ["a"], "loss": "NONE_IF_SURVIVOR_CURRENT", "revisionGoesBack": false}},
                  "restored": {}, "revisionsBefore": {"main": 7}, "backupsBefore": {}, "followUps": []}
                 """
-                        .formatted(System.currentTimeMillis()));
+                        .formatted(Instant.now().toEpochMilli()));
         Harness.Ran ran = recover("--yes", "--plan", "9152de7d3b98").mustEnd("done", 0);
         assertEquals(folder.toString(), ran.json().get("evidence").asText());
     }
