@@ -112,18 +112,23 @@ record HalfDiscarded(Ledger ledger, EtcdCluster judged) {
     /**
      * Whether the first stage is complete, so that the waiting volumes belong to the second. A
      * restore retires all old volumes before it tags a new one. An older volume that still has its
-     * tags by then is therefore a survivor that the restore kept.
+     * tags by then is therefore a survivor that the restore kept. Without one, the same tags
+     * could be those of an interrupted {@code --stage all} that gave up its survivors.
      */
     private boolean hasQuorum(String restore, List<Trace> made, List<Trace> waiting) {
         List<Trace> tagged = made.stream().filter(HalfDiscarded::isLive).toList();
         if (tagged.isEmpty() || wasAskedTo(waiting)) {
             return false;
         }
-        Stream<Trace> kept =
+        List<Trace> kept =
                 liveWithout(restore, made).stream()
                         .map(Trace::of)
-                        .filter(old -> old.madeAt().isBefore(firstMade(made)));
-        return Stream.concat(tagged.stream(), kept)
+                        .filter(old -> old.madeAt().isBefore(firstMade(made)))
+                        .toList();
+        if (kept.isEmpty()) {
+            return false;
+        }
+        return Stream.concat(tagged.stream(), kept.stream())
                         .map(trace -> trace.of().member())
                         .distinct()
                         .count()
