@@ -30,6 +30,8 @@ record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, 
      * @param made the volumes of this stage, which must not alter its plan
      */
     VolumeSettings insteadOf(VolumeSettings recorded, List<Volume> made) {
+        int recordedSize =
+                piece.snapshot().map(VolumeSpec::recordedOn).map(VolumeSettings::sizeGib).orElse(0);
         List<Volume> peers = peers();
         peers.removeAll(made);
         return peers.stream()
@@ -44,7 +46,7 @@ record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, 
                                         .findFirst()
                                         .map(peer -> following(peer, recorded)))
                 .orElse(recorded)
-                .atLeast(piece.snapshot().map(Snapshot::sizeGib).orElse(0));
+                .atLeast(recordedSize);
     }
 
     /** A warning if the new volume differs from its snapshot's source or from the spec. */
