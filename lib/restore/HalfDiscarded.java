@@ -112,8 +112,8 @@ record HalfDiscarded(Ledger ledger, EtcdCluster judged) {
     /**
      * Whether the first stage is complete, so that the waiting volumes belong to the second. A
      * restore retires all old volumes before it tags a new one. An older volume that still has its
-     * tags by then is therefore a survivor that the restore kept. Without one, the same tags
-     * could be those of an interrupted {@code --stage all} that gave up its survivors.
+     * tags by then is therefore a survivor that the restore kept. Without one, the same tags could
+     * be those of an interrupted {@code --stage all} that gave up its survivors.
      */
     private boolean hasQuorum(String restore, List<Trace> made, List<Trace> waiting) {
         List<Trace> tagged = made.stream().filter(HalfDiscarded::isLive).toList();
