@@ -106,10 +106,13 @@ hash_data() ( # revision
     export ETCDCTL_COMMAND_TIMEOUT=5m # the default of 5 s is too short for a large database on a newly restored volume
     version=$(etcdctl version) || exit
     case $version in *'version: 3.'[012].*) hash_keys "$1"; exit ;; esac
-    { error=$(etcdctl endpoint hashkv --rev "$1" --write-out json 2>&1 >&3) && exit; } 3>&1
+    if answer=$(etcdctl endpoint hashkv --rev "$1" --write-out json 2>&1); then
+        printf '%s\n' "$answer" | grep '^\[' # without warnings
+        exit
+    fi
     # etcd 3.4 refuses the revision of its last compaction, even if that is still its current revision.
-    case $error in *'has been compacted'*) current=$(etcdctl endpoint hashkv --write-out json) || exit ;; *) current= ;; esac
-    case $current in *"\"revision\":$1"[,\}]*) printf '%s\n' "$current" ;; *) fail "cannot hash the data of $ETCD: $error" ;; esac
+    case $answer in *'has been compacted'*) current=$(etcdctl endpoint hashkv --write-out json) || exit ;; *) current= ;; esac
+    case $current in *"\"revision\":$1"[,\}]*) printf '%s\n' "$current" ;; *) fail "cannot hash the data of $ETCD: $answer" ;; esac
 )
 
 # sh has no pipefail, so a failure of etcdctl is reported on a separate file descriptor.
