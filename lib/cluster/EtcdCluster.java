@@ -199,8 +199,8 @@ public record EtcdCluster(
         return running;
     }
 
-    public Serving serving(Facts facts) {
-        return new Serving(facts, this);
+    public RunningQuorum serving(Facts facts) {
+        return new RunningQuorum(facts, this);
     }
 
     /** Whether a node runs in the zone that holds no volume of the etcd cluster. It takes any. */

@@ -113,7 +113,7 @@ public final class Ledger {
     /** Who the members of the etcd cluster are, and what proves it. */
     public Members members(String etcd) {
         if (!members.containsKey(etcd)) {
-            members.put(etcd, new MemberProof(this, etcd).members());
+            members.put(etcd, new MembershipResolver(this, etcd).members());
         }
         return members.get(etcd);
     }

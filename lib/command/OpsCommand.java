@@ -128,8 +128,8 @@ public abstract class OpsCommand extends ReportingCommand {
         return new CommandLines(aws, options(), invocation());
     }
 
-    protected final Survey survey() {
-        return new Survey(scope(), session(), commands(), report());
+    protected final ClusterStateLoader survey() {
+        return new ClusterStateLoader(scope(), session(), commands(), report());
     }
 
     protected final RecoverySteps recoverySteps() {

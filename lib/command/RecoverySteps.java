@@ -10,13 +10,13 @@ import report.Report.WayStep;
 import sets.SetProof;
 import sets.SnapshotSet;
 
-import steps.Account;
 import steps.CommandStep;
 import steps.NodeStep;
+import steps.PlanningState;
 import steps.QuestionStep;
 import steps.Recovery;
+import steps.RecoveryPlanner;
 import steps.Step;
-import steps.WayHome;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -44,10 +44,10 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         boolean inspects =
                 commands.invocation().given().containsKey("--inspect") || !facts.unread().isEmpty();
         Instant now = time.instant();
-        Account account =
-                new Account(
+        PlanningState account =
+                new PlanningState(
                         facts, cluster, scope.etcds(), scope.generation(), inspects, known, now);
-        Recovery recovery = WayHome.plan(account, done, WayHome.MOST_STEPS);
+        Recovery recovery = RecoveryPlanner.plan(account, done, RecoveryPlanner.MOST_STEPS);
         List<Step> steps = new ArrayList<>(recovery.steps());
         int shown = !steps.isEmpty() && steps.get(0) instanceof CommandStep.Save ? 2 : 1;
         steps.stream().limit(shown).forEach(step -> report.next(line(step, cluster, store)));

@@ -2,6 +2,7 @@
 //SOURCES AwsOptions.java
 //SOURCES AwsSession.java
 //SOURCES ClusterOptions.java
+//SOURCES ClusterStateLoader.java
 //SOURCES CommandLines.java
 //SOURCES HiddenEtcdOption.java
 //SOURCES Invocation.java
@@ -17,7 +18,6 @@
 //SOURCES SafetyOptions.java
 //SOURCES Scope.java
 //SOURCES StepLines.java
-//SOURCES Survey.java
 //SOURCES TextForm.java
 //SOURCES Typed.java
 //DEPS info.picocli:picocli:4.7.7

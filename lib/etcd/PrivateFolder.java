@@ -52,7 +52,7 @@ public record PrivateFolder(Path path, Process deleting) implements AutoCloseabl
     }
 
     private static Process deleting(Path folder) throws IOException {
-        return Apart.shell(DELETE, List.of(folder.toAbsolutePath().toString()))
+        return DetachedProcess.shell(DELETE, List.of(folder.toAbsolutePath().toString()))
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD)
                 .start();

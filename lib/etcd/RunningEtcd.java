@@ -61,7 +61,7 @@ public record RunningEtcd(EtcdProgram program, Process process, Path log) implem
             command.add("--logger=zap"); // one form for all that have it
         }
         command.add(0, program.file().toAbsolutePath().toString());
-        ProcessBuilder builder = Apart.shell(LEASH, command);
+        ProcessBuilder builder = DetachedProcess.shell(LEASH, command);
         clean(builder.environment());
         builder.environment().putAll(environment);
         Process process =

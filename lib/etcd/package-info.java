@@ -1,4 +1,4 @@
-//SOURCES Apart.java
+//SOURCES DetachedProcess.java
 //SOURCES EtcdProgram.java
 //SOURCES PeerNames.java
 //SOURCES PrivateFolder.java

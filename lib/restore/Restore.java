@@ -344,7 +344,7 @@ public final class Restore {
         Facts before = ledger.facts();
         Facts after = after(before, ledger.clusters().lastSeen().plusSeconds(1));
         List<EtcdCluster> judged = plans.stream().map(RestorePlan::judged).toList();
-        JudgedEnd end = new JudgedEnd(judged, after, ledger.cluster());
+        PredictedStatus end = new PredictedStatus(judged, after, ledger.cluster());
         Set<String> published = new TreeSet<>();
         for (PlannedChange change : plan().changes()) {
             if (change.after().containsKey(EtcdTag.key(change.etcd()))) {

@@ -149,7 +149,8 @@ final class RestoreChoice {
         List<Problem> givenUp = new ArrayList<>(lineage.givenUp(name).stream().toList());
         for (SnapshotSet set : sets) {
             if (set.set().equals(name) && lost().contains(set.etcd())) {
-                givenUp.addAll(new LeftBehind(ledger, of(set.etcd()), set).warnings(twins(set)));
+                givenUp.addAll(
+                        new UnrestoredWrites(ledger, of(set.etcd()), set).warnings(twins(set)));
             }
         }
         return givenUp;

@@ -13,7 +13,7 @@ import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.ReportCode;
 import cluster.Restores;
-import cluster.Serving;
+import cluster.RunningQuorum;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Trace;
@@ -225,9 +225,9 @@ final class RestoreGuards {
      * decides. Nobody is told to stop the node of a quorum that may live.
      */
     private void survivors() {
-        Optional<String> begun = new HalfDiscarded(plan.ledger(), plan.judged()).restore();
+        Optional<String> begun = new InterruptedDiscard(plan.ledger(), plan.judged()).restore();
         if (begun.isPresent() && !endsWhatWasBegun(begun.get())) {
-            refusals.add(HalfDiscarded.refusal(begun.get(), plan.judged()));
+            refusals.add(InterruptedDiscard.refusal(begun.get(), plan.judged()));
             return;
         }
         refusals.addAll(request.survivors().unclear());
@@ -354,7 +354,7 @@ final class RestoreGuards {
 
     /** How many members run. One that is to get an empty volume has nothing to serve from. */
     private int serving() {
-        Serving serving = plan.judged().serving(facts);
+        RunningQuorum serving = plan.judged().serving(facts);
         return serving.count(m -> !request.isOfEmptyVolumes() || !request.isStaged(m.name()));
     }
 

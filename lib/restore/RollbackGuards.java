@@ -200,7 +200,7 @@ final class RollbackGuards {
         }
         Facts after = PlannedChange.applied(rollback.plan().changes(), facts);
         List<EtcdCluster> judged = judge(etcds);
-        JudgedEnd end = new JudgedEnd(judged, after, cluster);
+        PredictedStatus end = new PredictedStatus(judged, after, cluster);
         refusals.addAll(end.duplicates(ids(rollback.retired()), Reason.Code.DUPLICATE_MEMBER));
         if (refusals.isEmpty()) {
             refusals.addAll(end.refusals());

@@ -409,9 +409,9 @@ public final class TagFixes {
             if (of.isEmpty()) {
                 continue;
             }
-            Optional<String> restore = new HalfDiscarded(ledger, etcd).restore();
+            Optional<String> restore = new InterruptedDiscard(ledger, etcd).restore();
             if (restore.isPresent()) {
-                Problem refusal = HalfDiscarded.refusal(restore.get(), etcd);
+                Problem refusal = InterruptedDiscard.refusal(restore.get(), etcd);
                 of.forEach(fix -> refuse(fix.volume.id(), refusal));
             }
         }

@@ -1,13 +1,12 @@
 //SOURCES CurrentSettings.java
-//SOURCES HalfDiscarded.java
-//SOURCES JudgedEnd.java
-//SOURCES LeftBehind.java
+//SOURCES InterruptedDiscard.java
 //SOURCES Lineage.java
 //SOURCES MemberEvidence.java
 //SOURCES MemberLists.java
 //SOURCES MissingMember.java
 //SOURCES NewVolumes.java
 //SOURCES NodeZones.java
+//SOURCES PredictedStatus.java
 //SOURCES Proposal.java
 //SOURCES Proposals.java
 //SOURCES RecoveryPoints.java
@@ -23,6 +22,7 @@
 //SOURCES SpareVolume.java
 //SOURCES Survivors.java
 //SOURCES TagFixes.java
+//SOURCES UnrestoredWrites.java
 //SOURCES VolumeGuards.java
 //SOURCES VolumeLabels.java
 //SOURCES VolumeLimits.java

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param before the account before the steps
  * @param way the account after them
  */
-record AfterRestore(Account before, Way way) {
+record AfterRestore(PlanningState before, PlanBuilder way) {
     /** A volume that is older than this belongs to an earlier incident. */
     private static final Duration ONE_INCIDENT = Duration.ofDays(1);
 

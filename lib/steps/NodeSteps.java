@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The steps that tell nodes what to do. Each method says whether it has taken one. */
-record NodeSteps(Way way) {
+record NodeSteps(PlanBuilder way) {
 
     /** A node runs one member of an etcd cluster, and the others wait for a node of their own. */
     boolean detachUnused() {
@@ -66,18 +66,18 @@ record NodeSteps(Way way) {
     }
 
     boolean start() {
-        Starts starts = new Starts(way);
+        SafeStarts starts = new SafeStarts(way);
         return take(starts.onRunningNodes()) || take(starts.ofMissingNodes());
     }
 
-    private boolean take(Optional<Starts.Start> start) {
-        Optional<Starts.Start> safe = start.filter(found -> !way.forgets(found.after()));
+    private boolean take(Optional<SafeStarts.Start> start) {
+        Optional<SafeStarts.Start> safe = start.filter(found -> !way.forgets(found.after()));
         safe.ifPresent(found -> way.take(found.step(), found.after()));
         return safe.isPresent();
     }
 
     /** Whether members wait for nodes that would start an etcd cluster which was not named. */
     boolean waitsForOthers() {
-        return way.judged().size() < way.all().size() && new Starts(way).isAnyWaiting();
+        return way.judged().size() < way.all().size() && new SafeStarts(way).isAnyWaiting();
     }
 }

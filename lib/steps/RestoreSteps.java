@@ -41,7 +41,7 @@ import java.util.TreeSet;
  *
  * @param mayStop whether an etcd that stands in their way is stopped
  */
-record RestoreSteps(Way way, boolean mayStop) {
+record RestoreSteps(PlanBuilder way, boolean mayStop) {
     /** Older sets are not tried: whoever wants to go back further decides so. */
     private static final int MOST_SETS = 20;
 

@@ -23,7 +23,7 @@ import java.util.TreeSet;
  * @param withRemoved whether to include the volumes of removed members. They are the evidence for
  *     correcting the member list, so they come after the tag fixes
  */
-record SpareSteps(Way way, boolean withRemoved) {
+record SpareSteps(PlanBuilder way, boolean withRemoved) {
     /** A node takes any volume that it finds in its zone, so a spare volume loses its tags. */
     boolean retire() {
         String does = "retire a volume that no member needs";

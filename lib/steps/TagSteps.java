@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The steps that change only tags. Each method says whether it has taken one. */
-record TagSteps(Way way) {
+record TagSteps(PlanBuilder way) {
     private static final String SETS_TAGS = "repair the discovery tags";
 
     boolean fixTags() {

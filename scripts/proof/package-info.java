@@ -3,8 +3,8 @@
 //SOURCES MemberClient.java
 //SOURCES MemberFiles.java
 //SOURCES Proof.java
+//SOURCES RestoreTestRunner.java
 //SOURCES StartOptions.java
-//SOURCES Trial.java
 //SOURCES Workplace.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1

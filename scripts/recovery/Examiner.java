@@ -9,7 +9,7 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 
 import command.AwsSession;
-import command.Survey;
+import command.ClusterStateLoader;
 
 import image.Inspection;
 
@@ -23,11 +23,11 @@ import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
 import sets.SnapshotSets;
 
-import steps.Account;
 import steps.CommandStep;
+import steps.PlanningState;
 import steps.Recovery;
+import steps.RecoveryPlanner;
 import steps.Step;
-import steps.WayHome;
 
 import store.BackupFindings;
 import store.BackupStore;
@@ -53,14 +53,15 @@ public final class Examiner {
     private final Inspection inspection = Inspection.always();
 
     private final String cluster;
-    private final Survey template;
+    private final ClusterStateLoader template;
     private final AwsSession session;
     private final BackupStores stores;
     private final NodeQueries queries;
     private final Console console;
     private Optional<String> stateStore;
 
-    public Examiner(Survey survey, BackupStores stores, NodeQueries queries, Console console) {
+    public Examiner(
+            ClusterStateLoader survey, BackupStores stores, NodeQueries queries, Console console) {
         this.cluster = survey.scope().cluster().orElseThrow();
         this.template = survey;
         this.session = survey.session();
@@ -81,7 +82,8 @@ public final class Examiner {
      */
     Diagnosis examine(List<PlannedChange> done, List<Retag> retags) {
         Report findings = new Report("recover", console.time());
-        Survey survey = new Survey(template.scope(), session, template.commands(), findings);
+        ClusterStateLoader survey =
+                new ClusterStateLoader(template.scope(), session, template.commands(), findings);
         Facts facts = read(survey);
         Collection<String> etcds = QuorumJudgement.etcds(new Clusters(facts), cluster);
         List<Node> nodes =
@@ -102,8 +104,8 @@ public final class Examiner {
         facts = facts.withServed(BackupStore.served(backups)).withSpecified(stores.members());
         List<EtcdCluster> judged = survey.judge(facts, cluster);
         survey.checkRecycleBin(judged, cluster);
-        Account account =
-                new Account(
+        PlanningState account =
+                new PlanningState(
                         facts,
                         cluster,
                         Set.of(),
@@ -113,7 +115,7 @@ public final class Examiner {
                         console.time().instant());
         List<PlannedChange> changes = new ArrayList<>(Retag.unread(retags, facts, nodes));
         changes.addAll(done);
-        Recovery recovery = WayHome.plan(account, changes, WayHome.MOST_STEPS);
+        Recovery recovery = RecoveryPlanner.plan(account, changes, RecoveryPlanner.MOST_STEPS);
         List<Problem> problems = findings.problems();
         List<Problem> risks = risks(recovery.steps(), backups, problems);
         return new Diagnosis(
@@ -129,7 +131,7 @@ public final class Examiner {
                 recovery);
     }
 
-    private Facts read(Survey survey) {
+    private Facts read(ClusterStateLoader survey) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Console silent = new Console(nowhere, nowhere, false, false, Map.of(), console.time());
         inspection.begin(session.connection(), silent, survey.report(), true);

@@ -13,7 +13,8 @@ import java.util.List;
 class PrivateFolderTest {
     @Test
     void a_shell_keeps_its_input_on_a_machine_without_setsid() throws Exception {
-        Process shell = Apart.inGroup("cat", List.of()).redirectError(Redirect.DISCARD).start();
+        Process shell =
+                DetachedProcess.inGroup("cat", List.of()).redirectError(Redirect.DISCARD).start();
         try (OutputStream input = shell.getOutputStream()) {
             input.write("open".getBytes(StandardCharsets.UTF_8));
         }

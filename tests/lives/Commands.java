@@ -35,8 +35,8 @@ import sets.SnapshotTags;
 import steps.CommandStep;
 import steps.NodeStep;
 import steps.QuestionStep;
+import steps.RecoveryPlanner;
 import steps.Step;
-import steps.WayHome;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -533,8 +533,8 @@ final class Commands {
     private List<String> wayHome(Facts facts, List<PlannedChange> done) {
         List<String> lines = new ArrayList<>();
         for (Step step :
-                WayHome.from(
-                        new steps.Account(
+                RecoveryPlanner.from(
+                        new steps.PlanningState(
                                 facts,
                                 C,
                                 etcds,

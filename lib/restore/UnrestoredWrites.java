@@ -32,7 +32,7 @@ import java.util.TreeMap;
  * Volumes and snapshots that may hold writes which a set lacks, and which a restore from it does
  * without. Whatever their tags say, they descend from a volume of the etcd cluster.
  */
-final class LeftBehind {
+final class UnrestoredWrites {
 
     private final Ledger ledger;
     private final Facts facts;
@@ -45,7 +45,7 @@ final class LeftBehind {
     /** Up to when the set has the writes for certain. */
     private final Instant until;
 
-    LeftBehind(Ledger ledger, EtcdCluster etcd, SnapshotSet set) {
+    UnrestoredWrites(Ledger ledger, EtcdCluster etcd, SnapshotSet set) {
         this.ledger = ledger;
         this.facts = ledger.facts();
         this.etcd = etcd;

@@ -21,14 +21,14 @@ import java.util.function.BooleanSupplier;
  * leads nearer. Then the facts are what this step makes of them, and the search goes on. Where a
  * command is refused, the step comes first that removes the reason.
  */
-public final class WayHome {
+public final class RecoveryPlanner {
     /** A way that is longer leads nowhere. */
     public static final int MOST_STEPS = 20;
 
     /** A new node attaches its volumes within this time. */
     private static final Duration ARRIVING = Duration.ofMinutes(5);
 
-    private WayHome() {}
+    private RecoveryPlanner() {}
 
     /**
      * The steps, in their order. Empty for a cluster in which every member counts and runs.
@@ -36,15 +36,15 @@ public final class WayHome {
      * @param done the changes that a command has just made
      * @param most how many steps somebody wants to know, at most {@link #MOST_STEPS}
      */
-    public static List<Step> from(Account account, List<PlannedChange> done, int most) {
+    public static List<Step> from(PlanningState account, List<PlannedChange> done, int most) {
         return plan(account, done, most).steps();
     }
 
     /** The steps of {@link #from}, with the advice that is printed with them. */
-    public static Recovery plan(Account account, List<PlannedChange> done, int most) {
-        Way way = new Way(account);
+    public static Recovery plan(PlanningState account, List<PlannedChange> done, int most) {
+        PlanBuilder way = new PlanBuilder(account);
         letArrive(way);
-        way.steps().addAll(NewTags.steps(done, way.ledger()));
+        way.steps().addAll(RestartAfterRetag.steps(done, way.ledger()));
         Optional<Step> look = new ReadingSteps(way).lookAgain(done);
         while (!way.isHome() && !way.hasEnded() && way.steps().size() < most) {
             if (!goOn(way)) {
@@ -66,7 +66,7 @@ public final class WayHome {
     }
 
     /** Empty if other steps change the volumes before the question is due. */
-    private static List<VolumeSummary> inQuestion(Account account, List<Step> steps) {
+    private static List<VolumeSummary> inQuestion(PlanningState account, List<Step> steps) {
         Optional<Step> next =
                 steps.stream().filter(step -> !(step instanceof CommandStep.Save)).findFirst();
         if (next.filter(QuestionStep.class::isInstance).isEmpty()) {
@@ -84,7 +84,7 @@ public final class WayHome {
      * Tags come next, since fixing them is quick. Volumes come before nodes, so that nodes which
      * are gone need not be stopped again.
      */
-    private static boolean goOn(Way way) {
+    private static boolean goOn(PlanBuilder way) {
         ReadingSteps data = new ReadingSteps(way);
         SpareSteps spares = new SpareSteps(way, false);
         SpareSteps removed = new SpareSteps(way, true);
@@ -120,7 +120,7 @@ public final class WayHome {
      * A node that was launched a moment ago takes its volumes by itself. Nobody has to start it,
      * where nothing was restored.
      */
-    private static void letArrive(Way way) {
+    private static void letArrive(PlanBuilder way) {
         Instant now = way.account().now();
         List<Instance> young = new ArrayList<>(way.nodes().running());
         young.removeIf(node -> node.launchedAt().equals(Instant.MAX));

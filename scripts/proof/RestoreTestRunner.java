@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
  * restore brings them: a quorum first, and the others once it has a leader. Then all must hold the
  * same, and every key is read.
  */
-public final class Trial {
+public final class RestoreTestRunner {
     /** An election takes a second, and reading a database from a slow disk takes the rest. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -78,7 +78,7 @@ public final class Trial {
         }
     }
 
-    private Trial(Judged etcd, Workplace here) {
+    private RestoreTestRunner(Judged etcd, Workplace here) {
         this.etcd = etcd;
         this.here = here;
     }
@@ -88,7 +88,7 @@ public final class Trial {
      * @throws IOException where this machine, and not the data, is why nothing is known
      */
     public static Proof of(Judged etcd, Workplace here) throws IOException {
-        Trial trial = new Trial(etcd, here);
+        RestoreTestRunner trial = new RestoreTestRunner(etcd, here);
         if (etcd.isMixed() || etcd.able() < etcd.order().quorum()) {
             return trial.notProved(InspectionReport.able(etcd) + ": " + etcd.order().because());
         }
@@ -232,7 +232,7 @@ public final class Trial {
     }
 
     private static String names(List<Brought> members) {
-        return members.stream().map(Trial::label).collect(Collectors.joining(" and "));
+        return members.stream().map(RestoreTestRunner::label).collect(Collectors.joining(" and "));
     }
 
     private Proof notProved(String because) {

@@ -8,10 +8,10 @@ import java.util.List;
  * Starts programs in a session of their own. Neither Ctrl-C nor a kill of the whole job reaches
  * them there.
  */
-final class Apart {
+final class DetachedProcess {
     private static final boolean HAS_SESSIONS = hasSessions();
 
-    private Apart() {}
+    private DetachedProcess() {}
 
     private static boolean hasSessions() {
         try {

@@ -41,7 +41,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Rules of the next step that keep writes, and that few random lives come near. */
-class WayHomeTest {
+class RecoveryPlannerTest {
     private static final String CLUSTER = "k8s.mycompany.tld";
     private static final Instant NOW = Instant.parse("2026-03-01T00:00:00Z");
     private static final List<String> MEMBERS = List.of("a", "b", "c");
@@ -415,8 +415,8 @@ class WayHomeTest {
 
     private List<String> way() {
         Facts facts = new Facts(List.copyOf(volumes.values()), nodes, snapshots);
-        Account account =
-                new Account(
+        PlanningState account =
+                new PlanningState(
                         facts.withContents(contents),
                         CLUSTER,
                         Set.of(),
@@ -425,7 +425,7 @@ class WayHomeTest {
                         set -> SetProof.UNREAD,
                         NOW);
         List<String> lines = new ArrayList<>();
-        for (Step step : WayHome.from(account, List.of(), WayHome.MOST_STEPS)) {
+        for (Step step : RecoveryPlanner.from(account, List.of(), RecoveryPlanner.MOST_STEPS)) {
             if (step instanceof CommandStep command) {
                 lines.add(String.join(" ", command.words()));
             } else if (step instanceof NodeStep onNodes) {

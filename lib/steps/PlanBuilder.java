@@ -11,7 +11,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Reason;
-import cluster.Serving;
+import cluster.RunningQuorum;
 import cluster.SnapshotRecord;
 
 import restore.Proposal;
@@ -35,11 +35,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The steps that were taken so far, and the cluster as they have left it. */
-final class Way {
+final class PlanBuilder {
     private final List<Step> steps = new ArrayList<>();
 
     private boolean hasEnded;
-    private Account account;
+    private PlanningState account;
     private List<EtcdCluster> judged;
     private List<SnapshotSet> sets;
     private Proposals proposals;
@@ -51,17 +51,17 @@ final class Way {
     /** A newer set than any that could be restored. */
     private String passedBy = "";
 
-    Way(Account account) {
+    PlanBuilder(PlanningState account) {
         standAt(account, account.judgement());
     }
 
     /** Goes on from what comes about without a step. */
     void standAt(Facts facts) {
-        Account next = account.with(facts);
+        PlanningState next = account.with(facts);
         standAt(next, next.judgement());
     }
 
-    private void standAt(Account next, QuorumJudgement judgement) {
+    private void standAt(PlanningState next, QuorumJudgement judgement) {
         account = next;
         judged = judgement.judge(account.etcds());
         sets = SnapshotSets.withOtherTools(account.cluster(), account.facts(), Optional.empty());
@@ -124,7 +124,7 @@ final class Way {
         return steps;
     }
 
-    Account account() {
+    PlanningState account() {
         return account;
     }
 
@@ -157,7 +157,7 @@ final class Way {
         return ledger().holdings();
     }
 
-    Serving serving(EtcdCluster etcd) {
+    RunningQuorum serving(EtcdCluster etcd) {
         return account.serving(etcd);
     }
 
@@ -199,11 +199,11 @@ final class Way {
     }
 
     void take(Step step, Facts after) {
-        Account next = account.with(after);
+        PlanningState next = account.with(after);
         take(step, next, next.judgement());
     }
 
-    private void take(Step step, Account next, QuorumJudgement judgement) {
+    private void take(Step step, PlanningState next, QuorumJudgement judgement) {
         steps.add(step);
         refusals.clear();
         standAt(next, judgement);
@@ -215,7 +215,7 @@ final class Way {
         if (!proposal.helps()) {
             return false;
         }
-        Account after = account.with(proposal.after(account.now()));
+        PlanningState after = account.with(proposal.after(account.now()));
         QuorumJudgement judgement = after.judgement();
         int left = after.distance(judgement.judge(after.etcds()));
         // Right tags are nearer, also where they bring a worse verdict to light.
@@ -231,7 +231,7 @@ final class Way {
         boolean inspects = proposal.kind() == Kind.RESTORE || restsOnData;
         Step step = new CommandStep.Change(proposal, inspects, does, seconds);
         take(step, after, judgement);
-        steps.addAll(NewTags.steps(proposal.plan().changes(), ledger()));
+        steps.addAll(RestartAfterRetag.steps(proposal.plan().changes(), ledger()));
         return true;
     }
 

@@ -27,7 +27,7 @@ import java.util.Set;
  * member gets worse, or after which something speaks against the data of a volume that the plan
  * makes live.
  */
-final class JudgedEnd {
+final class PredictedStatus {
     private final Facts facts;
     private final List<EtcdCluster> after;
 
@@ -39,7 +39,7 @@ final class JudgedEnd {
     /**
      * @param judged what the plan changes, as it was judged before
      */
-    JudgedEnd(List<EtcdCluster> judged, Facts after, String cluster) {
+    PredictedStatus(List<EtcdCluster> judged, Facts after, String cluster) {
         for (EtcdCluster etcd : judged) {
             before.put(etcd.etcd(), etcd);
             for (Claim claim : etcd.claims()) {

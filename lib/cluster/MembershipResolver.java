@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * <p>kops writes a new list of members to the volumes of its spec alone, and deletes no volume
  * (awstasks/ebsvolume.go). So the volume of a member that was removed keeps the old list for ever.
  */
-final class MemberProof {
+final class MembershipResolver {
     /** A volume with a list of members that its own member stands in. */
     private record Listed(Volume volume, String etcd, String member, List<String> members) {}
 
@@ -38,7 +38,7 @@ final class MemberProof {
     private final String etcd;
     private final List<Listed> listed;
 
-    MemberProof(Ledger ledger, String etcd) {
+    MembershipResolver(Ledger ledger, String etcd) {
         this.facts = ledger.facts();
         this.clusters = ledger.clusters();
         this.ledger = ledger;

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * restore created it for a member, its tag and Name agree, it is in the member's zone, and the
  * member has no second volume. Every other volume is in doubt.
  */
-record Doubt(Account account, EtcdCluster etcd) {
+record InspectionPolicy(PlanningState account, EtcdCluster etcd) {
     private static final Set<Code> UNUSUAL =
             Set.of(
                     Code.DUPLICATE_NAME,

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Whether snapshots hold what the volumes do. */
-record Saved(Account account, List<EtcdCluster> judged) {
+record SnapshotCoverage(PlanningState account, List<EtcdCluster> judged) {
     /**
      * What stands on a volume that nobody writes to stays as it is, and a new set would be the
      * same.

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * Which members of an etcd cluster run, and whether they are a quorum. EC2 shows only which nodes
  * hold the volumes, not whether etcd has a leader.
  */
-public record Serving(Facts facts, EtcdCluster etcd) {
+public record RunningQuorum(Facts facts, EtcdCluster etcd) {
     /** How many of the running members satisfy the condition. */
     public int count(Predicate<Member> condition) {
         return (int) etcd.running(facts).stream().filter(condition).count();

@@ -23,11 +23,12 @@ import java.util.TreeMap;
  * Which nodes may start etcd now, so that no acknowledged write is lost. Where no quorum serves,
  * the members with the newest data need a leader before any other starts.
  */
-record Starts(Account account, List<EtcdCluster> judged, List<EtcdCluster> all, Nodes nodes) {
+record SafeStarts(
+        PlanningState account, List<EtcdCluster> judged, List<EtcdCluster> all, Nodes nodes) {
     /** A step, and what EC2 shows after it. */
     record Start(Step step, Facts after) {}
 
-    Starts(Way way) {
+    SafeStarts(PlanBuilder way) {
         this(way.account(), way.judged(), way.all(), way.nodes());
     }
 

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * Nodes that have to be told of tags which a command has corrected, though they hold the volumes.
  * Nothing in EC2 shows what etcd-manager has read, or whether somebody has stopped it.
  */
-final class NewTags {
+final class RestartAfterRetag {
     private final Ledger ledger;
 
     /** By volume and key, what a tag said before. It may be removed first, and set later. */
@@ -30,7 +30,7 @@ final class NewTags {
     private final SortedSet<String> stopped = new TreeSet<>();
     private final SortedSet<String> etcds = new TreeSet<>();
 
-    private NewTags(Ledger ledger) {
+    private RestartAfterRetag(Ledger ledger) {
         this.ledger = ledger;
     }
 
@@ -39,7 +39,7 @@ final class NewTags {
      * @param ledger what EC2 shows since
      */
     static List<Step> steps(List<PlannedChange> done, Ledger ledger) {
-        NewTags tags = new NewTags(ledger);
+        RestartAfterRetag tags = new RestartAfterRetag(ledger);
         done.forEach(tags::see);
         return tags.steps();
     }

@@ -7,7 +7,7 @@ import cluster.Facts;
 import cluster.Generation;
 import cluster.QuorumJudgement;
 import cluster.Reason;
-import cluster.Serving;
+import cluster.RunningQuorum;
 import cluster.Snapshot;
 
 import sets.SetProof;
@@ -29,7 +29,7 @@ import java.util.function.Function;
  * @param isRead whether the snapshots of the volumes were read, except for {@link Facts#unread}
  * @param proofs what is known of the data in sets
  */
-public record Account(
+public record PlanningState(
         Facts facts,
         String cluster,
         Set<String> etcds,
@@ -38,8 +38,8 @@ public record Account(
         Function<SnapshotSet, SetProof> proofs,
         Instant now) {
 
-    Account with(Facts changed) {
-        return new Account(changed, cluster, etcds, asked, isRead, proofs, now);
+    PlanningState with(Facts changed) {
+        return new PlanningState(changed, cluster, etcds, asked, isRead, proofs, now);
     }
 
     Collection<Snapshot> snapshots() {
@@ -60,7 +60,7 @@ public record Account(
     }
 
     /** Which members run, and whether they are a quorum. */
-    Serving serving(EtcdCluster etcd) {
+    RunningQuorum serving(EtcdCluster etcd) {
         return etcd.serving(facts);
     }
 

@@ -34,7 +34,8 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** Gathers the facts that need extra API calls, checks clusters, and reports the findings. */
-public record Survey(Scope scope, AwsSession session, CommandLines commands, Report report) {
+public record ClusterStateLoader(
+        Scope scope, AwsSession session, CommandLines commands, Report report) {
     /** EC2 rejects requests with more skew, so a later snapshot means the local clock is wrong. */
     private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(5);
 

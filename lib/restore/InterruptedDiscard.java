@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * <p>Versions before {@code --discard-survivors} always gave the survivors up, and wrote nothing
  * about it. So a restore is judged by what it did to the volumes, where its own tags do not tell.
  */
-record HalfDiscarded(Ledger ledger, EtcdCluster judged) {
+record InterruptedDiscard(Ledger ledger, EtcdCluster judged) {
     private static final Duration START_OF_A_NODE = Duration.ofMinutes(1);
 
     /** The name of the restore; empty where none was stopped like that. */
@@ -116,7 +116,7 @@ record HalfDiscarded(Ledger ledger, EtcdCluster judged) {
      * be those of an interrupted {@code --stage all} that gave up its survivors.
      */
     private boolean hasQuorum(String restore, List<Trace> made, List<Trace> waiting) {
-        List<Trace> tagged = made.stream().filter(HalfDiscarded::isLive).toList();
+        List<Trace> tagged = made.stream().filter(InterruptedDiscard::isLive).toList();
         if (tagged.isEmpty() || wasAskedTo(waiting)) {
             return false;
         }
@@ -140,7 +140,7 @@ record HalfDiscarded(Ledger ledger, EtcdCluster judged) {
      * stopped.
      */
     private boolean hasServed(List<Trace> made, List<Trace> waiting) {
-        List<Trace> live = made.stream().filter(HalfDiscarded::isLive).toList();
+        List<Trace> live = made.stream().filter(InterruptedDiscard::isLive).toList();
         if (live.isEmpty()) {
             return false;
         }
