@@ -11,6 +11,7 @@
 //SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/steps/package-info.java
+//SOURCES ../lib/store/package-info.java
 //SOURCES copies/package-info.java
 
 package scripts;

@@ -12,6 +12,7 @@
 //SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/steps/package-info.java
+//SOURCES ../lib/store/package-info.java
 
 package scripts;
 
@@ -25,6 +26,7 @@ import java.util.function.Function;
 import ec2.Ec2Writer;
 import ec2.Lookout;
 import ec2.TagChanger;
+import command.ClusterState;
 import command.PlannedCommand;
 import command.ReportingCommand.PageOptions;
 import command.TextForm;
@@ -48,6 +50,7 @@ import report.CommandWords;
 import command.Names;
 import report.Outcome;
 import cluster.Clusters;
+import store.BackupStores;
 
 /** Sets live tags where they are missing or wrong, removes wrong etcd keys, touches no other tag. All or nothing. */
 @Command(name = "fix-tags",
@@ -77,6 +80,9 @@ public final class FixTags extends PlannedCommand {
     @Option(names = "--retire",
             description = "remove the discovery tags from --volume, which no member needs; undo with restore-volume --rollback")
     private boolean retire;
+
+    @Mixin
+    private BackupStores stores;
 
     @Mixin
     private Inspection inspection;
@@ -111,8 +117,9 @@ public final class FixTags extends PlannedCommand {
             throw names().refuseForWantOfVolumes();
         }
         inspection.begin(session().connection(), console(), report(), true);
-        Facts facts = inspection.withContents(session().queries().withAllOf(List.of(cluster), seen), List.of(cluster), scope().etcds(),
-                session().queries());
+        ClusterState state = survey().load(seen, cluster, stores.named(console().env()), inspection::withContents);
+        state.store().problems().forEach(report()::add);
+        Facts facts = state.facts();
         member = names().member(member, facts, cluster);
         if (volume != null && facts.volume(volume).isEmpty()) {
             throw refuseUnseen(facts, cluster);
@@ -136,7 +143,7 @@ public final class FixTags extends PlannedCommand {
         return carryOut(planner.apply(facts), planner, lookout, tags, ended -> {
             if (!ended.done().isEmpty()) {
                 String name = ended.done().get(0).after().get(OwnTags.RETIRED_BY);
-                report().undo(commands().of("restore-volume", "--cluster", cluster, "--rollback", name));
+                report().undo(commands().withStore(List.of("restore-volume", "--cluster", cluster, "--rollback", name)));
             }
         });
     }
@@ -145,7 +152,7 @@ public final class FixTags extends PlannedCommand {
         Names volumes = new Names(new Clusters(facts).volumes(cluster).stream().map(Volume::id).toList());
         return refuse(List.of(Problem.error(ProblemCode.VOLUME_UNSEEN, volume, "the volume was not found in this region",
                 "etcd volumes of " + cluster + ": " + volumes.nearestInWords(volume))),
-                commands().of("verify-quorum-volumes", "--cluster", cluster));
+                commands().verify(cluster));
     }
 
     /** What proves the fixes, and what remains to be done. */
@@ -155,7 +162,7 @@ public final class FixTags extends PlannedCommand {
         }
         evidence(fixes, facts);
         if (!ended.done().isEmpty()) {
-            report().next(commands().of("verify-quorum-volumes", "--cluster", cluster));
+            report().next(commands().verify(cluster));
         }
         rollBackLines(ended.done());
     }

@@ -12,6 +12,7 @@
 //SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/steps/package-info.java
+//SOURCES ../lib/store/package-info.java
 //SOURCES ../tests/rehearsal/disk/package-info.java
 //SOURCES ../tests/rehearsal/gameday/package-info.java
 //SOURCES ../tests/rehearsal/iam/package-info.java

@@ -48,8 +48,8 @@ import scripts.listing.Inventory;
 import sets.Protection;
 import sets.SnapshotSets;
 
-import store.BackupStore;
 import store.BackupStores;
+import store.StoreContents;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -136,11 +136,11 @@ public final class ListSnapshots extends OpsCommand {
         Set<String> etcds = new LinkedHashSet<>(List.of("main", "events"));
         etcds.addAll(QuorumJudgement.etcds(new Clusters(facts), name));
         etcds.addAll(scope().etcds());
-        List<BackupStore> s3 =
-                stores.look(session().connection(), console().env(), name, etcds, this::warn);
+        StoreContents store = stores.look(session().connection(), console().env(), name, etcds);
+        store.problems().forEach(this::warn);
 
         Map<String, List<String>> members = new HashMap<>();
-        Facts specified = s3.isEmpty() ? facts : facts.withSpecified(stores.members());
+        Facts specified = facts.withSpecified(store.spec().members());
         for (EtcdCluster etcd :
                 QuorumJudgement.judge(specified, name, scope().generation(), Set.of())) {
             members.put(etcd.etcd(), etcd.membersExpected());
@@ -150,7 +150,9 @@ public final class ListSnapshots extends OpsCommand {
         Set<String> unusable = new KeyStates(session().connection()).unusable(keys).keySet();
         Protection.Holds holds = new Protection.Holds(locked, survey().imagesOf(snapshots));
         return new Inventory(name, facts, members, holds, unusable, report().startedAt())
-                .backups(s3, etcd -> scope().etcds().isEmpty() || scope().etcds().contains(etcd));
+                .backups(
+                        store.backups(),
+                        etcd -> scope().etcds().isEmpty() || scope().etcds().contains(etcd));
     }
 
     /** An unreadable backup store is only a note elsewhere, but here it leaves rows out. */

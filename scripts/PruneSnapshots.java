@@ -40,6 +40,8 @@ import report.RowText;
 import scripts.retention.KeepOptions;
 import scripts.retention.RetentionView;
 import scripts.retention.SnapshotPruner;
+import command.ClusterState;
+import command.ClusterStateLoader.ContentReader;
 import command.PlanExecution.Guard;
 import command.PlannedCommand;
 import command.SafetyOptions;
@@ -136,8 +138,9 @@ public final class PruneSnapshots extends PlannedCommand {
         if (!hasVolumes && !isBackupRegion) {
             throw refuseForWantOfVolumes(snapshots, cluster);
         }
-        Facts told = stores.told(survey().withRecords(seen, clusters), session().connection(), console().env(), cluster, report()::add);
-        Facts facts = survey().withTroubles(told, clusters, session().queries()::impaired);
+        ClusterState state = survey().loadFleet(seen, clusters, stores.named(console().env()), ContentReader.NONE).get(0);
+        state.store().problems().forEach(report()::add);
+        Facts facts = state.facts();
         keep.resolveNames(set -> names().set(set, cluster, snapshots));
         Instant now = console().time().instant();
         survey().checkClock(snapshots, now);

@@ -31,6 +31,7 @@ import ec2.Lookout;
 import ec2.TagChanger;
 import scripts.volumes.CreatedVolumes;
 import scripts.volumes.VolumeMaker;
+import command.ClusterState;
 import command.PlannedCommand;
 import command.ReportingCommand.PageOptions;
 import command.TextForm;
@@ -60,6 +61,7 @@ import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import store.BackupStores;
+import store.StoreContents;
 
 /** Makes inert volumes first, then retires the old ones, then gives the new ones their live tags. Deletes nothing. */
 @Command(name = "restore-volume",
@@ -158,6 +160,7 @@ public final class RestoreVolume extends PlannedCommand {
     private boolean discardsSurvivors;
 
     private String cluster;
+    private StoreContents stateStore;
 
     @Override
     protected void checkUsage() {
@@ -202,16 +205,15 @@ public final class RestoreVolume extends PlannedCommand {
     protected Outcome work() {
         Facts seen = session().queries().facts();
         inspection.begin(session().connection(), console(), report(), true);
-        List<String> clusters = names().clusters(seen);
-        Facts all = session().queries().withAllOf(clusters, seen);
+        names().clusters(seen);
+        ClusterState state = survey().load(seen, cluster, stores.named(console().env()), inspection::withContents);
+        Facts facts = state.facts();
+        stateStore = state.store();
         if (snapshot == null) { // A snapshot without tags may be all that is left of a cluster.
-            names().mustHaveTrace(all, cluster);
+            names().mustHaveTrace(facts, cluster);
         }
-        Facts facts = inspection.withContents(survey().withTroubles(all, clusters, session().queries()::impaired), clusters,
-                scope().etcds(), session().queries());
         survey().checkRecycleBin(facts, cluster);
-        return rollback == null ? restore(stores.withSpec(facts, session().connection(), console().env(), cluster, report()::add))
-                : rollBack(facts);
+        return rollback == null ? restore(facts) : rollBack(facts);
     }
 
     /** Looks at the snapshots, chooses what is restored from what, and shows the plan or carries it out. */
@@ -230,8 +232,7 @@ public final class RestoreVolume extends PlannedCommand {
         String source = Restores.source(restore.id());
         listSet(sets, source);
         checkVolumes(restore, source);
-        stores.refuse(session().connection(), console().env(), cluster, restore.versions(), report()::add, this::refuse)
-                .forEach(store -> report().backups(cluster, store.etcd(), store.newestAt()));
+        checkBackupStores(restore);
         report().restore(restore.id());
         report().count("initialization_at_most_s", restore.loadSeconds(rate));
         warn(restore);
@@ -251,6 +252,21 @@ public final class RestoreVolume extends PlannedCommand {
             maker.labelsLeftOut().forEach(report()::add);
             tell(restore, recovery, ended, CreatedVolumes.report(report(), maker.lastSeen().orElse(known)));
         });
+    }
+
+    /** Refuses if etcd-manager would discard the restored data. */
+    private void checkBackupStores(Restore restore) {
+        Set<String> etcds = restore.versions().keySet();
+        if (!stateStore.covers(etcds)) { // An old snapshot set may contain an etcd cluster that no longer exists.
+            stateStore = stores.look(session().connection(), console().env(), cluster, etcds);
+        }
+        List<Problem> problems = stateStore.checkRestore(restore.versions());
+        List<Problem> refusals = problems.stream().filter(problem -> problem.severity() == Problem.Severity.ERROR).toList();
+        problems.stream().filter(problem -> !refusals.contains(problem)).forEach(report()::add);
+        if (!refusals.isEmpty()) {
+            throw refuse(refusals);
+        }
+        stateStore.only(etcds).backups().forEach(store -> report().backups(cluster, store.etcd(), store.newestAt()));
     }
 
     private void listSet(List<SnapshotSet> sets, String name) {
@@ -338,13 +354,14 @@ public final class RestoreVolume extends PlannedCommand {
     }
 
     private RuntimeException nothingToRestore(Problem refusal, Proposals proposals) {
+        stateStore.problems().forEach(report()::add);
         Optional<MissingMember> missing = empty ? Optional.empty() : proposals.missingMember(refusal, scope().etcds());
-        missing.flatMap(MissingMember::instead).ifPresent(instead -> report().next(commands().of(instead.words())));
+        missing.flatMap(MissingMember::instead).ifPresent(instead -> report().next(commands().withStore(instead.words())));
         return refused(missing.map(MissingMember::refusal).orElse(refusal));
     }
 
     private RuntimeException refused(Problem problem) {
-        return refuse(List.of(problem), commands().of("verify-quorum-volumes", "--cluster", cluster));
+        return refuse(List.of(problem), commands().verify(cluster));
     }
 
     /** A proposal that may be shown, and not be carried out as it is. */
@@ -355,6 +372,7 @@ public final class RestoreVolume extends PlannedCommand {
     }
 
     private Outcome rollBack(Facts facts) {
+        stateStore.problems().forEach(report()::add);
         report().restore(rollback);
         Proposal first = rolledBack(facts);
         if (first.plan().isEmpty() && !first.refusals().isEmpty()) {
@@ -364,7 +382,7 @@ public final class RestoreVolume extends PlannedCommand {
         return carryOut(shownOrMade(first), now -> shownOrMade(proposals(now, List.of()).ofBegunRollback(rollback, scope().etcds())), lookout,
                 new TagChanger(lookout, new Ec2Writer(session().connection())), ended -> {
                     if (!ended.done().isEmpty()) {
-                        report().next(commands().of("verify-quorum-volumes", "--cluster", cluster));
+                        report().next(commands().verify(cluster));
                     }
                 });
     }
@@ -375,19 +393,19 @@ public final class RestoreVolume extends PlannedCommand {
 
     /** What is not the job of this command. Nothing in EC2 shows whether somebody did it, so it is said each time. */
     private void notes(String etcd, ProblemCode... codes) {
-        String store = CommandWords.quoted(stores.address(console().env(), cluster, etcd));
+        String store = CommandWords.quoted(stateStore.address(etcd));
         Stream.of(codes).forEach(code -> report().add(Problem.note(code, code.remedy().replace("STORE", store))));
     }
 
     private void next(Restore restore) {
-        report().next(commands().of("verify-quorum-volumes", "--cluster", cluster));
+        report().next(commands().verify(cluster));
         for (Problem problem : report().problems()) {
             // A recovered volume has its old tags, and would now be a duplicate of the new one.
             if (problem.code().equals(ProblemCode.IN_RECYCLE_BIN.word()) && report().next().contains(problem.hint())) {
                 report().undo(problem.hint());
             }
         }
-        report().undo(commands().of("restore-volume", "--cluster", cluster, "--rollback", restore.id()));
+        report().undo(commands().withStore(List.of("restore-volume", "--cluster", cluster, "--rollback", restore.id())));
     }
 
     /** Which zones there are is left to EC2. */

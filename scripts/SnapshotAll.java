@@ -170,7 +170,7 @@ public final class SnapshotAll extends OpsCommand {
     private Clusters told(Clusters index, String cluster) {
         for (EtcdCluster etcd : QuorumJudgement.judge(index, cluster, scope().generation(), scope().etcds())) {
             if (etcd.anew() == EtcdCluster.Anew.UNTOLD) {
-                return new Clusters(stores.told(index.facts(), session().connection(), console().env(), cluster, report()::add));
+                return stores.told(index, session().connection(), console().env(), cluster, report()::add);
             }
         }
         return index;

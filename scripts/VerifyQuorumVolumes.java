@@ -19,18 +19,16 @@ package scripts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import aws.Connection;
 import store.BackupFindings;
 import store.BackupStore;
 import command.ClusterOptions;
+import command.ClusterState;
 import command.OpsCommand;
 import command.TextForm;
 import image.Inspection;
@@ -48,13 +46,14 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import report.Foreseen;
 import report.Outcome;
+import report.Report;
 import command.ReportingCommand.PageOptions;
 import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import store.BackupStores;
 import store.Lifecycles;
-import cluster.Clusters;
+import store.StoreContents;
 import cluster.SnapshotRecord;
 
 /** Reads EC2 (volumes, the instances that hold them, the snapshots they came from), judges, and changes nothing. */
@@ -98,25 +97,23 @@ public final class VerifyQuorumVolumes extends OpsCommand {
 
     @Override
     protected Outcome work() {
-        Supplier<List<String>> impaired = Connection.beside(session().queries()::impaired);
+        inspection.begin(session().connection(), console(), report(), true);
         awaitHealth();
         Facts seen = session().queries().facts();
         List<String> clusters = names().clusters(seen);
         if (clusters.isEmpty()) {
             throw refuseForOtherRegions();
         }
-        Facts recorded = survey().withRecords(seen, clusters);
-        clusters.forEach(c -> names().mustHaveTrace(recorded, c));
-        inspection.begin(session().connection(), console(), report(), true);
-        Facts facts = inspection.withContents(survey().withTroubles(recorded, clusters, impaired), clusters, scope().etcds(),
-                session().queries());
-        Clusters ofAll = new Clusters(facts);
+        List<ClusterState> states = survey().loadFleet(seen, clusters, stores.named(console().env()), inspection::withContents);
+        Facts facts = states.get(0).facts();
+        clusters.forEach(c -> names().mustHaveTrace(facts, c));
         List<EtcdCluster> all = new ArrayList<>();
-        for (String cluster : clusters) {
-            Collection<String> etcds = scope().etcds().isEmpty() ? QuorumJudgement.etcds(ofAll, cluster) : scope().etcds();
-            List<BackupStore> backups = stores.look(session().connection(), console().env(), cluster, etcds, report()::add);
-            Facts told = facts.withServed(BackupStore.served(backups)).withSpecified(stores.members());
-            List<EtcdCluster> judged = survey().judge(backups.isEmpty() ? ofAll : new Clusters(told), cluster);
+        for (ClusterState state : states) {
+            String cluster = state.cluster();
+            StoreContents store = scope().etcds().isEmpty() ? state.store() : state.store().only(scope().etcds());
+            store.problems().forEach(report()::add);
+            List<BackupStore> backups = store.backups();
+            List<EtcdCluster> judged = survey().judge(state.index(), cluster);
             all.addAll(judged);
             backups(backups, cluster, judged);
             Lifecycles.dangers(session().connection(), backups, console().time().instant()).forEach(report()::add);
@@ -124,8 +121,8 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             if (judged.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY)) {
                 survey().checkRecycleBin(judged, cluster);
             }
-            if (judged.stream().anyMatch(e -> !e.isAtHome(told))) {
-                recoverySteps().add(told, cluster, stores.again(), List.of(), set -> SetProof.UNREAD);
+            if (judged.stream().anyMatch(e -> !e.isAtHome(state.facts()))) {
+                recoverySteps().add(state.facts(), cluster, List.of(), set -> SetProof.UNREAD);
             }
         }
         count(facts, clusters, all);
@@ -154,10 +151,11 @@ public final class VerifyQuorumVolumes extends OpsCommand {
     private boolean isHealthy() {
         Facts seen = session().queries().facts();
         List<String> clusters = scope().clusters(seen);
-        Facts facts = survey().withRecords(seen, clusters);
-        for (String each : clusters) {
-            Facts told = stores.told(facts, session().connection(), console().env(), each, unread -> { });
-            List<EtcdCluster> judged = QuorumJudgement.judge(told, each, scope().generation(), scope().etcds());
+        Report discarded = new Report(name(), console().time());
+        List<ClusterState> states = survey().reportingTo(discarded)
+                .loadFleet(seen, clusters, stores.named(console().env()), inspection.reportingTo(discarded)::withContents);
+        for (ClusterState state : states) {
+            List<EtcdCluster> judged = QuorumJudgement.judge(state.index(), state.cluster(), scope().generation(), scope().etcds());
             if (judged.isEmpty() || judged.stream().anyMatch(etcd -> etcd.verdict() != Verdict.HEALTHY)) {
                 return false;
             }

@@ -162,8 +162,7 @@ public final class VerifySnapshots extends OpsCommand {
     }
 
     private Clusters told(Clusters index, String cluster) {
-        Facts told = stores.told(index.facts(), session().connection(), console().env(), cluster, report()::add);
-        return told == index.facts() ? index : new Clusters(told);
+        return stores.told(index, session().connection(), console().env(), cluster, report()::add);
     }
 
     /** Starts real etcds from the set that counts. */

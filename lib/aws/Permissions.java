@@ -100,13 +100,13 @@ public final class Permissions {
             row("Look", t -> !t.has("--file"), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeSnapshots"),
             row("Look", t -> !t.is(INSPECT), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumes",
                     "ec2:DescribeInstances"),
-            row("Look", t -> t.is(VERIFY, PRUNE, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumeStatus"),
+            row("Look", t -> t.is(VERIFY, PRUNE, FIX, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumeStatus"),
             row("Look", t -> t.is(VERIFY, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:ListVolumesInRecycleBin",
                     "ec2:ListSnapshotsInRecycleBin"),
             row("Look", t -> t.is(PRUNE, LIST), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeLockedSnapshots",
                     "ec2:DescribeImages"),
             row("Look", t -> t.is(COPY), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeAvailabilityZones"),
-            row("LookAtKeys", t -> t.is(VERIFY, VERIFY_SETS, LIST, PRUNE, RESTORE), Permissions::keys, List.of(), "kms:DescribeKey"),
+            row("LookAtKeys", t -> t.is(VERIFY, VERIFY_SETS, LIST, PRUNE, FIX, RESTORE), Permissions::keys, List.of(), "kms:DescribeKey"),
             row("ListStateStore", Permissions::readsStore, t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
                     "s3:ListBucket"),
             row("ListStateStore", t -> t.is(VERIFY) && readsStore(t), t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
@@ -234,9 +234,8 @@ public final class Permissions {
         if (t.values(STORE).stream().noneMatch(url -> url.startsWith("s3://"))) {
             return false;
         }
-        boolean restores = t.is(RESTORE) && !t.has("--rollback");
         boolean readsSnapshots = t.is(INSPECT) && !t.has("--file");
-        return t.is(VERIFY, VERIFY_SETS, LIST, SNAPSHOT, PRUNE, RECOVER) || restores || readsSnapshots;
+        return t.is(VERIFY, VERIFY_SETS, LIST, SNAPSHOT, PRUNE, FIX, RESTORE, RECOVER) || readsSnapshots;
     }
 
     /** EC2 as the service through which keys are used, in each region. */

@@ -26,19 +26,28 @@ public final class Clusters {
     private static final Set<String> DEVICES = Set.of("/dev/xvdu", "/dev/xvdv", "/dev/xvdx", "/dev/xvdy", "/dev/xvdz");
 
     private final Facts facts;
-    private final Map<String, String> home = new HashMap<>();
-    private final SortedSet<String> names = new TreeSet<>();
-    private final Map<String, List<Volume>> volumes = new HashMap<>();
-    private final List<Volume> nobodys = new ArrayList<>();
-    private final Map<String, List<Snapshot>> records = new HashMap<>();
-    private final Map<List<String>, List<Snapshot>> recordsByEtcd = new HashMap<>();
-    private final Map<String, List<MemberSnapshot>> memberSnapshots = new HashMap<>();
-    private final Map<List<String>, Integer> named = new HashMap<>();
-    private final Recorded recorded = new Recorded();
+    private final Map<String, String> home;
+    private final SortedSet<String> names;
+    private final Map<String, List<Volume>> volumes;
+    private final List<Volume> nobodys;
+    private final Map<String, List<Snapshot>> records;
+    private final Map<List<String>, List<Snapshot>> recordsByEtcd;
+    private final Map<String, List<MemberSnapshot>> memberSnapshots;
+    private final Map<List<String>, Integer> named;
+    private final Recorded recorded;
     private Instant lastSeen = Instant.EPOCH;
 
     public Clusters(Facts facts) {
         this.facts = facts;
+        home = new HashMap<>();
+        names = new TreeSet<>();
+        volumes = new HashMap<>();
+        nobodys = new ArrayList<>();
+        records = new HashMap<>();
+        recordsByEtcd = new HashMap<>();
+        memberSnapshots = new HashMap<>();
+        named = new HashMap<>();
+        recorded = new Recorded();
         for (Snapshot snapshot : facts.snapshots().values()) {
             saw(snapshot.startAt());
             SnapshotRecord record = SnapshotRecord.of(snapshot);
@@ -77,6 +86,25 @@ public final class Clusters {
             }
         }
         etcd.forEach(volume -> index(volume, weight));
+    }
+
+    private Clusters(Clusters index, Facts facts) {
+        this.facts = facts;
+        home = index.home;
+        names = index.names;
+        volumes = index.volumes;
+        nobodys = index.nobodys;
+        records = index.records;
+        recordsByEtcd = index.recordsByEtcd;
+        memberSnapshots = index.memberSnapshots;
+        named = index.named;
+        recorded = index.recorded;
+        lastSeen = index.lastSeen;
+    }
+
+    /** Adds one cluster's facts from the state store. The index does not depend on them, and sharing it keeps a fleet linear. */
+    public Clusters withStore(Map<String, Instant> served, Map<String, List<MemberSpec>> members) {
+        return new Clusters(this, facts.withServed(served).withSpecified(members));
     }
 
     /**

@@ -19,7 +19,10 @@ public record VolumeSettings(int sizeGib, String type, int iops, int throughput)
 
     /** A numeric setting from tags or from the spec; 0 if it is absent or malformed. */
     public static int number(Map<String, String> values, String key) {
-        String value = values.getOrDefault(key, "");
+        return number(values.getOrDefault(key, ""));
+    }
+
+    public static int number(String value) {
         return value.matches("\\d{1,6}") ? Integer.parseInt(value) : 0;
     }
 

@@ -15,6 +15,8 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
 
+import ec2.Ec2Queries;
+
 import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
@@ -22,28 +24,109 @@ import report.Report;
 
 import sets.DeletedData;
 
+import store.StateStoreReader;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Gathers the facts that need extra API calls, checks clusters, and reports the findings. */
+/**
+ * Loads the state that commands plan with, and reports the findings. Every command must see the
+ * same facts, or it could refuse a step that another one suggested. If an optional read fails, its
+ * facts stay unknown.
+ */
 public record ClusterStateLoader(
         Scope scope, AwsSession session, CommandLines commands, Report report) {
     /** EC2 rejects requests with more skew, so a later snapshot means the local clock is wrong. */
     private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(5);
 
+    /** Adds what the volumes' snapshots contain. */
+    public interface ContentReader {
+        ContentReader NONE = (facts, clusters, etcds, queries) -> facts;
+
+        Facts withContents(
+                Facts facts, Collection<String> clusters, Set<String> etcds, Ec2Queries queries);
+    }
+
+    /** A loader for a check whose findings do not belong in the command's report. */
+    public ClusterStateLoader reportingTo(Report other) {
+        return new ClusterStateLoader(scope, session, commands, other);
+    }
+
+    /**
+     * Loads one cluster. The caller reports the state store's problems, because their severity
+     * depends on the command.
+     *
+     * @param seen the volumes of the region, from which the caller has resolved the cluster's name
+     * @param stateStore its URL; empty if there is none
+     */
+    public ClusterState load(
+            Facts seen, String cluster, String stateStore, ContentReader contents) {
+        List<String> clusters = List.of(cluster);
+        return complete(withAllOf(clusters, seen), clusters, stateStore, contents).get(0);
+    }
+
+    /**
+     * Like {@link #load}, but does not list all snapshots of healthy clusters. A fleet has tens of
+     * thousands.
+     */
+    public List<ClusterState> loadFleet(
+            Facts seen, List<String> clusters, String stateStore, ContentReader contents) {
+        List<String> unhealthy = unhealthy(seen, clusters);
+        List<ClusterState> states =
+                complete(withAllOf(unhealthy, seen), clusters, stateStore, contents);
+
+        // The optional reads may reveal problems that the tags do not show.
+        List<String> revealed = new ArrayList<>();
+        for (ClusterState state : states) {
+            if (!unhealthy.contains(state.cluster())
+                    && !isHealthy(state.index(), state.cluster())) {
+                revealed.add(state.cluster());
+            }
+        }
+        if (revealed.isEmpty()) {
+            return states;
+        }
+        Clusters index = new Clusters(withAllOf(revealed, states.get(0).facts()));
+        return states.stream().map(state -> new ClusterState(index, state.store())).toList();
+    }
+
+    /** Adds a state store that became known only after loading. */
+    public ClusterState withStore(ClusterState state, String stateStore) {
+        return withStores(state.index(), List.of(state.cluster()), stateStore).get(0);
+    }
+
+    private List<ClusterState> complete(
+            Facts listed, List<String> clusters, String stateStore, ContentReader contents) {
+        Facts facts = withTroubles(listed, clusters);
+        facts = contents.withContents(facts, clusters, scope.etcds(), session.queries());
+        return withStores(new Clusters(facts), clusters, stateStore);
+    }
+
+    private List<ClusterState> withStores(Clusters index, List<String> clusters, String url) {
+        List<ClusterState> states = new ArrayList<>();
+        try (StateStoreReader reader = new StateStoreReader(session.connection(), url)) {
+            for (String cluster : clusters) {
+                Set<String> etcds = new LinkedHashSet<>(QuorumJudgement.etcds(index, cluster));
+                etcds.addAll(scope.etcds());
+                states.add(new ClusterState(index, reader.read(cluster, etcds)));
+            }
+        }
+        return states;
+    }
+
     /**
      * Adds impaired volumes and unusable KMS keys. A failed call only adds a note to the report.
-     * {@code impaired} is a supplier so that the caller can start that call early.
      */
-    public Facts withTroubles(Facts facts, List<String> clusters, Supplier<List<String>> impaired) {
+    private Facts withTroubles(Facts facts, List<String> clusters) {
         Clusters index = new Clusters(facts);
         KeyStates keys = new KeyStates(session.connection());
         Set<String> used = new TreeSet<>();
@@ -53,7 +136,7 @@ public record ClusterStateLoader(
         Supplier<Map<String, String>> unusable = Connection.beside(() -> keys.unusable(used));
         Map<String, String> troubles = new HashMap<>();
         try {
-            impaired.get().forEach(volume -> troubles.put(volume, "impaired"));
+            session.queries().impaired().forEach(volume -> troubles.put(volume, "impaired"));
         } catch (AwsFailure failure) {
             untold("", failure.getMessage());
         }
@@ -64,23 +147,26 @@ public record ClusterStateLoader(
         return facts.withTroubles(troubles);
     }
 
-    /**
-     * Adds all nodes and snapshots of unhealthy clusters. Every command must see the same facts, or
-     * it could refuse a command that another one suggested. A cluster without events is included,
-     * because only snapshots may be left of it.
-     */
+    /** Adds all nodes and snapshots of unhealthy clusters, without any optional read. */
     public Facts withRecords(Facts facts, List<String> clusters) {
+        return withAllOf(unhealthy(facts, clusters), facts);
+    }
+
+    private Facts withAllOf(List<String> clusters, Facts facts) {
+        return clusters.isEmpty() ? facts : session.queries().withAllOf(clusters, facts);
+    }
+
+    private List<String> unhealthy(Facts facts, List<String> clusters) {
         Clusters index = new Clusters(facts);
-        List<String> amiss = new ArrayList<>();
-        for (String cluster : clusters) {
-            List<EtcdCluster> judged =
-                    QuorumJudgement.judge(index, cluster, scope.generation(), Set.of());
-            boolean hasEvents = judged.stream().anyMatch(etcd -> etcd.etcd().equals("events"));
-            if (!hasEvents || !judged.stream().allMatch(etcd -> etcd.isAtHome(facts))) {
-                amiss.add(cluster);
-            }
-        }
-        return amiss.isEmpty() ? facts : session.queries().withAllOf(amiss, facts);
+        return clusters.stream().filter(cluster -> !isHealthy(index, cluster)).toList();
+    }
+
+    /** A cluster without events is unhealthy, because only snapshots may be left of events. */
+    private boolean isHealthy(Clusters index, String cluster) {
+        List<EtcdCluster> etcds =
+                QuorumJudgement.judge(index, cluster, scope.generation(), Set.of());
+        boolean hasEvents = etcds.stream().anyMatch(etcd -> etcd.etcd().equals("events"));
+        return hasEvents && etcds.stream().allMatch(etcd -> etcd.isAtHome(index.facts()));
     }
 
     /** Fails if the local clock is behind, because the age of a snapshot set depends on it. */

@@ -23,6 +23,22 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
         return command(all) + aws.whereAgain();
     }
 
+    /** A command that plans with the same state store as this run. */
+    public String withStore(List<String> words) {
+        return of(words, stateStore());
+    }
+
+    /** The command that checks the cluster again. */
+    public String verify(String cluster) {
+        return withStore(List.of("verify-quorum-volumes", "--cluster", cluster));
+    }
+
+    /** The option that names the state store, if it was typed. */
+    List<String> stateStore() {
+        List<String> url = invocation.given().getOrDefault("--state-store", List.of());
+        return url.isEmpty() ? List.of() : List.of("--state-store", url.get(0));
+    }
+
     /** A command for another region, optionally with another profile. */
     public String inRegion(String region, Optional<String> profile, String... words) {
         return command(List.of(words)) + aws.whereAgain(region, profile);

@@ -126,7 +126,7 @@ public abstract class PlannedCommand extends OpsCommand {
 
     /** The refusal to throw, after the report has all that is known. */
     private Foreseen refused(Proposal proposal, Lookout lookout, Consumer<Ended> afterwards) {
-        String look = commands().of("verify-quorum-volumes", "--cluster", proposal.cluster());
+        String look = commands().verify(proposal.cluster());
         Foreseen refusal = refuse(proposal.refusals(), look);
         List<EtcdCluster> judged = reportVolumes(proposal.facts(), proposal.cluster());
         guide(proposal.cluster(), proposal.facts(), List.of());
@@ -161,9 +161,9 @@ public abstract class PlannedCommand extends OpsCommand {
         try {
             // Nodes may have come or gone while the changes were made.
             Facts now = done.isEmpty() ? facts : session().queries().withNodes(facts);
-            recoverySteps().add(now, cluster, List.of(), done, this::known);
+            recoverySteps().add(now, cluster, done, this::known);
         } catch (AwsFailure unseen) {
-            report().next(commands().of("verify-quorum-volumes", "--cluster", cluster));
+            report().next(commands().verify(cluster));
         }
     }
 

@@ -30,19 +30,18 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
     /**
      * Adds all steps to the report, and the first one as the next command.
      *
-     * @param store the options that name the state store, for commands that read it
      * @param done the changes that this run has just made
      * @param known what this run has found out about the data in a snapshot set
      */
     public void add(
             Facts facts,
             String cluster,
-            List<String> store,
             List<PlannedChange> done,
             Function<SnapshotSet, SetProof> known) {
         // A failed read resets the option.
         boolean inspects =
                 commands.invocation().given().containsKey("--inspect") || !facts.unread().isEmpty();
+        List<String> store = commands.stateStore();
         Instant now = time.instant();
         PlanningState account =
                 new PlanningState(
@@ -55,14 +54,8 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         recovery.followUp().ifPresent(steps::add);
         report.way(describe(steps, recovery.inQuestion(), cluster, store));
         if (!steps.isEmpty()) {
-            report.recheck(
-                    line(recovery.recheck(), cluster, store.isEmpty() ? typedStore() : store));
+            report.recheck(line(recovery.recheck(), cluster, store));
         }
-    }
-
-    private List<String> typedStore() {
-        List<String> url = commands.invocation().given().getOrDefault("--state-store", List.of());
-        return url.isEmpty() ? List.of() : List.of("--state-store", url.get(0));
     }
 
     public List<WayStep> describe(
@@ -80,7 +73,7 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
     /** The command of a step, ready to paste. */
     public String line(Step step, String cluster, List<String> store) {
         if (step instanceof CommandStep command) {
-            return commands.of(command.words(), command.readsStore() ? store : List.of());
+            return commands.of(command.words(), store);
         }
         StepLines lines = new StepLines(commands.aws(), commands.invocation().env(), cluster);
         return step instanceof NodeStep onNodes ? lines.of(onNodes) : lines.of((QuestionStep) step);

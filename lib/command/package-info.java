@@ -2,6 +2,7 @@
 //SOURCES AwsOptions.java
 //SOURCES AwsSession.java
 //SOURCES ClusterOptions.java
+//SOURCES ClusterState.java
 //SOURCES ClusterStateLoader.java
 //SOURCES CommandLines.java
 //SOURCES HiddenEtcdOption.java

@@ -38,7 +38,7 @@ public final class Inspection {
             + " ebs:ListSnapshotBlocks and ebs:GetSnapshotBlock")
     private boolean isAsked;
 
-    private final Map<String, Inspected> read = new LinkedHashMap<>();
+    private Map<String, Inspected> read = new LinkedHashMap<>();
     private final Map<String, Unread> failed = new HashMap<>();
     private final Map<SnapshotSet, Judged> sets = new LinkedHashMap<>();
     private Connection connection;
@@ -51,6 +51,15 @@ public final class Inspection {
     public static Inspection always() {
         Inspection inspection = new Inspection();
         inspection.isAsked = true;
+        return inspection;
+    }
+
+    /** An inspection for another report. It shares the snapshots that were read, but not the failures. */
+    public Inspection reportingTo(Report other) {
+        Inspection inspection = new Inspection();
+        inspection.isAsked = isAsked;
+        inspection.read = read;
+        inspection.begin(connection, console, other, goesOn);
         return inspection;
     }
 

@@ -37,10 +37,6 @@ public sealed interface CommandStep extends Step {
         return words;
     }
 
-    default boolean readsStore() {
-        return command() != Command.FIX_TAGS;
-    }
-
     /** Snapshots every etcd volume. */
     record Save(String cluster, String does) implements CommandStep {
         @Override

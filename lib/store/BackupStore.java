@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -41,25 +42,25 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
     private static final String MARKER = "control/etcd-cluster-created";
     private static final Pattern COMMAND = Pattern.compile("control/(.+/)?_command\\.json");
     private static final Pattern BACKUP = Pattern.compile("(?:.+/)?([^/]+)/_etcd_backup\\.meta");
-    private static final Pattern MEMBERS = Pattern.compile("\"memberCount\"\\s*:\\s*(\\d{1,3})\\b");
-    private static final Pattern VERSION = Pattern.compile("\"etcdVersion\"\\s*:\\s*\"([\\w.+-]+)\"");
     /** What runbooks/commands.sh puts before the name of a backup, so that etcd-manager does not delete it by its age. */
     public static final String KEPT = "0-kept-";
     /** Other names without a time come first: nobody knows how old these are. */
     private static final Comparator<String> OLDEST_FIRST =
             Comparator.comparing((String name) -> time(name).orElse(Instant.MIN)).thenComparing(Comparator.naturalOrder());
-    private static final Pattern RESTORED = Pattern.compile("\"backup\"\\s*:\\s*\"([\\w.:+-]+)\"");
 
     /**
      * @param sizes the size of every object below the URL, by the rest of its key
      * @param text  reads an object by the same name
      */
     public static BackupStore of(String etcd, String url, Map<String, Long> sizes, UnaryOperator<String> text) {
-        String spec = sizes.containsKey(SPEC) ? text.apply(SPEC) : "";
-        return new BackupStore(etcd, url, marker(sizes),
-                found(MEMBERS, spec).map(Integer::valueOf).orElse(0), found(VERSION, spec).orElse(""),
+        return ofFiles(etcd, url, sizes, text.andThen(ControlFile::parse));
+    }
+
+    static BackupStore ofFiles(String etcd, String url, Map<String, Long> sizes, Function<String, ControlFile> files) {
+        ControlFile spec = sizes.containsKey(SPEC) ? files.apply(SPEC) : ControlFile.EMPTY;
+        return new BackupStore(etcd, url, marker(sizes), spec.memberCount(), spec.etcdVersion(),
                 sizes.keySet().stream().filter(COMMAND.asMatchPredicate()).sorted()
-                        .map(command -> found(RESTORED, text.apply(command)).orElse("?")).toList(),
+                        .map(command -> files.apply(command).backupToRestore().orElse("?")).toList(),
                 sizes.keySet().stream().map(BACKUP::matcher).filter(Matcher::matches).map(m -> m.group(1))
                         .sorted(OLDEST_FIRST).toList());
     }
@@ -74,11 +75,6 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
             return Marker.MISSING;
         }
         return sizes.get(MARKER) == 0 ? Marker.EMPTY : Marker.WRITTEN;
-    }
-
-    private static Optional<String> found(Pattern pattern, String text) {
-        Matcher matcher = pattern.matcher(text);
-        return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
     public Optional<String> newest() {

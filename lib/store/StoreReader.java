@@ -1,6 +1,6 @@
 package store;
 
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import java.time.Duration;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 
 import aws.Connection;
 import store.Lifecycles.LifecycleRule;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleExpiration;
@@ -55,12 +57,25 @@ public final class StoreReader implements AutoCloseable {
         }
     }
 
-    Optional<String> text(String url) {
+    /** At most this many bytes of an object; empty if it does not exist. */
+    Optional<byte[]> firstBytes(String url, int limit) {
         Place place = Place.of(url);
         try {
-            return Optional.of(s3.getObjectAsBytes(r -> r.bucket(place.bucket).key(place.key)).asString(StandardCharsets.UTF_8));
+            return Optional.of(s3.getObject(r -> r.bucket(place.bucket).key(place.key), (response, body) -> firstBytes(body, limit)));
         } catch (NoSuchKeyException none) {
             return Optional.empty();
+        }
+    }
+
+    private static byte[] firstBytes(AbortableInputStream body, int limit) {
+        try {
+            byte[] bytes = body.readNBytes(limit);
+            if (bytes.length == limit) {
+                body.abort(); // Closing the stream could download the rest.
+            }
+            return bytes;
+        } catch (IOException cut) {
+            throw RetryableException.create("the response was cut off", cut);
         }
     }
 

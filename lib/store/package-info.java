@@ -1,10 +1,17 @@
 //SOURCES BackupFindings.java
 //SOURCES BackupStore.java
 //SOURCES BackupStores.java
+//SOURCES ClusterSpec.java
+//SOURCES ControlFile.java
+//SOURCES DamagedFile.java
 //SOURCES Lifecycles.java
+//SOURCES StateStoreReader.java
+//SOURCES StoreContents.java
 //SOURCES StoreReader.java
 //DEPS software.amazon.awssdk:s3:2.59.7@fatjar
 //DEPS software.amazon.awssdk:aws-xml-protocol:2.59.7
+//DEPS com.fasterxml.jackson.core:jackson-core:2.23.1
+//DEPS org.yaml:snakeyaml:2.5
 
 /**
  * Reads etcd-manager's backup stores in S3. No class of the SDK's S3 module is loaded unless a state store is named: the

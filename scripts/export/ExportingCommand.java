@@ -34,6 +34,7 @@ import scripts.proof.Workplace;
 
 import store.BackupStore;
 import store.BackupStores;
+import store.StoreContents;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,6 +47,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -92,6 +94,9 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
 
     /** The backup stores of the cluster, by etcd cluster. */
     private final Map<String, BackupStore> found = new TreeMap<>();
+
+    /** Empty in an export from files to a folder, which makes no AWS calls. */
+    private Optional<StoreContents> stateStore = Optional.empty();
 
     /** The cluster whose backup stores are looked at. */
     protected abstract String exportedCluster();
@@ -163,24 +168,30 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
         if (isToS3()) {
             env.putIfAbsent("KOPS_STATE_STORE", where.replaceFirst("^(s3://[^/]+).*", "$1"));
         }
-        List<Problem> problems = new ArrayList<>();
-        List<BackupStore> all =
-                stores.look(session().connection(), env, exportedCluster(), etcds, problems::add);
+        StoreContents contents = stores.look(session().connection(), env, exportedCluster(), etcds);
+        stateStore = Optional.of(contents);
+        List<Problem> problems = new ArrayList<>(contents.problems());
         if (stores.named(console().env()).isEmpty()) {
             // The export's bucket was only a guess, and need not contain the cluster.
             problems.removeIf(problem -> problem.severity() == Problem.Severity.WARNING);
         }
         problems.forEach(report()::add);
-        if (stores.members().isEmpty()) { // no spec was there
+        if (contents.spec().members().isEmpty()) { // no spec was there
             return List.of();
         }
         Copier.StoredBackups stored = new Copier.StoredBackups(copier(), report()::add);
         List<Inspected> backups = new ArrayList<>();
-        for (BackupStore store : all) {
+        for (BackupStore store : contents.backups()) {
             found.put(store.etcd(), store);
             backups.addAll(stored.newest(store, copies));
         }
         return backups;
+    }
+
+    private String backupStoreUrl(String etcd) {
+        return stateStore
+                .map(contents -> contents.address(etcd))
+                .orElseGet(() -> stores.address(console().env(), exportedCluster(), etcd));
     }
 
     /** Makes a backup for each etcd cluster, or plans it. */
@@ -263,10 +274,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                 move(exported.files(), store.resolve(name));
                 say("Wrote backup " + name + " to " + store);
                 told(exported);
-                String there =
-                        stores.address(console().env(), exportedCluster(), copy.etcd())
-                                + "/"
-                                + name;
+                String there = backupStoreUrl(copy.etcd()) + "/" + name;
                 if (choice.newerBackups().containsKey(copy.etcd())) {
                     // The older one would give up the writes in between.
                     report().next(restore(choice.newerBackups().get(copy.etcd())));

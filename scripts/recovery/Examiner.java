@@ -1,6 +1,5 @@
 package scripts.recovery;
 
-import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.PlannedChange;
@@ -9,6 +8,7 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 
 import command.AwsSession;
+import command.ClusterState;
 import command.ClusterStateLoader;
 
 import image.Inspection;
@@ -55,7 +55,6 @@ public final class Examiner {
     private final String cluster;
     private final ClusterStateLoader template;
     private final AwsSession session;
-    private final BackupStores stores;
     private final NodeQueries queries;
     private final Console console;
     private Optional<String> stateStore;
@@ -65,7 +64,6 @@ public final class Examiner {
         this.cluster = survey.scope().cluster().orElseThrow();
         this.template = survey;
         this.session = survey.session();
-        this.stores = stores;
         this.queries = queries;
         this.console = console;
         this.stateStore = Optional.of(stores.named(console.env())).filter(url -> !url.isEmpty());
@@ -82,10 +80,10 @@ public final class Examiner {
      */
     Diagnosis examine(List<PlannedChange> done, List<Retag> retags) {
         Report findings = new Report("recover", console.time());
-        ClusterStateLoader survey =
-                new ClusterStateLoader(template.scope(), session, template.commands(), findings);
-        Facts facts = read(survey);
-        Collection<String> etcds = QuorumJudgement.etcds(new Clusters(facts), cluster);
+        ClusterStateLoader survey = template.reportingTo(findings);
+        ClusterState state = read(survey);
+        Facts facts = state.facts();
+        Collection<String> etcds = QuorumJudgement.etcds(state.index(), cluster);
         List<Node> nodes =
                 facts.runningNodes(cluster).stream()
                         .map(instance -> queries.describe(instance, etcds))
@@ -95,13 +93,13 @@ public final class Examiner {
                         .map(instance -> queries.describe(instance, List.of()))
                         .toList();
         stateStore = stateStore.or(() -> stateStoreOf(nodes));
-        Map<String, String> env = Map.of("KOPS_STATE_STORE", stateStore.orElse(""));
-        List<BackupStore> backups =
-                stores.look(session.connection(), env, cluster, etcds, findings::add);
+        state = survey.withStore(state, stateStore.orElse(""));
+        state.store().problems().forEach(findings::add);
+        List<BackupStore> backups = state.store().backups();
         for (BackupStore store : backups) {
             BackupFindings.dangers(store, Problem.Severity.ERROR).forEach(findings::add);
         }
-        facts = facts.withServed(BackupStore.served(backups)).withSpecified(stores.members());
+        facts = state.facts();
         List<EtcdCluster> judged = survey.judge(facts, cluster);
         survey.checkRecycleBin(judged, cluster);
         PlanningState account =
@@ -131,14 +129,12 @@ public final class Examiner {
                 recovery);
     }
 
-    private Facts read(ClusterStateLoader survey) {
+    /** Leaves out the state store, whose URL may have to come from the nodes. */
+    private ClusterState read(ClusterStateLoader survey) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Console silent = new Console(nowhere, nowhere, false, false, Map.of(), console.time());
         inspection.begin(session.connection(), silent, survey.report(), true);
-        List<String> clusters = List.of(cluster);
-        Facts facts = session.queries().withAllOf(clusters, session.queries().facts());
-        facts = survey.withTroubles(facts, clusters, session.queries()::impaired);
-        return inspection.withContents(facts, clusters, Set.of(), session.queries());
+        return survey.load(session.queries().facts(), cluster, "", inspection::withContents);
     }
 
     /** By default, kops puts etcd-manager's backup store below the state store. */

@@ -23,7 +23,7 @@ import restore.RestoreRequest.Stage;
 
 import sets.SnapshotSets;
 
-import store.BackupStores.ClusterSpec;
+import store.ClusterSpec;
 
 import support.Harness;
 import support.RestoreFixture;
@@ -83,7 +83,7 @@ class MemberLettersTest {
 
     private static List<Facts> withAndWithoutSpec(World world, String letters) {
         Facts facts = DecisionsTest.facts(world);
-        return List.of(facts, facts.withSpecified(ClusterSpec.members(spec(letters))));
+        return List.of(facts, facts.withSpecified(ClusterSpec.parse(spec(letters)).members()));
     }
 
     private static Proposals proposals(Facts facts) {

@@ -15,7 +15,6 @@ import java.util.stream.StreamSupport;
 import cluster.MemberSpec;
 import cluster.VolumeSettings;
 import store.BackupStore.Marker;
-import store.BackupStores.ClusterSpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -274,7 +273,7 @@ class BackupStoresTest {
 
     @Test
     void the_spec_of_a_cluster_names_the_backup_store_of_each_etcd_cluster() {
-        assertEquals(Map.of("main", "s3://x/main", "events", "s3://x/events"), ClusterSpec.backupStores("""
+        assertEquals(Map.of("main", "s3://x/main", "events", "s3://x/events"), ClusterSpec.parse("""
                 spec:
                   api:
                     name: no
@@ -293,14 +292,14 @@ class BackupStoresTest {
                       backupStore: "s3://x/events"
                   iam:
                     name: no
-                """));
-        assertEquals(Map.of(), ClusterSpec.backupStores(""));
+                """).backupStores());
+        assertEquals(Map.of(), ClusterSpec.parse("spec:").backupStores());
     }
 
     @Test
     void the_spec_names_the_members_of_each_etcd_cluster() {
         assertEquals(Map.of("main", List.of(member("a", ""), member("b", "master-b")), "events", List.of(member("c", ""))),
-                ClusterSpec.members("""
+                ClusterSpec.parse("""
                 spec:
                   etcdClusters:
                   - cpuRequest: 200m
@@ -319,7 +318,7 @@ class BackupStoresTest {
                     - name: c
                   iam:
                     name: x
-                """));
-        assertEquals(Map.of(), ClusterSpec.members(""));
+                """).members());
+        assertEquals(Map.of(), ClusterSpec.parse("spec:").members());
     }
 }

@@ -69,7 +69,7 @@ public final class TruthTableRow {
     private boolean isOneClusterAsked;
     private boolean isOnlyInPracticeCloud;
     private Settings settings = Settings.defaults();
-    /** The state of volumes that are impaired and of keys that cannot be used. fix-tags does not ask for it. */
+    /** The state of volumes that are impaired and of keys that cannot be used. */
     private final Map<String, String> troubles = new TreeMap<>();
     /** What the decisions are told of the backup store. */
     private Map<String, Instant> served = Map.of();

@@ -81,13 +81,14 @@ public final class Worlds {
         return fleet(clusters, 0);
     }
 
-    /** {@link #CLUSTER} and others like it, in one region and without a state store. Each has as many sets, taken at midnight. */
+    /** {@link #CLUSTER} and others like it, in one region and one state store. Each has as many sets, taken at midnight. */
     private static World fleet(int clusters, int sets) {
         List<World> all = IntStream.range(0, clusters).mapToObj(n -> kops(n == 0 ? CLUSTER
                 : String.format("k%03d.mycompany.tld", n), REGION, TagSet.KOPS_1_26, ETCD, members("a", "b", "c"))).toList();
         World fleet = new World("fleet-" + clusters, clusters + " healthy clusters of three members", REGION,
                 all.stream().flatMap(w -> w.instances().stream()).toList(),
-                all.stream().flatMap(w -> w.volumes().stream()).toList(), List.of());
+                all.stream().flatMap(w -> w.volumes().stream()).toList(), List.of())
+                .plus(all.stream().flatMap(w -> w.objects().stream()).toArray(World.StoredObject[]::new));
         Instant midnight = Instant.now().truncatedTo(ChronoUnit.DAYS);
         return fleet.plus(IntStream.range(0, sets).boxed().flatMap(n -> Stream.of(
                 set("daily-" + n, fleet, midnight.minus(Duration.ofDays(n))))).toArray(World.Snapshot[]::new));

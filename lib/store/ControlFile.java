@@ -1,0 +1,56 @@
+package store;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One of etcd-manager's JSON files below {@code control/}.
+ *
+ * @param values the scalar values, by JSON pointer
+ */
+record ControlFile(Map<String, String> values) {
+    static final ControlFile EMPTY = new ControlFile(Map.of());
+
+    /** Uses the streaming parser, because an ObjectMapper is slow to start. */
+    static ControlFile parse(String json) {
+        Map<String, String> values = new HashMap<>();
+        try (JsonParser parser = new JsonFactory().createParser(json)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new DamagedFile("is not a JSON object");
+            }
+            while (parser.nextToken() != null) {
+                if (parser.currentToken().isScalarValue()) {
+                    values.put(
+                            parser.getParsingContext().pathAsPointer().toString(),
+                            parser.getText());
+                }
+            }
+        } catch (IOException malformed) {
+            throw new DamagedFile("is not valid JSON");
+        }
+        return new ControlFile(Map.copyOf(values));
+    }
+
+    int memberCount() {
+        return value("/memberCount", "\\d{1,3}").map(Integer::valueOf).orElse(0);
+    }
+
+    String etcdVersion() {
+        return value("/etcdVersion", "[\\w.+-]+").orElse("");
+    }
+
+    Optional<String> backupToRestore() {
+        return value("/restoreBackup/backup", "[\\w.:+-]+");
+    }
+
+    /** The form is restricted because values appear in commands that the operator pastes. */
+    private Optional<String> value(String pointer, String form) {
+        return Optional.ofNullable(values.get(pointer)).filter(value -> value.matches(form));
+    }
+}

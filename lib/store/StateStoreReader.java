@@ -1,0 +1,257 @@
+package store;
+
+import aws.AwsFailure;
+import aws.Connection;
+
+import cluster.Problem;
+import cluster.Problem.Severity;
+import cluster.ProblemCode;
+
+import store.StoreContents.Entry;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reads clusters from a kops state store with one S3 client. Failed reads are returned as problems.
+ */
+public final class StateStoreReader implements AutoCloseable {
+    /** A cluster spec usually has tens of kilobytes. The limit protects the heap of a Lambda. */
+    private static final int MAX_MIB = 2;
+
+    private static final int MAX_BYTES = MAX_MIB * 1024 * 1024;
+
+    private final Connection connection;
+    private final String url;
+
+    /** Created on first use, because loading the S3 SDK slows down the start. */
+    private StoreReader s3;
+
+    /**
+     * @param url the state store; if it is empty, nothing is read
+     */
+    public StateStoreReader(Connection connection, String url) {
+        this.connection = connection;
+        this.url = url;
+    }
+
+    /** Reads the cluster spec, and the backup stores of these etcd clusters. */
+    public StoreContents read(String cluster, Collection<String> etcds) {
+        return new Reading(cluster, etcds).read();
+    }
+
+    /**
+     * The kops version that last updated the cluster; empty before kops 1.19
+     * (pkg/apis/kops/registry/registry.go).
+     */
+    String kopsVersion(StoreContents contents, Consumer<Problem> notes) {
+        String file = contents.base() + "/kops-version.txt";
+        try {
+            return text(file).orElse("").strip();
+        } catch (AwsFailure failure) {
+            notes.accept(unread(file, failure.getMessage()));
+        } catch (DamagedFile defect) {
+            notes.accept(damaged(file, defect));
+        }
+        return "";
+    }
+
+    @Override
+    public void close() {
+        if (s3 != null) {
+            s3.close();
+        }
+    }
+
+    private StoreReader s3() {
+        if (s3 == null) {
+            s3 = new StoreReader(connection, StoreReader.QUICK);
+        }
+        return s3;
+    }
+
+    private Optional<String> text(String file) {
+        StoreReader reader = s3();
+        Optional<byte[]> start =
+                connection.ask("reading " + file, () -> reader.firstBytes(file, MAX_BYTES + 1));
+        if (start.isPresent() && start.get().length > MAX_BYTES) {
+            throw new DamagedFile("is larger than the limit of " + MAX_MIB + " MiB");
+        }
+        return start.map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+    }
+
+    private static Problem damaged(String file, DamagedFile defect) {
+        return new Problem(
+                ProblemCode.STORE_UNREAD.word(),
+                Severity.WARNING,
+                file,
+                "The file " + file + " " + defect.getMessage() + ", so its contents are unknown.",
+                "Check the file. If the bucket is versioned, restore its last intact version.");
+    }
+
+    private static Problem unread(String resource, String why) {
+        return new Problem(
+                ProblemCode.STORE_UNREAD.word(),
+                Severity.NOTE,
+                resource,
+                why,
+                ProblemCode.STORE_UNREAD.remedy());
+    }
+
+    /**
+     * @param isInPolicy whether --iam-policy covers the location. It makes no calls, so it cannot
+     *     know one that only the spec names
+     */
+    private static Problem unread(String location, AwsFailure failure, boolean isInPolicy) {
+        String hint = ProblemCode.STORE_UNREAD.remedy();
+        if (failure.permanent().isPresent()) {
+            hint = ""; // The message has the advice.
+        } else if (failure.kind() == AwsFailure.Kind.DENIED && !isInPolicy) {
+            hint =
+                    "--iam-policy does not cover "
+                            + location
+                            + ", which the cluster spec names. Allow s3:ListBucket and"
+                            + " s3:GetObject there, and kms:Decrypt if the bucket is encrypted.";
+        }
+        return new Problem(
+                ProblemCode.STORE_UNREAD.word(),
+                Severity.NOTE,
+                location,
+                failure.getMessage(),
+                hint);
+    }
+
+    /** One read of one cluster. */
+    private final class Reading {
+        private final String cluster;
+        private final Collection<String> etcds;
+        private final String folder;
+        private final List<Problem> damage = new ArrayList<>();
+        private String base;
+        private boolean isSpecDamaged;
+
+        Reading(String cluster, Collection<String> etcds) {
+            this.cluster = cluster;
+            this.etcds = etcds;
+            this.folder = BackupStores.folder(url, cluster);
+            this.base = folder;
+        }
+
+        StoreContents read() {
+            if (url.isEmpty()) {
+                return nothing(Optional.empty());
+            }
+            if (!url.matches(BackupStores.BUCKET)) {
+                String why = "the value is not a valid state store (example: s3://my-kops-state)";
+                return nothing(Optional.of(unread(BackupStores.VARIABLE, why)));
+            }
+            try {
+                return withBackupStores(completedSpec(folder).or(this::specFromConfig));
+            } catch (AwsFailure failure) {
+                boolean isDefault = base.equals(folder);
+                return nothing(Optional.of(unread(isDefault ? url : base, failure, isDefault)));
+            }
+        }
+
+        private StoreContents nothing(Optional<Problem> failure) {
+            List<Entry> entries =
+                    etcds.stream().map(etcd -> new Entry(etcd, Optional.empty(), failure)).toList();
+            return new StoreContents(url, cluster, base, ClusterSpec.EMPTY, entries, damage, false);
+        }
+
+        /**
+         * Only files that kops writes show that the store contains the cluster: the cluster spec,
+         * or control/etcd-cluster-spec (kops v1.36.2, etcdmanager/model.go). An operator may have
+         * put other files into the wrong bucket.
+         */
+        private StoreContents withBackupStores(Optional<ClusterSpec> found) {
+            ClusterSpec spec = found.orElse(ClusterSpec.EMPTY);
+            base = spec.configBase().orElse(base);
+            List<Entry> entries = new ArrayList<>();
+            boolean hasCluster = found.isPresent();
+            for (String etcd : etcds) {
+                Entry entry = backupStore(etcd, spec.backupStore(etcd, base));
+                hasCluster |= entry.store().filter(store -> store.members() > 0).isPresent();
+                entries.add(entry);
+            }
+            return new StoreContents(url, cluster, base, spec, entries, damage, !hasCluster);
+        }
+
+        /**
+         * The spec that the nodes run with. kops 1.22 renamed it
+         * (pkg/apis/kops/registry/registry.go).
+         */
+        private Optional<ClusterSpec> completedSpec(String location) {
+            return spec(location + "/cluster-completed.spec")
+                    .or(() -> spec(location + "/cluster.spec"));
+        }
+
+        /**
+         * The spec that operators edit may name another configBase, where kops then writes the
+         * completed spec.
+         */
+        private Optional<ClusterSpec> specFromConfig() {
+            Optional<ClusterSpec> edited = spec(folder + "/config");
+            base =
+                    edited.flatMap(ClusterSpec::configBase)
+                            .filter(named -> named.matches(BackupStores.BUCKET))
+                            .orElse(folder);
+            return base.equals(folder) ? edited : completedSpec(base).or(() -> edited);
+        }
+
+        /**
+         * A damaged spec counts as found, because the other spec files may list different members.
+         */
+        private Optional<ClusterSpec> spec(String file) {
+            try {
+                return text(file).map(ClusterSpec::parse);
+            } catch (DamagedFile defect) {
+                damage.add(damaged(file, defect));
+                isSpecDamaged = true;
+                return Optional.of(ClusterSpec.EMPTY);
+            }
+        }
+
+        private Entry backupStore(String etcd, String location) {
+            if (!location.matches(BackupStores.BUCKET)) {
+                return failed(etcd, unread(etcd, "its backup store is not in S3"));
+            }
+            try {
+                Map<String, Long> sizes =
+                        connection.ask("reading " + location, () -> s3().sizes(location));
+                if (isSpecDamaged && sizes.isEmpty()) {
+                    return failed(
+                            etcd, unread(etcd, "the location of its backup store is unknown"));
+                }
+                BackupStore store =
+                        BackupStore.ofFiles(
+                                etcd, location, sizes, name -> controlFile(location + "/" + name));
+                return new Entry(etcd, Optional.of(store), Optional.empty());
+            } catch (AwsFailure failure) {
+                boolean isDefault = location.startsWith(folder + "/backups/etcd/");
+                return failed(etcd, unread(location, failure, isDefault));
+            }
+        }
+
+        private Entry failed(String etcd, Problem failure) {
+            return new Entry(etcd, Optional.empty(), Optional.of(failure));
+        }
+
+        /**
+         * One damaged file must not switch off the safety checks on the rest of the backup store.
+         */
+        private ControlFile controlFile(String file) {
+            try {
+                return text(file).map(ControlFile::parse).orElse(ControlFile.EMPTY);
+            } catch (DamagedFile defect) {
+                damage.add(damaged(file, defect));
+                return ControlFile.EMPTY;
+            }
+        }
+    }
+}
