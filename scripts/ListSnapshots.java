@@ -126,7 +126,7 @@ public final class ListSnapshots extends OpsCommand {
         try {
             return session().queries().lockedSnapshots();
         } catch (AwsFailure failure) {
-            survey().untold("", failure.getMessage());
+            survey().noteUnknown("", failure.getMessage());
             return Set.of();
         }
     }

@@ -15,20 +15,20 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Who the members of one etcd cluster are. What proves it is, strongest first: the spec of the
- * cluster, if kops has written it to the volumes, the volumes that control-plane nodes hold, the
- * newest record on a snapshot, and the volumes that nobody holds.
+ * Determines the members of one etcd cluster. The evidence is, strongest first: the cluster spec if
+ * kops has applied it to the volumes, the volumes attached to control-plane nodes, the newest
+ * snapshot, and the unattached volumes.
  *
- * <p>kops writes a new list of members to the volumes of its spec alone, and deletes no volume
- * (awstasks/ebsvolume.go). So the volume of a member that was removed keeps the old list for ever.
+ * <p>kops writes a new member list only to the volumes in its spec, and never deletes a volume
+ * (awstasks/ebsvolume.go). A removed member's volume therefore keeps the old list.
  */
 final class MembershipResolver {
-    /** A volume with a list of members that its own member stands in. */
-    private record Listed(Volume volume, String etcd, String member, List<String> members) {}
+    /** A volume whose member list includes its own member. */
+    private record ListedVolume(Volume volume, String etcd, String member, List<String> members) {}
 
-    private static final String OF_RECORD = "the other etcd clusters or snapshot tags";
+    private static final String FROM_SNAPSHOTS = "the other etcd clusters or snapshot tags";
 
-    private static final String OF_QUORUM = "the data of a quorum";
+    private static final String FROM_QUORUM = "the data of a quorum";
 
     private final Facts facts;
     private final Clusters clusters;
@@ -36,7 +36,7 @@ final class MembershipResolver {
     private final Holdings holdings;
     private final String cluster;
     private final String etcd;
-    private final List<Listed> listed;
+    private final List<ListedVolume> listed;
 
     MembershipResolver(Ledger ledger, String etcd) {
         this.facts = ledger.facts();
@@ -49,19 +49,19 @@ final class MembershipResolver {
     }
 
     Members members() {
-        Members members = ofTagsAndData();
-        Optional<String> alone = servedAlone(members.names());
+        Members members = fromTagsAndData();
+        Optional<String> alone = standaloneMember(members.names());
         if (!members.areProven() || alone.isEmpty()) {
             return members;
         }
-        return unproven(Known.UNDECIDED, List.of(members.names(), List.of(alone.get())));
+        return unresolved(Known.UNDECIDED, List.of(members.names(), List.of(alone.get())));
     }
 
     /**
-     * A member that is none of these, and whose data lists nobody else. A restore from S3 makes a
-     * cluster of whatever volume the node has taken, also of one that a removed member has left.
+     * A member outside this list whose data lists only itself. An S3 restore forms a cluster on
+     * whichever volume the node has attached, even that of a removed member.
      */
-    private Optional<String> servedAlone(List<String> names) {
+    private Optional<String> standaloneMember(List<String> names) {
         Optional<String> alone = Optional.empty();
         for (Volume volume : holdings.withData(etcd)) {
             if (Trace.of(volume).isParked()) {
@@ -80,57 +80,57 @@ final class MembershipResolver {
         return alone;
     }
 
-    private Members ofTagsAndData() {
+    private Members fromTagsAndData() {
         if (listed.isEmpty()) {
-            return ofData().orElseGet(() -> unproven(Known.UNNAMED, List.of()));
+            return fromData().orElseGet(() -> unresolved(Known.UNNAMED, List.of()));
         }
         List<String> specified =
                 facts.specified().getOrDefault(etcd, List.of()).stream()
                         .map(MemberSpec::name)
                         .sorted()
                         .toList();
-        if (!specified.isEmpty() && mayBeLast(specified, listed)) {
-            return proven(specified, "the cluster spec");
+        if (!specified.isEmpty() && mayBeLatest(specified, listed)) {
+            return resolved(specified, "the cluster spec");
         }
-        Optional<Members> read = ofData();
+        Optional<Members> read = fromData();
         if (read.isPresent() && wereOthersRemoved(read.get().names())) {
             return read.get();
         }
-        List<Listed> held = held();
-        if (held.isEmpty()) {
-            return ofFreeVolumes();
+        List<ListedVolume> attached = attached();
+        if (attached.isEmpty()) {
+            return fromUnattachedVolumes();
         }
-        Optional<List<String>> most = majority(held);
-        if (most.isEmpty()) {
-            return disputed();
+        Optional<List<String>> majorityList = majority(attached);
+        if (majorityList.isEmpty()) {
+            return resolveDispute();
         }
-        Set<List<String>> later = writtenLater(most.get());
-        boolean isQuorum = held.size() > most.get().size() / 2;
+        Set<List<String>> later = writtenLater(majorityList.get());
+        boolean isQuorum = attached.size() > majorityList.get().size() / 2;
         if (!isQuorum && !later.isEmpty()) {
-            return undecided(most.get(), later);
+            return undecided(majorityList.get(), later);
         }
-        return proven(most.get(), "the attached volumes of " + etcd);
+        return resolved(majorityList.get(), "the attached volumes of " + etcd);
     }
 
-    /** The volumes that nodes hold have different lists. The data may bear one of them out. */
-    private Members disputed() {
-        for (Listed each : listed) {
+    /** The attached volumes have different lists. The data may confirm one of them. */
+    private Members resolveDispute() {
+        for (ListedVolume each : listed) {
             if (holdings.isListedByQuorum(etcd, each.members())) {
-                return proven(each.members(), OF_QUORUM);
+                return resolved(each.members(), FROM_QUORUM);
             }
         }
-        return unproven(Known.DISPUTED, List.of());
+        return unresolved(Known.DISPUTED, List.of());
     }
 
     /**
-     * The lists that kops may have written after this one. In a zone with volumes of removed
-     * members, a node may have taken one of these.
+     * The lists that kops may have written after this one. A node may have attached a removed
+     * member's volume in its zone.
      */
     private Set<List<String>> writtenLater(List<String> list) {
         Set<List<String>> later = new HashSet<>();
-        for (Listed each : listed) {
-            boolean isPart = list.containsAll(each.members()) && !each.members().equals(list);
-            if (isPart && mayBeLast(each.members(), listed)) {
+        for (ListedVolume each : listed) {
+            boolean isSubset = list.containsAll(each.members()) && !each.members().equals(list);
+            if (isSubset && mayBeLatest(each.members(), listed)) {
                 later.add(each.members());
             }
         }
@@ -138,112 +138,113 @@ final class MembershipResolver {
     }
 
     /**
-     * No tag lists the members. The data of a volume does, where it was read. What a removed member
-     * has left may list others than the volumes that nodes hold.
+     * The member list in the inspected data. Attached volumes take precedence, because a removed
+     * member's volume may have a different list.
      */
-    private Optional<Members> ofData() {
-        Set<List<String>> held = new HashSet<>();
+    private Optional<Members> fromData() {
+        Set<List<String>> attached = new HashSet<>();
         Set<List<String>> all = new HashSet<>();
         for (Volume volume : holdings.withData(etcd)) {
             Content read = holdings.data(volume);
             if (!read.members().isEmpty() && !holdings.isRemoved(volume)) {
                 all.add(read.members());
                 if (ledger.isHeldByNode(volume)) {
-                    held.add(read.members());
+                    attached.add(read.members());
                 }
             }
         }
-        Set<List<String>> lists = held.isEmpty() ? all : held;
+        Set<List<String>> lists = attached.isEmpty() ? all : attached;
         return lists.size() == 1
-                ? Optional.of(proven(lists.iterator().next(), "the data on its volumes"))
+                ? Optional.of(resolved(lists.iterator().next(), "the data on its volumes"))
                 : Optional.empty();
     }
 
     /**
-     * Whether all lists are from before members were removed: they name more than these, and the
-     * data of each other member has its own removal. Where no such data is left, another etcd
-     * cluster has the new list.
+     * Whether all tags predate a removal of members: they list more than these, and each other
+     * member's data records its own removal. If no such data remains, another etcd cluster must
+     * have the new list.
      */
-    private boolean wereOthersRemoved(List<String> left) {
+    private boolean wereOthersRemoved(List<String> remaining) {
         boolean isAnyRemoved = false;
-        for (Listed each : listedOfEveryEtcd()) {
-            boolean isOfAnother = !each.etcd().equals(etcd) && ledger.isHeldByNode(each.volume);
-            isAnyRemoved |= isOfAnother && each.members().equals(left);
+        for (ListedVolume each : listedInAllEtcds()) {
+            boolean isOtherEtcd = !each.etcd().equals(etcd) && ledger.isHeldByNode(each.volume);
+            isAnyRemoved |= isOtherEtcd && each.members().equals(remaining);
         }
-        for (Listed each : listed) {
+        for (ListedVolume each : listed) {
             if (each.volume.isInError()) {
-                continue; // nobody can read it any more
+                continue; // It can no longer be read.
             }
             Optional<String> member = facts.memberByData(each.volume).map(Membership::member);
-            if (member.isEmpty() || !each.members().containsAll(left)) {
+            if (member.isEmpty() || !each.members().containsAll(remaining)) {
                 return false;
             }
-            if (!left.contains(member.get())) {
+            if (!remaining.contains(member.get())) {
                 if (holdings.data(each.volume).members().contains(member.get())) {
                     return false;
                 }
                 isAnyRemoved = true;
             }
         }
-        // etcd-manager also removes a member for a moment, to add it anew.
-        boolean isWritten = listed.stream().anyMatch(each -> each.members().equals(left));
-        boolean isForGood = isWritten || ledger.nodes().running() == left.size();
-        return isAnyRemoved && left.size() % 2 == 1 && isForGood;
+        // etcd-manager also removes a member briefly in order to re-add it.
+        boolean isWritten = listed.stream().anyMatch(each -> each.members().equals(remaining));
+        boolean isPermanent = isWritten || ledger.nodes().running() == remaining.size();
+        return isAnyRemoved && remaining.size() % 2 == 1 && isPermanent;
     }
 
-    private Members unproven(Known why, List<List<String>> possible) {
+    private Members unresolved(Known why, List<List<String>> possible) {
         return new Members(why, named(), "", possible);
     }
 
-    /** What most volumes name needs no other proof. */
-    private Members proven(List<String> names, String by) {
-        boolean isOfMost = majority(listed).filter(names::equals).isPresent();
-        String proof = isOfMost ? "most volumes of " + etcd : by;
-        return new Members(Known.PROVEN, names, proof, List.of());
+    /** A list that most volumes agree on needs no other evidence. */
+    private Members resolved(List<String> names, String source) {
+        boolean isMajority = majority(listed).filter(names::equals).isPresent();
+        String evidence = isMajority ? "most volumes of " + etcd : source;
+        return new Members(Known.PROVEN, names, evidence, List.of());
     }
 
     /** The volumes of the cluster with a well-formed list. */
-    private List<Listed> listed(String ofEtcd) {
-        List<Listed> found = new ArrayList<>();
+    private List<ListedVolume> listed(String ofEtcd) {
+        List<ListedVolume> found = new ArrayList<>();
         for (Volume volume : ledger.atHome()) {
             Optional<EtcdTag> tag = EtcdTag.listed(volume, ofEtcd);
             if (tag.isPresent() && !isMistyped(volume, tag.get())) {
-                found.add(new Listed(volume, ofEtcd, tag.get().member(), tag.get().members()));
+                found.add(
+                        new ListedVolume(volume, ofEtcd, tag.get().member(), tag.get().members()));
             }
         }
         return found;
     }
 
-    /** Where the Name is of a member that the list lacks, one of the two is mistyped. */
+    /** If the Name has a member that the list lacks, one of the two is mistyped. */
     private boolean isMistyped(Volume volume, EtcdTag tag) {
         Optional<VolumeName> name = VolumeName.of(volume).filter(n -> n.isOf(tag.etcd(), cluster));
         return name.filter(n -> !tag.members().contains(n.member())).isPresent();
     }
 
-    private List<Listed> listedOfEveryEtcd() {
+    private List<ListedVolume> listedInAllEtcds() {
         SortedSet<String> etcds = new TreeSet<>();
         ledger.volumes().forEach(volume -> etcds.addAll(EtcdTag.etcdsOn(volume)));
         return etcds.stream().flatMap(each -> listed(each).stream()).toList();
     }
 
-    /** Those that running nodes hold. Where none runs, those that wait on stopped nodes. */
-    private List<Listed> held() {
-        List<Listed> running = new ArrayList<>(listed);
+    /** The volumes on running nodes or, if there are none, on stopped nodes. */
+    private List<ListedVolume> attached() {
+        List<ListedVolume> running = new ArrayList<>(listed);
         running.removeIf(each -> !ledger.isHeldByNode(each.volume));
         if (!running.isEmpty()) {
             return running;
         }
-        List<Listed> waiting = new ArrayList<>(listed);
+        List<ListedVolume> waiting = new ArrayList<>(listed);
         waiting.removeIf(each -> !ledger.nodes().holds(each.volume));
         return waiting;
     }
 
     /** The list that more than half of the volumes name. */
-    private static Optional<List<String>> majority(List<Listed> of) {
+    private static Optional<List<String>> majority(List<ListedVolume> volumes) {
         Map<List<String>, Integer> votes = new HashMap<>();
-        for (Listed each : of) {
+        for (ListedVolume each : volumes) {
             int count = votes.merge(each.members(), 1, Integer::sum);
-            if (count * 2 > of.size()) {
+            if (count * 2 > volumes.size()) {
                 return Optional.of(each.members());
             }
         }
@@ -251,100 +252,100 @@ final class MembershipResolver {
     }
 
     /**
-     * No node holds a volume of the etcd cluster. What most volumes name may be of a time before
-     * members were removed.
+     * No volume of the etcd cluster is attached. The majority's list may predate a removal of
+     * members.
      */
-    private Members ofFreeVolumes() {
+    private Members fromUnattachedVolumes() {
         Optional<List<String>> named = majority(listed);
         if (named.isEmpty()) {
             Set<List<String>> lists = new HashSet<>();
             listed.forEach(each -> lists.add(each.members()));
-            return last(lists)
-                    .map(list -> proven(list, OF_RECORD))
-                    .orElseGet(() -> unproven(Known.DISPUTED, List.of()));
+            return latest(lists)
+                    .map(list -> resolved(list, FROM_SNAPSHOTS))
+                    .orElseGet(() -> unresolved(Known.DISPUTED, List.of()));
         }
-        List<String> most = named.get();
-        List<Listed> everywhere = listedOfEveryEtcd();
-        List<Listed> onNodes = new ArrayList<>(everywhere);
+        List<String> majorityList = named.get();
+        List<ListedVolume> everywhere = listedInAllEtcds();
+        List<ListedVolume> onNodes = new ArrayList<>(everywhere);
         onNodes.removeIf(each -> !ledger.isHeldByNode(each.volume) || isOutdated(each));
-        Optional<List<String>> ofNodes = majority(onNodes).filter(list -> mayBeLast(list, listed));
+        Optional<List<String>> ofNodes =
+                majority(onNodes).filter(list -> mayBeLatest(list, listed));
         if (ofNodes.isPresent()) {
-            return proven(ofNodes.get(), "the attached volumes of other etcd clusters");
+            return resolved(ofNodes.get(), "the attached volumes of other etcd clusters");
         }
 
         Set<List<String>> others = new HashSet<>();
-        for (Listed each : everywhere) {
-            if (most.contains(each.member()) && mayBeLast(each.members(), listed)) {
+        for (ListedVolume each : everywhere) {
+            if (majorityList.contains(each.member()) && mayBeLatest(each.members(), listed)) {
                 others.add(each.members());
             }
         }
-        List<String> vanished = new ArrayList<>(most);
-        vanished.removeIf(member -> isSeen(member) || isOutlived(member));
+        List<String> vanished = new ArrayList<>(majorityList);
+        vanished.removeIf(member -> hasAnyVolume(member) || isListedByLaterVolume(member));
         // kops deletes the nodes of the members that it removes.
         if (!vanished.isEmpty() && ledger.nodes().running() <= vanished.size()) {
             others.add(vanished);
         }
-        others.remove(most);
-        Optional<List<String>> last = last(others);
+        others.remove(majorityList);
+        Optional<List<String>> last = latest(others);
         if (last.isPresent()) {
-            return proven(last.get(), OF_RECORD);
+            return resolved(last.get(), FROM_SNAPSHOTS);
         }
-        if (left(most) <= most.size() / 2) {
-            // Beside fewer than a quorum it makes no difference whether the others were removed.
+        if (countWithVolume(majorityList) <= majorityList.size() / 2) {
+            // Without a quorum of volumes, it does not matter whether the others were removed.
             others.remove(vanished);
         }
-        return others.isEmpty() ? proven(most, "") : undecided(most, others);
+        return others.isEmpty() ? resolved(majorityList, "") : undecided(majorityList, others);
     }
 
     /**
-     * Whether a restore brought back a list of before members were added. Their volumes are younger
+     * Whether a restore brought back a list from before members were added. Their volumes are newer
      * than its snapshot.
      */
-    private boolean isOutdated(Listed restored) {
+    private boolean isOutdated(ListedVolume restored) {
         Optional<Snapshot> origin = facts.originOf(restored.volume);
         return origin.isPresent() && wasAnyAdded(restored.members(), origin.get());
     }
 
-    private Members undecided(List<String> most, Set<List<String>> others) {
-        if (holdings.isListedByQuorum(etcd, most)) {
-            return proven(most, OF_QUORUM);
+    private Members undecided(List<String> majorityList, Set<List<String>> others) {
+        if (holdings.isListedByQuorum(etcd, majorityList)) {
+            return resolved(majorityList, FROM_QUORUM);
         }
         List<List<String>> possible = new ArrayList<>(others);
-        possible.add(most);
+        possible.add(majorityList);
         for (Volume volume : holdings.withData(etcd)) {
             Content read = holdings.data(volume);
-            // The snapshot that was read may be from before members were removed.
+            // The inspected snapshot may predate a removal of members.
             if (others.contains(read.members()) && ledger.nodes().holds(volume)) {
-                return proven(read.members(), "the data on an attached volume");
+                return resolved(read.members(), "the data on an attached volume");
             }
         }
         Comparator<List<String>> longestFirst = Comparator.comparing(list -> -list.size());
         possible.sort(longestFirst.thenComparing(List::toString));
-        return unproven(Known.UNDECIDED, possible);
+        return unresolved(Known.UNDECIDED, possible);
     }
 
-    /** How many of these members have a volume that is left. */
-    private int left(List<String> members) {
-        Set<String> left = new HashSet<>();
-        listed.forEach(each -> left.add(each.member()));
-        left.retainAll(members);
-        return left.size();
+    private int countWithVolume(List<String> members) {
+        Set<String> remaining = new HashSet<>();
+        listed.forEach(each -> remaining.add(each.member()));
+        remaining.retainAll(members);
+        return remaining.size();
     }
 
     /**
      * Which of these lists kops wrote last: the one that it wrote to the volumes of two etcd
      * clusters, or that the newest snapshot has.
      */
-    private Optional<List<String>> last(Set<List<String>> possible) {
-        List<Listed> everywhere = listedOfEveryEtcd();
+    private Optional<List<String>> latest(Set<List<String>> possible) {
+        List<ListedVolume> everywhere = listedInAllEtcds();
         for (List<String> list : possible) {
             Set<String> etcds = new HashSet<>();
-            for (Listed each : everywhere) {
+            for (ListedVolume each : everywhere) {
                 if (each.members().equals(list)) {
                     etcds.add(each.etcd());
                 }
             }
-            if (etcds.size() > 1 && mayBeLast(list, everywhere)) {
+            if (etcds.size() > 1 && mayBeLatest(list, everywhere)) {
                 return Optional.of(list);
             }
         }
@@ -355,8 +356,8 @@ final class MembershipResolver {
      * Whether kops may have written this list last. It would have written it to the volume of each
      * member in it that it finds.
      */
-    private boolean mayBeLast(List<String> list, List<Listed> all) {
-        for (Listed each : all) {
+    private boolean mayBeLatest(List<String> list, List<ListedVolume> all) {
+        for (ListedVolume each : all) {
             boolean isAnother = list.contains(each.member()) && !each.members().equals(list);
             if (isAnother && Reader.KOPS_UPDATE.finds(each.volume, cluster, each.etcd())) {
                 return false;
@@ -366,9 +367,9 @@ final class MembershipResolver {
     }
 
     /**
-     * The list that the newest snapshot of these members has, if kops may have written it last. A
-     * member whose volume is younger was added since. No record proves that nobody was removed: a
-     * younger one may not have been read.
+     * The list on the newest snapshot of these members, if kops may have written it last. A member
+     * with a newer volume was added since. A snapshot cannot rule out a removal, because a newer
+     * one may not have been loaded.
      */
     private Optional<List<String>> newestRecord(Set<List<String>> possible) {
         if (possible.isEmpty()) {
@@ -381,10 +382,10 @@ final class MembershipResolver {
                 .max(Comparator.comparing(Snapshot::startAt))
                 .filter(newest -> !wasAnyAdded(recordedList(newest), newest))
                 .map(this::recordedList)
-                .filter(recorded -> possible.contains(recorded) && mayBeLast(recorded, listed));
+                .filter(recorded -> possible.contains(recorded) && mayBeLatest(recorded, listed));
     }
 
-    /** Whether a member that the list lacks has a volume that is younger than the snapshot. */
+    /** Whether a member that the list lacks has a volume that is newer than the snapshot. */
     private boolean wasAnyAdded(List<String> list, Snapshot snapshot) {
         return listed.stream()
                 .filter(each -> !list.contains(each.member()))
@@ -400,9 +401,9 @@ final class MembershipResolver {
     }
 
     /**
-     * Who the members were when the snapshot was taken; empty if it does not tell. Another tool
-     * copies the list of the volume, which tells nothing new while there is a volume. Earlier
-     * versions wrote down what most volumes named, left over or not. So both must say the same.
+     * The members at the time of the snapshot; empty if unknown. Other tools copy the volume's
+     * list, which adds nothing while that volume exists. Earlier releases recorded the majority's
+     * list, even from leftover volumes. The recorded and the copied list must therefore agree.
      */
     private List<String> recordedList(Snapshot snapshot) {
         SnapshotRecord record = SnapshotRecord.of(snapshot);
@@ -413,11 +414,13 @@ final class MembershipResolver {
             return List.of();
         }
         boolean isCopy = !snapshot.tags().containsKey(OwnTags.MEMBERS);
-        return isCopy && left(record.member().stream().toList()) > 0 ? List.of() : recorded;
+        return isCopy && countWithVolume(record.member().stream().toList()) > 0
+                ? List.of()
+                : recorded;
     }
 
-    /** Whether any volume of the cluster is the member's, of whatever etcd cluster. */
-    private boolean isSeen(String member) {
+    /** Whether the member has a volume in any etcd cluster. */
+    private boolean hasAnyVolume(String member) {
         for (Volume volume : ledger.volumes()) {
             Optional<String> named = VolumeName.of(volume).map(VolumeName::member);
             if (Membership.isOfMember(volume, member) || named.equals(Optional.of(member))) {
@@ -428,17 +431,19 @@ final class MembershipResolver {
     }
 
     /**
-     * Whether a volume is younger than the last snapshot of the member, and names it. Then the
-     * member was lost before, as where a restore has brought back a quorum and no more.
+     * Whether a volume that is newer than the member's last snapshot lists it. The member was then
+     * lost earlier, as after a restore of only a quorum.
      */
-    private boolean isOutlived(String member) {
+    private boolean isListedByLaterVolume(String member) {
         Instant last = Times.latest(records(Set.of(member)), Snapshot::startAt).orElse(Instant.MAX);
         return listed.stream()
                 .filter(each -> each.members().contains(member))
                 .anyMatch(each -> each.volume.createdAt().isAfter(last));
     }
 
-    /** Every member that a volume of this etcd cluster names, else of any etcd cluster. */
+    /**
+     * Every member that a volume of this etcd cluster names, otherwise those of any etcd cluster.
+     */
     private List<String> named() {
         SortedSet<String> named = new TreeSet<>();
         for (Volume volume : ledger.volumes()) {
@@ -454,7 +459,7 @@ final class MembershipResolver {
         return List.copyOf(named.isEmpty() ? namedAnywhere() : named);
     }
 
-    /** The members that snapshots recorded of volumes that have lost their tags since. */
+    /** The members recorded on snapshots of volumes that have since lost their tags. */
     private SortedSet<String> recorded() {
         SortedSet<String> recorded = new TreeSet<>();
         for (Snapshot snapshot : clusters.records(cluster, etcd)) {

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which members of an etcd cluster run, and whether they are a quorum. EC2 shows only which nodes
- * hold the volumes, not whether etcd has a leader.
+ * Which members of an etcd cluster are running, and whether they form a quorum. EC2 shows only
+ * which nodes have the volumes attached, not whether etcd has a leader.
  */
 public record RunningQuorum(Facts facts, EtcdCluster etcd) {
     /** How many of the running members satisfy the condition. */
@@ -22,19 +22,19 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
     }
 
     /** Whether a quorum may have a leader now. */
-    public boolean isServing() {
-        return etcd.verdict() != Verdict.LOST && isQuorumRun(etcd.running(facts));
+    public boolean isUp() {
+        return etcd.verdict() != Verdict.LOST && isQuorumRunning(etcd.running(facts));
     }
 
     /**
-     * Whether nodes run a quorum that is not known to be blank, whatever the tags say. A node may
-     * run a member that several volumes claim.
+     * Whether nodes run a quorum that is not known to be blank, regardless of the tags. This
+     * includes members for which several volumes are tagged.
      */
-    public boolean mayServe() {
-        return isQuorumRun(etcd.members());
+    public boolean mayBeUp() {
+        return isQuorumRunning(etcd.members());
     }
 
-    private boolean isQuorumRun(List<Member> members) {
+    private boolean isQuorumRunning(List<Member> members) {
         List<Claim> claims = new ArrayList<>();
         members.forEach(member -> claims.addAll(member.claims()));
         claims.removeIf(claim -> claim.has(Code.FOREIGN_ATTACHMENT));
@@ -42,36 +42,36 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
         claims.removeIf(claim -> facts.isBlank(claim.volume().id()));
         Set<String> nodes = new HashSet<>();
         claims.forEach(claim -> facts.runningHolderOf(claim.volume()).ifPresent(nodes::add));
-        // If nothing proves the members, one of them may be all there are.
+        // If the membership is unknown, a single member may be the whole etcd cluster.
         return nodes.size() >= (etcd.agreed() ? etcd.quorum() : 1);
     }
 
     /**
-     * Whether a node may run a member on a volume that no tag names. A node takes a volume only
-     * while it runs none. So one that has taken another since does not run this one.
+     * Whether a node may be running a member on an untagged volume. A node attaches a volume only
+     * while it runs none, so it does not run this one if it has attached another since.
      */
     private boolean mayRun(Claim untagged) {
         Volume volume = untagged.volume();
         if (untagged.has(Code.RETIRED) || facts.runningHolderOf(volume).isEmpty()) {
-            return false; // a restore retires no volume that a node runs on
+            return false; // A restore never retires a volume that is in use.
         }
         return count(member -> member.volume().orElseThrow().displaces(volume)) == 0;
     }
 
     /** Whether a node runs the member on a volume whose tags do not name it. */
     public boolean runsOnAnother(String member) {
-        Optional<Membership> its = Optional.of(new Membership(etcd.etcd(), member));
+        Optional<Membership> membership = Optional.of(new Membership(etcd.etcd(), member));
         for (Claim claim : etcd.nearMisses()) {
-            boolean hasItsData = facts.memberByData(claim.volume()).equals(its);
+            boolean hasItsData = facts.memberByData(claim.volume()).equals(membership);
             if (mayRun(claim) && (hasItsData || claim.member().equals(member))) {
                 return true;
             }
         }
         for (Member other : etcd.members()) {
             for (Claim claim : other.claims()) {
-                boolean hasItsData = facts.memberByData(claim.volume()).equals(its);
-                boolean isRun = facts.runningHolderOf(claim.volume()).isPresent();
-                if (isRun && hasItsData && !other.name().equals(member)) {
+                boolean hasItsData = facts.memberByData(claim.volume()).equals(membership);
+                boolean isRunning = facts.runningHolderOf(claim.volume()).isPresent();
+                if (isRunning && hasItsData && !other.name().equals(member)) {
                     return true;
                 }
             }
@@ -79,7 +79,7 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
         return false;
     }
 
-    /** A node may hold a blank, failed or unusable volume. Such a member cannot elect a leader. */
+    /** Excludes members on a blank, failed or unusable volume, because they cannot vote. */
     public int voters() {
         return count(
                 member -> {
@@ -91,12 +91,12 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
                 });
     }
 
-    /** The members that wait on empty volumes next to a quorum, if there are several. */
-    public List<Member> keptOut() {
+    /** The members that wait on empty volumes alongside a quorum, if there are several. */
+    public List<Member> blockedFromJoining() {
         List<Member> waiting = new ArrayList<>(etcd.running(facts));
         waiting.removeIf(member -> member.counted() || !member.hasOnly(Code.BLANK_SUSPECT));
-        int full = count(member -> !waiting.contains(member) && !isBlank(member));
-        return waiting.size() > 1 && full >= etcd.quorum() ? waiting : List.of();
+        int withData = count(member -> !waiting.contains(member) && !isBlank(member));
+        return waiting.size() > 1 && withData >= etcd.quorum() ? waiting : List.of();
     }
 
     private boolean isBlank(Member member) {
@@ -104,22 +104,22 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
     }
 
     /**
-     * Whether a running node holds a volume of the member alongside a quorum of the others. That
-     * quorum fills the volume, if it is blank or has only missed some writes.
+     * Whether a running node has a volume of the member attached, alongside a quorum of the others.
+     * The volume then resyncs if it is blank or has only missed some writes.
      */
-    public boolean isFilled(String member) {
+    public boolean isResyncing(String member) {
         for (Claim claim : etcd.claimsNotRetired()) {
-            boolean isHeld = facts.runningHolderOf(claim.volume()).isPresent();
+            boolean isAttached = facts.runningHolderOf(claim.volume()).isPresent();
             boolean canJoin =
                     !claim.has(Code.DATA_UNFIT, Code.BEHIND_QUORUM, Code.FOREIGN_ATTACHMENT);
-            if (claim.member().equals(member) && isHeld && canJoin && !claim.isUntold()) {
+            if (claim.member().equals(member) && isAttached && canJoin && !claim.isUntold()) {
                 return isQuorumWithout(member);
             }
         }
         return false;
     }
 
-    /** Whether the other members run, and are a quorum. */
+    /** Whether the other running members form a quorum. */
     public boolean isQuorumWithout(String member) {
         return count(other -> other.counted() && !other.name().equals(member)) >= etcd.quorum();
     }

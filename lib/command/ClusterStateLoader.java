@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 public record ClusterStateLoader(
         Scope scope, AwsSession session, CommandLines commands, Report report) {
     /** EC2 rejects requests with more skew, so a later snapshot means the local clock is wrong. */
-    private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(5);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
     /** Adds what the volumes' snapshots contain. */
     public interface ContentReader {
@@ -106,7 +106,7 @@ public record ClusterStateLoader(
 
     private List<ClusterState> complete(
             Facts listed, List<String> clusters, String stateStore, ContentReader contents) {
-        Facts facts = withTroubles(listed, clusters);
+        Facts facts = withVolumeAndKeyStates(listed, clusters);
         facts = contents.withContents(facts, clusters, scope.etcds(), session.queries());
         return withStores(new Clusters(facts), clusters, stateStore);
     }
@@ -126,7 +126,7 @@ public record ClusterStateLoader(
     /**
      * Adds impaired volumes and unusable KMS keys. A failed call only adds a note to the report.
      */
-    private Facts withTroubles(Facts facts, List<String> clusters) {
+    private Facts withVolumeAndKeyStates(Facts facts, List<String> clusters) {
         Clusters index = new Clusters(facts);
         KeyStates keys = new KeyStates(session.connection());
         Set<String> used = new TreeSet<>();
@@ -138,12 +138,13 @@ public record ClusterStateLoader(
         try {
             session.queries().impaired().forEach(volume -> troubles.put(volume, "impaired"));
         } catch (AwsFailure failure) {
-            untold("", failure.getMessage());
+            noteUnknown("", failure.getMessage());
         }
         troubles.putAll(unusable.get());
         keys.untold()
                 .forEach(
-                        (key, code) -> untold(key, "cannot describe KMS key " + key + ": " + code));
+                        (key, code) ->
+                                noteUnknown(key, "cannot describe KMS key " + key + ": " + code));
         return facts.withTroubles(troubles);
     }
 
@@ -172,7 +173,7 @@ public record ClusterStateLoader(
     /** Fails if the local clock is behind, because the age of a snapshot set depends on it. */
     public void checkClock(List<Snapshot> snapshots, Instant now) {
         for (Snapshot snapshot : snapshots) {
-            if (snapshot.startAt().isAfter(now.plus(CLOCKS_DIFFER))) {
+            if (snapshot.startAt().isAfter(now.plus(MAX_CLOCK_SKEW))) {
                 String what =
                         "cannot determine the age of " + snapshot.id() + ": it was started at ";
                 what += snapshot.startAt() + ", but the local clock shows " + now;
@@ -183,9 +184,9 @@ public record ClusterStateLoader(
 
     /** The keys that EC2 cannot use. Those of the cluster's volumes are already in the facts. */
     public Map<String, String> unusableKeys(Collection<String> keys, Facts facts, String cluster) {
-        Set<String> unasked = new TreeSet<>(keys);
-        new Clusters(facts).volumes(cluster).forEach(v -> unasked.remove(v.kmsKey()));
-        Map<String, String> unusable = new KeyStates(session.connection()).unusable(unasked);
+        Set<String> unchecked = new TreeSet<>(keys);
+        new Clusters(facts).volumes(cluster).forEach(v -> unchecked.remove(v.kmsKey()));
+        Map<String, String> unusable = new KeyStates(session.connection()).unusable(unchecked);
         unusable.putAll(facts.troubles());
         return unusable;
     }
@@ -196,8 +197,8 @@ public record ClusterStateLoader(
                 QuorumJudgement.judge(facts, cluster, scope.generation(), scope.etcds()), cluster);
     }
 
-    public void checkRecycleBin(List<EtcdCluster> judged, String cluster) {
-        if (judged.stream()
+    public void checkRecycleBin(List<EtcdCluster> statuses, String cluster) {
+        if (statuses.stream()
                 .flatMap(e -> e.members().stream())
                 .noneMatch(m -> m.claims().isEmpty())) {
             return;
@@ -205,7 +206,11 @@ public record ClusterStateLoader(
         try {
             List<Deleted> bin = session.queries().recycled();
             if (!bin.isEmpty()) {
-                DeletedData.of(cluster, judged, session.queries().snapshotsOfCluster(cluster), bin)
+                DeletedData.of(
+                                cluster,
+                                statuses,
+                                session.queries().snapshotsOfCluster(cluster),
+                                bin)
                         .forEach(this::reportDeleted);
             }
         } catch (AwsFailure failure) {
@@ -241,13 +246,13 @@ public record ClusterStateLoader(
         try {
             return session.queries().imagesOf(snapshots.stream().map(Snapshot::id).toList());
         } catch (AwsFailure failure) {
-            untold("", failure.getMessage());
+            noteUnknown("", failure.getMessage());
             return Map.of();
         }
     }
 
     /** Notes that AWS did not return an optional detail. */
-    public void untold(String resource, String why) {
+    public void noteUnknown(String resource, String why) {
         note(ProblemCode.UNTOLD, resource, why);
     }
 
@@ -262,10 +267,10 @@ public record ClusterStateLoader(
 
     /** Takes an index, so that a run over many clusters builds it only once. */
     public List<EtcdCluster> judge(Clusters index, String cluster) {
-        List<EtcdCluster> judged =
+        List<EtcdCluster> statuses =
                 QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
-        Findings.of(judged, scope.etcds(), index.facts()).forEach(report::add);
-        report.judged(judged);
-        return judged;
+        Findings.of(statuses, scope.etcds(), index.facts()).forEach(report::add);
+        report.judged(statuses);
+        return statuses;
     }
 }

@@ -43,10 +43,10 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
                 commands.invocation().given().containsKey("--inspect") || !facts.unread().isEmpty();
         List<String> store = commands.stateStore();
         Instant now = time.instant();
-        PlanningState account =
+        PlanningState state =
                 new PlanningState(
                         facts, cluster, scope.etcds(), scope.generation(), inspects, known, now);
-        Recovery recovery = RecoveryPlanner.plan(account, done, RecoveryPlanner.MOST_STEPS);
+        Recovery recovery = RecoveryPlanner.plan(state, done, RecoveryPlanner.MAX_STEPS);
         List<Step> steps = new ArrayList<>(recovery.steps());
         int shown = !steps.isEmpty() && steps.get(0) instanceof CommandStep.Save ? 2 : 1;
         steps.stream().limit(shown).forEach(step -> report.next(line(step, cluster, store)));

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts programs in a session of their own. Neither Ctrl-C nor a kill of the whole job reaches
- * them there.
+ * Starts processes in their own session, so that neither Ctrl-C nor a signal to the whole job
+ * reaches them.
  */
 final class DetachedProcess {
     private static final boolean HAS_SESSIONS = hasSessions();
@@ -21,7 +21,7 @@ final class DetachedProcess {
         }
     }
 
-    /** A shell that runs this script. Without sessions it has at least a group of its own. */
+    /** A shell that runs this script. Without setsid, it gets its own process group instead. */
     static ProcessBuilder shell(String script, List<String> arguments) {
         return HAS_SESSIONS
                 ? process(List.of("setsid", "sh", "-c", script), arguments)

@@ -10,7 +10,7 @@ import cluster.SnapshotRecord;
 import cluster.Volume;
 import cluster.VolumeSettings;
 
-import restore.RestoreRequest.Piece;
+import restore.RestoreRequest.MemberSource;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,19 +21,23 @@ import java.util.Optional;
  * The size, type and performance that a member's volume should have today. Volumes can be modified
  * after a snapshot, so its record may be out of date.
  */
-record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, Piece piece) {
+record CurrentSettings(
+        Facts facts, EtcdCluster status, RestoreRequest request, MemberSource source) {
     /**
      * The settings of a surviving volume, otherwise those of the spec, otherwise those of a volume
      * that kops has recreated from the spec.
      *
-     * @param recorded applies where nothing shows a change
-     * @param made the volumes of this stage, which must not alter its plan
+     * @param recorded applies if there is no sign of a change
+     * @param created the volumes of this stage, which must not alter its plan
      */
-    VolumeSettings insteadOf(VolumeSettings recorded, List<Volume> made) {
+    VolumeSettings insteadOf(VolumeSettings recorded, List<Volume> created) {
         int recordedSize =
-                piece.snapshot().map(VolumeSpec::recordedOn).map(VolumeSettings::sizeGib).orElse(0);
+                source.snapshot()
+                        .map(VolumeSpec::recordedOn)
+                        .map(VolumeSettings::sizeGib)
+                        .orElse(0);
         List<Volume> peers = peers();
-        peers.removeAll(made);
+        peers.removeAll(created);
         return peers.stream()
                 .filter(this::isSurvivor)
                 .findFirst()
@@ -52,17 +56,18 @@ record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, 
     /** A warning if the new volume differs from its snapshot's source or from the spec. */
     Optional<Problem> difference(VolumeSettings planned) {
         List<String> others = new ArrayList<>();
-        piece.snapshot()
+        source.snapshot()
                 .map(VolumeSpec::recordedOn)
-                .filter(then -> !then.matches(planned))
-                .ifPresent(then -> others.add("its snapshot was taken of " + then.describe()));
+                .filter(original -> !original.matches(planned))
+                .ifPresent(
+                        original -> others.add("its snapshot was taken of " + original.describe()));
         specified(planned)
                 .filter(spec -> !planned.matches(spec))
                 .ifPresent(spec -> others.add("the cluster spec asks for " + spec.describe()));
         if (others.isEmpty()) {
             return Optional.empty();
         }
-        String who = request.etcd() + "/" + piece.member();
+        String who = request.etcd() + "/" + source.member();
         String summary =
                 "The new volume is " + planned.describe() + ", but " + String.join(" and ", others);
         return Optional.of(Problem.warning(ProblemCode.VOLUME_SETTINGS_DIFFER, who, summary));
@@ -71,8 +76,8 @@ record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, 
     /** The volumes that the spec configures like this member's: its own first, then by age. */
     private List<Volume> peers() {
         List<Volume> peers = new ArrayList<>();
-        judged.claimsOfMembers().forEach(claim -> peers.add(claim.volume()));
-        peers.removeIf(peer -> !inSpec(request.memberOf(peer)).equals(inSpec(piece.member())));
+        status.claimsOfMembers().forEach(claim -> peers.add(claim.volume()));
+        peers.removeIf(peer -> !inSpec(request.memberOf(peer)).equals(inSpec(source.member())));
         peers.sort(
                 Comparator.comparing((Volume peer) -> !isOwn(peer))
                         .thenComparing(Volume::createdAt)
@@ -81,18 +86,18 @@ record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, 
     }
 
     private boolean isOwn(Volume volume) {
-        return request.memberOf(volume).equals(piece.member());
+        return request.memberOf(volume).equals(source.member());
     }
 
     /** The volume that is being replaced counts too, even if its data is of no use. */
     private boolean isSurvivor(Volume volume) {
         boolean isReplaced =
-                piece.snapshot()
+                source.snapshot()
                         .map(snapshot -> SnapshotRecord.sourceVolume(snapshot).equals(volume.id()))
                         .orElse(isOwn(volume));
         return isReplaced
                 || request.survivors().isKept(volume)
-                || judged.member(request.memberOf(volume))
+                || status.member(request.memberOf(volume))
                         .filter(EtcdCluster.Member::counted)
                         .isPresent();
     }
@@ -106,12 +111,12 @@ record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, 
                 facts.snapshots().values().stream()
                         .filter(snapshot -> isInSameSet(snapshot, request.memberOf(peer)))
                         .map(VolumeSpec::recordedOn)
-                        .anyMatch(then -> then.matches(now));
+                        .anyMatch(original -> original.matches(now));
         return isUnchanged ? recorded : now;
     }
 
     private boolean isInSameSet(Snapshot snapshot, String member) {
-        Optional<String> set = piece.snapshot().flatMap(own -> SnapshotRecord.of(own).set());
+        Optional<String> set = source.snapshot().flatMap(own -> SnapshotRecord.of(own).set());
         SnapshotRecord record = SnapshotRecord.of(snapshot);
         return set.isPresent()
                 && record.set().equals(set)
@@ -120,7 +125,7 @@ record CurrentSettings(Facts facts, EtcdCluster judged, RestoreRequest request, 
 
     /** A setting that the spec omits stays as it is. */
     private Optional<VolumeSettings> specified(VolumeSettings otherwise) {
-        return Optional.of(inSpec(piece.member()))
+        return Optional.of(inSpec(source.member()))
                 .filter(spec -> !spec.equals(VolumeSettings.UNKNOWN))
                 .map(spec -> spec.orElse(otherwise).withKopsMinimums());
     }

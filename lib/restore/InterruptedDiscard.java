@@ -30,24 +30,24 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A restore that was stopped on its way, or a rollback of it, after volumes that outlived the loss
- * were retired. Whoever goes on with other words loses what only the retired volumes hold.
+ * Detects a restore or rollback that was interrupted after survivors were retired. Continuing with
+ * a different command would lose the writes that only the retired volumes have.
  *
- * <p>Versions before {@code --discard-survivors} always gave the survivors up, and wrote nothing
- * about it. So a restore is judged by what it did to the volumes, where its own tags do not tell.
+ * <p>Versions before {@code --discard-survivors} always discarded survivors, and did not record
+ * that. If a restore's tags do not show it, it is inferred from the volumes.
  */
-record InterruptedDiscard(Ledger ledger, EtcdCluster judged) {
-    private static final Duration START_OF_A_NODE = Duration.ofMinutes(1);
+record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
+    private static final Duration NODE_START_TIME = Duration.ofMinutes(1);
 
-    /** The name of the restore; empty where none was stopped like that. */
+    /** The name of the interrupted restore, if there is one. */
     public Optional<String> restore() {
         for (String restore : restoresThatRetired()) {
-            List<Trace> made = ledger.restores().madeBy(restore, judged.etcd());
-            List<Trace> waiting = waiting(made);
-            if (waiting.isEmpty() || isOver(restore, made, waiting)) {
+            List<Trace> created = ledger.restores().madeBy(restore, status.etcd());
+            List<Trace> pending = pending(created);
+            if (pending.isEmpty() || isSuperseded(restore, created, pending)) {
                 continue;
             }
-            if (wasAskedTo(waiting) || tookAwayData(restore)) {
+            if (hasDiscardTag(pending) || retiredSurvivor(restore)) {
                 return Optional.of(restore);
             }
         }
@@ -56,7 +56,7 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster judged) {
 
     private Set<String> restoresThatRetired() {
         Set<String> restores = new TreeSet<>();
-        for (Trace trace : ledger.restores().traces(judged.etcd())) {
+        for (Trace trace : ledger.restores().traces(status.etcd())) {
             if (trace.isRetired()) {
                 restores.add(trace.retiredBy());
             }
@@ -65,65 +65,63 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster judged) {
     }
 
     /**
-     * The first version took all live tags off in one call, before it said that it rolls back. A
-     * volume that has lost one of them is live.
+     * The first release removed all discovery tags in one call, before it marked the rollback. A
+     * volume that has lost only one of them is therefore not being rolled back.
      */
-    private static boolean isLive(Trace made) {
-        return made.isFound() && !made.isRolledBack();
+    private static boolean isDiscoverable(Trace created) {
+        return created.isFound() && !created.isRolledBack();
     }
 
     /**
-     * The volumes that the restore made with data and did not bring live, or that a rollback took
-     * back. After a second loss the same restore may go on and keep what is left. Its further
-     * volumes lack the tag that the first ones have.
+     * The restored volumes that are still staged or were rolled back. After a second loss, the same
+     * restore may continue and keep the survivors. Its later volumes then lack the discard tag.
      */
-    private static List<Trace> waiting(List<Trace> made) {
-        boolean wasAsked = wasAskedTo(made);
-        List<Trace> waiting = new ArrayList<>();
-        for (Trace trace : made) {
-            boolean keeps = wasAsked && !trace.isOfDiscard() && trace.isInert();
+    private static List<Trace> pending(List<Trace> created) {
+        boolean isDiscard = hasDiscardTag(created);
+        List<Trace> pending = new ArrayList<>();
+        for (Trace trace : created) {
+            boolean keepsSurvivors = isDiscard && !trace.isOfDiscard() && trace.isInert();
             boolean hasData = !trace.volume().snapshot().isEmpty();
-            if (hasData && !keeps && !isLive(trace)) {
-                waiting.add(trace);
+            if (hasData && !keepsSurvivors && !isDiscoverable(trace)) {
+                pending.add(trace);
             }
         }
-        return waiting;
+        return pending;
     }
 
-    /**
-     * Whether nobody will end the restore, since the etcd cluster has served from other volumes.
-     */
-    private boolean isOver(String restore, List<Trace> made, List<Trace> waiting) {
-        if (made.stream().anyMatch(Trace::isRetired)) {
-            return true; // a later restore has begun
+    /** Whether the restore no longer needs finishing, because etcd has run on other volumes. */
+    private boolean isSuperseded(String restore, List<Trace> created, List<Trace> pending) {
+        if (created.stream().anyMatch(Trace::isRetired)) {
+            return true; // A later restore has begun.
         }
-        boolean isGoingForward = waiting.stream().allMatch(Trace::isInert);
-        if (isGoingForward && (hasQuorum(restore, made, waiting) || hasServed(made, waiting))) {
+        boolean isGoingForward = pending.stream().allMatch(Trace::isInert);
+        if (isGoingForward
+                && (hasQuorum(restore, created, pending) || hasBeenUp(created, pending))) {
             return true;
         }
-        if (!Rollback.madeAnew(ledger, restore, judged.etcd()).isEmpty()) {
+        if (!Rollback.recreatedMembers(ledger, restore, status.etcd()).isEmpty()) {
             return true;
         }
-        List<Volume> others = liveWithout(restore, made);
-        Instant begun = firstMade(waiting);
+        List<Volume> others = otherActiveVolumes(restore, created);
+        Instant begun = firstCreatedAt(pending);
         return !others.isEmpty() && others.stream().allMatch(v -> v.createdAt().isAfter(begun));
     }
 
     /**
-     * Whether the first stage is complete, so that the waiting volumes belong to the second. A
+     * Whether the first stage is complete, so that the pending volumes belong to the second. A
      * restore retires all old volumes before it tags a new one. An older volume that still has its
      * tags by then is therefore a survivor that the restore kept. Without one, the same tags could
-     * be those of an interrupted {@code --stage all} that gave up its survivors.
+     * be those of an interrupted {@code --stage all} that discarded its survivors.
      */
-    private boolean hasQuorum(String restore, List<Trace> made, List<Trace> waiting) {
-        List<Trace> tagged = made.stream().filter(InterruptedDiscard::isLive).toList();
-        if (tagged.isEmpty() || wasAskedTo(waiting)) {
+    private boolean hasQuorum(String restore, List<Trace> created, List<Trace> pending) {
+        List<Trace> tagged = created.stream().filter(InterruptedDiscard::isDiscoverable).toList();
+        if (tagged.isEmpty() || hasDiscardTag(pending)) {
             return false;
         }
         List<Trace> kept =
-                liveWithout(restore, made).stream()
+                otherActiveVolumes(restore, created).stream()
                         .map(Trace::of)
-                        .filter(old -> old.madeAt().isBefore(firstMade(made)))
+                        .filter(old -> old.madeAt().isBefore(firstCreatedAt(created)))
                         .toList();
         if (kept.isEmpty()) {
             return false;
@@ -132,71 +130,70 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster judged) {
                         .map(trace -> trace.of().member())
                         .distinct()
                         .count()
-                >= judged.quorum();
+                >= status.quorum();
     }
 
-    /**
-     * Whether nodes have started from what the restore brought, and it was making more when it was
-     * stopped.
-     */
-    private boolean hasServed(List<Trace> made, List<Trace> waiting) {
-        List<Trace> live = made.stream().filter(InterruptedDiscard::isLive).toList();
-        if (live.isEmpty()) {
+    /** Whether nodes had started on the restored volumes before a later stage was interrupted. */
+    private boolean hasBeenUp(List<Trace> created, List<Trace> pending) {
+        List<Trace> active = created.stream().filter(InterruptedDiscard::isDiscoverable).toList();
+        if (active.isEmpty()) {
             return false;
         }
-        boolean hasKopsRun = live.stream().anyMatch(trace -> trace.madeBy().isEmpty());
+        boolean hasKopsRun = active.stream().anyMatch(trace -> trace.madeBy().isEmpty());
         // If the quorum has been lost again, a long gap still shows a second stage. A short gap
         // shows nothing.
-        boolean isLaterRun = firstMade(live).plus(START_OF_A_NODE).isBefore(firstMade(waiting));
-        if (hasKopsRun || isLaterRun && !wasAskedTo(waiting)) {
+        boolean isLaterRun =
+                firstCreatedAt(active).plus(NODE_START_TIME).isBefore(firstCreatedAt(pending));
+        if (hasKopsRun || isLaterRun && !hasDiscardTag(pending)) {
             return true;
         }
         int running = 0;
-        for (Trace trace : live) {
+        for (Trace trace : active) {
             if (ledger.facts().holderOf(trace.volume()).filter(Instance::isRunning).isPresent()) {
                 running++;
             }
         }
-        return running >= judged.quorum();
+        return running >= status.quorum();
     }
 
     /**
-     * The volumes that claim a member or that nodes run without tags, but for those that the
-     * restore made or is about to retire.
+     * The volumes that are tagged for a member or attached to a node without tags, except those
+     * that the restore created or is retiring.
      */
-    private List<Volume> liveWithout(String restore, List<Trace> made) {
-        List<Volume> live = new ArrayList<>();
-        judged.claimsOfMembers().forEach(claim -> live.add(claim.volume()));
-        for (Claim claim : judged.nearMisses()) {
+    private List<Volume> otherActiveVolumes(String restore, List<Trace> created) {
+        List<Volume> active = new ArrayList<>();
+        status.claimsOfMembers().forEach(claim -> active.add(claim.volume()));
+        for (Claim claim : status.nearMisses()) {
             if (claim.isUntold() && ledger.isHeldByNode(claim.volume())) {
-                live.add(claim.volume());
+                active.add(claim.volume());
             }
         }
-        made.forEach(trace -> live.remove(trace.volume()));
-        ledger.restores().retiredBy(restore).forEach(old -> live.remove(old.volume()));
-        return live;
+        created.forEach(trace -> active.remove(trace.volume()));
+        ledger.restores().retiredBy(restore).forEach(old -> active.remove(old.volume()));
+        return active;
     }
 
-    private static Instant firstMade(List<Trace> traces) {
+    private static Instant firstCreatedAt(List<Trace> traces) {
         return Times.earliest(traces, Trace::madeAt).orElseThrow();
     }
 
-    private static boolean wasAskedTo(List<Trace> made) {
-        return made.stream().anyMatch(Trace::isOfDiscard);
+    private static boolean hasDiscardTag(List<Trace> created) {
+        return created.stream().anyMatch(Trace::isOfDiscard);
     }
 
     /** Whether a retired volume would be a survivor today, if it had its tags. */
-    private boolean tookAwayData(String restore) {
-        Set<String> etcd = Set.of(judged.etcd());
+    private boolean retiredSurvivor(String restore) {
+        Set<String> etcd = Set.of(status.etcd());
         Rollback rollback = new Rollback(ledger, restore, etcd);
         Facts before = PlannedChange.applied(rollback.plan().changes(), ledger.facts());
-        QuorumJudgement then =
+        QuorumJudgement rolledBack =
                 new QuorumJudgement(new Clusters(before), ledger.cluster(), Optional.empty());
-        EtcdCluster was = then.judge(etcd).get(0);
-        Survivors left =
-                new Survivors(then.ledger(), was, snapshotsOf(restore), SetProof.UNREAD, true);
+        EtcdCluster previous = rolledBack.judge(etcd).get(0);
+        Survivors survivors =
+                new Survivors(
+                        rolledBack.ledger(), previous, snapshotsOf(restore), SetProof.UNREAD, true);
         return ledger.restores().retiredBy(restore).stream()
-                .anyMatch(old -> left.withWrites().contains(old.volume().id()));
+                .anyMatch(old -> survivors.withWrites().contains(old.volume().id()));
     }
 
     private Set<String> snapshotsOf(String restore) {
@@ -210,12 +207,12 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster judged) {
         return ids;
     }
 
-    /** Why nobody may go on with other words. */
-    public static Problem refusal(String restore, EtcdCluster of) {
+    /** The refusal of any other command while this restore is unfinished. */
+    public static Problem refusal(String restore, EtcdCluster etcd) {
         return Problem.error(
                 ProblemCode.DISCARD_BEGUN,
                 restore,
-                of.etcd() + " of " + of.cluster() + ": " + ProblemCode.DISCARD_BEGUN.sentence(),
+                etcd.etcd() + " of " + etcd.cluster() + ": " + ProblemCode.DISCARD_BEGUN.sentence(),
                 "roll it back: restore-volume --rollback "
                         + restore
                         + ". Only if you accept losing all writes since its snapshot set,"

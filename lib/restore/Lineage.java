@@ -21,28 +21,27 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What became of the data in a snapshot: which volumes went on from it, and whether a restore went
- * back behind it. After such a restore the members write on from older data. So a snapshot of
- * before can hold writes that a survivor never had. etcd starts with both, and never serves (seen
- * with etcd 3.4).
+ * Tracks which volumes descend from a snapshot, and whether a restore went back to an earlier point
+ * in time. Such a restore forks the history, so an earlier snapshot can have writes that a survivor
+ * never had. etcd starts with both, but never serves requests (seen with etcd 3.4).
  *
- * @param sets all sets of the cluster
+ * @param sets all snapshot sets of the cluster
  */
 record Lineage(Ledger ledger, List<SnapshotSet> sets) {
-    /** Warns where a restore gave up what was written until the set was taken. */
-    Optional<Problem> givenUp(String name) {
+    /** Warns if an earlier restore discarded writes that this set contains. */
+    Optional<Problem> discardWarning(String name) {
         for (SnapshotSet set : sets) {
             for (Part part : set.parts()) {
-                Optional<String> restore = wentBehind(set, part);
+                Optional<String> restore = discardingRestore(set, part);
                 if (restore.isPresent() && set.set().equals(name)) {
-                    return Optional.of(givenUp(name, restore.get()));
+                    return Optional.of(discardWarning(name, restore.get()));
                 }
             }
         }
         return Optional.empty();
     }
 
-    private static Problem givenUp(String set, String restore) {
+    private static Problem discardWarning(String set, String restore) {
         return Problem.warning(
                 ProblemCode.GIVEN_UP,
                 set,
@@ -54,8 +53,11 @@ record Lineage(Ledger ledger, List<SnapshotSet> sets) {
                 "to use that recovery point again: --set " + Restores.source(restore));
     }
 
-    /** The restore from an older set that retired the volume, or one made from the snapshot. */
-    private Optional<String> wentBehind(SnapshotSet set, Part part) {
+    /**
+     * The restore from an older set that retired the snapshot's source, or a volume created from
+     * it.
+     */
+    private Optional<String> discardingRestore(SnapshotSet set, Part part) {
         for (Trace trace : ledger.restores().traces()) {
             Volume volume = trace.volume();
             boolean hasItsData =
@@ -81,22 +83,27 @@ record Lineage(Ledger ledger, List<SnapshotSet> sets) {
     }
 
     /**
-     * By snapshot, why it joins no survivor.
+     * Why snapshots cannot join the survivors, by snapshot id.
      *
-     * @param survivors by member, the volumes that are kept
+     * @param survivors the volumes that are kept, by member
      */
-    Map<String, Problem> against(SnapshotSet set, Map<String, Volume> survivors) {
-        Map<String, Problem> against = new TreeMap<>();
+    Map<String, Problem> conflicts(SnapshotSet set, Map<String, Volume> survivors) {
+        Map<String, Problem> conflicts = new TreeMap<>();
         for (String member : survivors.keySet()) {
             Volume volume = survivors.get(member);
-            if (!isPastOf(member, volume, set)) {
-                set.parts().forEach(p -> against.put(p.snapshot().id(), noPast(set, p, volume)));
+            if (!isAncestorOf(member, volume, set)) {
+                set.parts()
+                        .forEach(
+                                p ->
+                                        conflicts.put(
+                                                p.snapshot().id(),
+                                                differentHistory(set, p, volume)));
             }
         }
-        return against;
+        return conflicts;
     }
 
-    private static Problem noPast(SnapshotSet set, Part part, Volume survivor) {
+    private static Problem differentHistory(SnapshotSet set, Part part, Volume survivor) {
         return Problem.error(
                 ProblemCode.GIVEN_UP,
                 part.snapshot().id(),
@@ -107,27 +114,27 @@ record Lineage(Ledger ledger, List<SnapshotSet> sets) {
                         + ", because a restore happened in between");
     }
 
-    private boolean isPastOf(String member, Volume survivor, SnapshotSet set) {
+    private boolean isAncestorOf(String member, Volume survivor, SnapshotSet set) {
         List<Part> own = set.partsOf(member);
         if (own.isEmpty()) {
-            return set.parts().stream().noneMatch(part -> isBehind(survivor, part));
+            return set.parts().stream().noneMatch(part -> isRestoredFromOlder(survivor, part));
         }
-        return own.stream().anyMatch(part -> wentOnFrom(set, part, survivor));
+        return own.stream().anyMatch(part -> descendsFrom(set, part, survivor));
     }
 
-    /** Whether the survivor was made after the snapshot, from an older one. */
-    private boolean isBehind(Volume survivor, Part part) {
+    /** Whether the survivor was created after the snapshot, from an older one. */
+    private boolean isRestoredFromOlder(Volume survivor, Part part) {
         Instant time = part.snapshot().startAt();
         boolean isRestored = isFromSnapshot(survivor) && time.isBefore(survivor.createdAt());
         return isRestored && originSince(time, survivor).isEmpty();
     }
 
-    /** CopyVolumes makes a volume of another one, as that is. */
+    /** CopyVolumes creates a volume directly from another, whose id is then the source. */
     private static boolean isFromSnapshot(Volume volume) {
         return volume.snapshot().startsWith("snap-");
     }
 
-    /** The volume whose data this one goes on with, if that is no older than this time. */
+    /** The volume from which this one got its data, unless that data is older than this time. */
     private Optional<String> sourceSince(Instant time, Volume volume) {
         if (isFromSnapshot(volume)) {
             return originSince(time, volume).map(SnapshotRecord::sourceVolume);
@@ -135,27 +142,27 @@ record Lineage(Ledger ledger, List<SnapshotSet> sets) {
         return Optional.of(volume.snapshot()).filter(id -> !volume.createdAt().isBefore(time));
     }
 
-    /** What the volume was made from, if that is no older than this time. */
+    /** The volume's source snapshot, unless it is older than this time. */
     private Optional<Snapshot> originSince(Instant time, Volume volume) {
         return ledger.facts().originOf(volume).filter(origin -> !origin.startAt().isBefore(time));
     }
 
     /**
-     * Whether the survivor went on from what the snapshot holds, or from something later. Each
-     * volume is followed back to the one that its snapshot was taken of.
+     * Whether the survivor descends from the snapshot's data or a later state of it. Each volume is
+     * traced back to the source of its snapshot.
      */
-    private boolean wentOnFrom(SnapshotSet set, Part part, Volume survivor) {
+    private boolean descendsFrom(SnapshotSet set, Part part, Volume survivor) {
         Instant time = part.snapshot().startAt();
         Set<String> seen = new HashSet<>();
         Volume volume = survivor;
         while (!volume.id().equals(part.sourceVolume())) {
             if (volume.snapshot().isEmpty()) {
-                // A quorum filled it, with all that the quorum had then.
-                return time.isBefore(volume.createdAt()) && !isGivenUp(set, part);
+                // It resynced from a quorum, and got all data that the quorum had then.
+                return time.isBefore(volume.createdAt()) && !mayBeDiscarded(set, part);
             }
             Optional<String> source = sourceSince(time, volume);
             if (source.equals(Optional.of(part.sourceVolume()))) {
-                return true; // also where that volume is gone
+                return true; // That volume need not exist any more.
             }
             Optional<Volume> before = source.flatMap(ledger.facts()::volume);
             if (before.isEmpty() || !seen.add(volume.id())) {
@@ -167,16 +174,16 @@ record Lineage(Ledger ledger, List<SnapshotSet> sets) {
     }
 
     /**
-     * Whether the members may have gone on without what the snapshot holds: its volume was rolled
-     * back since, or a volume of the etcd cluster was made from an older snapshot.
+     * Whether the members may have continued without the snapshot's data: its volume was rolled
+     * back, or a volume of the etcd cluster was later created from an older snapshot.
      */
-    private boolean isGivenUp(SnapshotSet set, Part part) {
-        if (wentBehind(set, part).isPresent()) {
+    private boolean mayBeDiscarded(SnapshotSet set, Part part) {
+        if (discardingRestore(set, part).isPresent()) {
             return true;
         }
         Instant time = part.snapshot().startAt();
-        Set<String> ofSet = new HashSet<>();
-        set.parts().forEach(each -> ofSet.add(each.snapshot().id()));
+        Set<String> idsInSet = new HashSet<>();
+        set.parts().forEach(each -> idsInSet.add(each.snapshot().id()));
         for (Trace trace : ledger.restores().traces()) {
             Volume volume = trace.volume();
             if (volume.id().equals(part.sourceVolume()) && trace.isRolledBack()) {
@@ -184,7 +191,7 @@ record Lineage(Ledger ledger, List<SnapshotSet> sets) {
             }
             boolean isRestored = isFromSnapshot(volume) && volume.createdAt().isAfter(time);
             boolean isFromOlder =
-                    !ofSet.contains(volume.snapshot()) && originSince(time, volume).isEmpty();
+                    !idsInSet.contains(volume.snapshot()) && originSince(time, volume).isEmpty();
             if (isRestored && isFromOlder && trace.of().etcd().equals(set.etcd())) {
                 return true;
             }

@@ -18,43 +18,43 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What says which member a volume holds: its etcd tags, its Name, and the record on the snapshot it
- * came from. A zone says nothing. A tag or Name that names no member of the etcd cluster is a slip
- * and says nothing either. The record always counts, since somebody wrote it down at the time.
+ * Identifies a volume's member from its etcd tags, its Name and its source snapshot's tags. The
+ * zone is not evidence. A tag or Name that matches no member is ignored as a typo. The source
+ * snapshot always counts, because it was tagged at the time.
  */
 final class MemberEvidence {
     enum Source {
         TAG("its etcd tag"),
         NAME("its Name tag"),
         RECORD("its source snapshot's tags"),
-        /** Of snapshots that were taken of the volume itself. */
+        /** The tags of snapshots of the volume itself. */
         OWN_RECORD("the tags of its own snapshots"),
-        /** The same snapshots tell it, where somebody read them. */
+        /** The contents of those snapshots, if they were inspected. */
         DATA("its data"),
-        HAND("the command line");
+        OPERATOR("the command line");
 
-        private final String words;
+        private final String description;
 
-        Source(String words) {
-            this.words = words;
+        Source(String description) {
+            this.description = description;
         }
     }
 
-    private record Said(Source source, Membership membership) {
+    private record Clue(Source source, Membership membership) {
         @Override
         public String toString() {
-            return source.words + " (" + membership + ")";
+            return source.description + " (" + membership + ")";
         }
     }
 
-    /** Either a membership that is proven, or the code that says why none is. */
-    record Finding(Optional<Membership> membership, Optional<ReportCode> code, String because) {
-        private static Finding proven(Membership membership, String because) {
-            return new Finding(Optional.of(membership), Optional.empty(), because);
+    /** Either the identified member, or the code that explains why there is none. */
+    record Finding(Optional<Membership> membership, Optional<ReportCode> code, String explanation) {
+        private static Finding identified(Membership membership, String explanation) {
+            return new Finding(Optional.of(membership), Optional.empty(), explanation);
         }
 
-        private static Finding unproven(ReportCode code, String because) {
-            return new Finding(Optional.empty(), Optional.of(code), because);
+        private static Finding unidentified(ReportCode code, String explanation) {
+            return new Finding(Optional.empty(), Optional.of(code), explanation);
         }
     }
 
@@ -62,85 +62,87 @@ final class MemberEvidence {
     private final Volume volume;
     private final Optional<SnapshotRecord> record;
     private final Source own;
-    private final List<Said> said = new ArrayList<>();
+    private final List<Clue> clues = new ArrayList<>();
 
     /**
-     * @param lists tells which names are those of members
+     * @param lists the valid member names
      */
     MemberEvidence(Ledger ledger, Volume volume, MemberLists lists) {
         this.cluster = ledger.cluster();
         this.volume = volume;
         this.record = ledger.facts().recordOf(volume);
         for (String etcd : EtcdTag.etcdsOn(volume)) {
-            say(Source.TAG, new Membership(etcd, Membership.claimed(volume, etcd).orElseThrow()));
+            addClue(
+                    Source.TAG,
+                    new Membership(etcd, Membership.claimed(volume, etcd).orElseThrow()));
         }
         Optional<VolumeName> name = VolumeName.of(volume);
         if (name.isPresent() && name.get().cluster().equals(cluster)) {
-            say(Source.NAME, name.get().membership());
+            addClue(Source.NAME, name.get().membership());
         }
-        Content read = ledger.facts().contents().get(volume.id());
-        this.own = read == null ? Source.OWN_RECORD : Source.DATA;
-        Optional<Membership> told =
-                read == null ? ledger.clusters().recordedMember(volume, cluster) : read.member();
-        told.ifPresent(member -> say(own, member));
-        said.removeIf(s -> !lists.isMember(s.membership.etcd(), s.membership.member()));
-        record.flatMap(SnapshotRecord::membership).ifPresent(member -> say(Source.RECORD, member));
+        Content content = ledger.facts().contents().get(volume.id());
+        this.own = content == null ? Source.OWN_RECORD : Source.DATA;
+        Optional<Membership> identified =
+                content == null
+                        ? ledger.clusters().recordedMember(volume, cluster)
+                        : content.member();
+        identified.ifPresent(member -> addClue(own, member));
+        clues.removeIf(s -> !lists.isMember(s.membership.etcd(), s.membership.member()));
+        record.flatMap(SnapshotRecord::membership)
+                .ifPresent(member -> addClue(Source.RECORD, member));
     }
 
-    private void say(Source source, Membership membership) {
-        said.add(new Said(source, membership));
+    private void addClue(Source source, Membership membership) {
+        clues.add(new Clue(source, membership));
     }
 
-    /**
-     * From the volume and its past alone. Two sources that disagree prove nothing, unless the
-     * record settles the matter.
-     */
-    Finding found() {
+    /** Uses only the volume and its history. Only a snapshot can resolve conflicting sources. */
+    Finding identify() {
         if (isRecordedForAnotherCluster()) {
-            return Finding.unproven(
+            return Finding.unidentified(
                     Code.RECORD_MISMATCH, "its source snapshot belongs to another cluster");
         }
         Set<Membership> named = new LinkedHashSet<>();
-        said.forEach(each -> named.add(each.membership));
+        clues.forEach(each -> named.add(each.membership));
         if (named.isEmpty()) {
-            return Finding.unproven(
+            return Finding.unidentified(
                     ProblemCode.MEMBER_UNPROVEN,
                     "its etcd tag, Name tag and snapshots name no member, and the zone alone"
                             + " is not enough");
         }
         Optional<Membership> recorded = of(Source.RECORD);
         if (recorded.isPresent() && named.size() > 1 && count(recorded.get()) == 1) {
-            return Finding.unproven(Code.RECORD_MISMATCH, "the sources conflict: " + said);
+            return Finding.unidentified(Code.RECORD_MISMATCH, "the sources conflict: " + clues);
         }
         if (EtcdTag.etcdsOn(volume).size() > 1) {
-            return ofTwoTags(recorded);
+            return resolveTwoTags(recorded);
         }
         Optional<Membership> known = recorded.or(() -> of(own));
         if (named.size() > 1 && known.isEmpty()) {
-            return Finding.unproven(
-                    ProblemCode.EVIDENCE_DISAGREES, "the sources conflict: " + said);
+            return Finding.unidentified(
+                    ProblemCode.EVIDENCE_DISAGREES, "the sources conflict: " + clues);
         }
-        return proven(known.orElse(named.iterator().next()));
+        return identified(known.orElse(named.iterator().next()));
     }
 
-    /** Of two etcd tags the Name says which is right, unless the record says otherwise. */
-    private Finding ofTwoTags(Optional<Membership> recorded) {
+    /** The Name decides between two etcd tags, unless the source snapshot contradicts it. */
+    private Finding resolveTwoTags(Optional<Membership> recorded) {
         Optional<Membership> name = of(Source.NAME);
-        boolean isRefuted = recorded.isPresent() && !recorded.equals(name);
-        if (name.isEmpty() || isRefuted) {
-            return Finding.unproven(
+        boolean isContradicted = recorded.isPresent() && !recorded.equals(name);
+        if (name.isEmpty() || isContradicted) {
+            return Finding.unidentified(
                     Code.TWO_ETCD_TAGS,
-                    "no Name tag confirms which of its etcd tags is correct: " + said);
+                    "no Name tag confirms which of its etcd tags is correct: " + clues);
         }
-        return proven(name.get());
+        return identified(name.get());
     }
 
-    /** On somebody's word, which is believed unless the volume clearly says otherwise. */
-    Finding byHand(Membership membership) {
+    /** Accepts the member that the operator named, unless the volume clearly contradicts it. */
+    Finding confirm(Membership membership) {
         Optional<Membership> recorded = of(Source.RECORD);
-        boolean isOfAnother = recorded.isPresent() && !recorded.get().equals(membership);
-        if (isOfAnother || isRecordedForAnotherCluster()) {
-            return Finding.unproven(
+        boolean isAnotherMember = recorded.isPresent() && !recorded.get().equals(membership);
+        if (isAnotherMember || isRecordedForAnotherCluster()) {
+            return Finding.unidentified(
                     Code.RECORD_MISMATCH,
                     "its source snapshot belongs to "
                             + recorded.map(Membership::toString).orElse("another cluster"));
@@ -149,22 +151,22 @@ final class MemberEvidence {
         boolean retags = tagged.isPresent() && !tagged.get().equals(membership.member());
         Optional<Membership> name = of(Source.NAME);
         if (retags && name.isPresent() && !name.get().equals(membership)) {
-            return Finding.unproven(
+            return Finding.unidentified(
                     ProblemCode.EVIDENCE_DISAGREES,
                     "it has a valid etcd tag, and its Name tag says " + name.get());
         }
-        say(Source.HAND, membership);
-        return proven(membership);
+        addClue(Source.OPERATOR, membership);
+        return identified(membership);
     }
 
-    private Finding proven(Membership membership) {
+    private Finding identified(Membership membership) {
         Set<String> sources = new LinkedHashSet<>();
-        for (Said each : said) {
+        for (Clue each : clues) {
             if (each.membership.equals(membership)) {
-                sources.add(each.source.words);
+                sources.add(each.source.description);
             }
         }
-        return Finding.proven(membership, String.join(" and ", sources));
+        return Finding.identified(membership, String.join(" and ", sources));
     }
 
     private boolean isRecordedForAnotherCluster() {
@@ -173,10 +175,10 @@ final class MemberEvidence {
     }
 
     private Optional<Membership> of(Source source) {
-        return said.stream().filter(s -> s.source == source).map(Said::membership).findFirst();
+        return clues.stream().filter(s -> s.source == source).map(Clue::membership).findFirst();
     }
 
     private long count(Membership membership) {
-        return said.stream().filter(s -> s.membership.equals(membership)).count();
+        return clues.stream().filter(s -> s.membership.equals(membership)).count();
     }
 }

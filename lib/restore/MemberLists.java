@@ -17,27 +17,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The members of each etcd cluster, as far as they are proven, and what proves them. */
+/** The member list of each etcd cluster, if it can be established, and its source. */
 final class MemberLists {
     /**
-     * Either a list and what proves it, or the code that says why there is none.
+     * Either a list and its source, or the code that explains why there is none.
      *
-     * @param members the list; without a proof all members that anything names
+     * @param members the list; after a failure, every member that is named anywhere
      */
-    record Proof(List<String> members, String by, Optional<ReportCode> missing) {
-        private static Proof missing(EtcdCluster etcd, ReportCode code) {
-            return new Proof(etcd.membersExpected(), "", Optional.of(code));
+    record MemberList(List<String> members, String source, Optional<ReportCode> failure) {
+        private static MemberList failure(EtcdCluster etcd, ReportCode code) {
+            return new MemberList(etcd.membersExpected(), "", Optional.of(code));
         }
     }
 
-    private final Map<String, Proof> byEtcd = new HashMap<>();
+    private final Map<String, MemberList> byEtcd = new HashMap<>();
 
-    MemberLists(Ledger ledger, List<EtcdCluster> judged) {
-        judged.forEach(etcd -> byEtcd.put(etcd.etcd(), proof(ledger, judged, etcd)));
+    MemberLists(Ledger ledger, List<EtcdCluster> statuses) {
+        statuses.forEach(etcd -> byEtcd.put(etcd.etcd(), resolve(ledger, statuses, etcd)));
     }
 
-    Proof of(String etcd) {
-        Proof none = new Proof(List.of(), "", Optional.of(ProblemCode.MEMBERS_UNPROVEN));
+    MemberList of(String etcd) {
+        MemberList none = new MemberList(List.of(), "", Optional.of(ProblemCode.MEMBERS_UNPROVEN));
         return byEtcd.getOrDefault(etcd, none);
     }
 
@@ -45,36 +45,36 @@ final class MemberLists {
         return of(etcd).members().contains(member);
     }
 
-    private static Proof proof(Ledger ledger, List<EtcdCluster> judged, EtcdCluster etcd) {
+    private static MemberList resolve(Ledger ledger, List<EtcdCluster> statuses, EtcdCluster etcd) {
         if (etcd.agreed()) {
-            return new Proof(etcd.membersExpected(), etcd.known().by(), Optional.empty());
+            return new MemberList(etcd.membersExpected(), etcd.known().by(), Optional.empty());
         }
         if (!etcd.membersPossible().isEmpty()) {
-            return Proof.missing(etcd, ProblemCode.MEMBERS_UNPROVEN);
+            return MemberList.failure(etcd, ProblemCode.MEMBERS_UNPROVEN);
         }
         if (etcd.claims().stream().anyMatch(claim -> claim.has(Code.MEMBER_LIST_DISAGREES))) {
-            return Proof.missing(etcd, Code.MEMBER_LIST_DISAGREES);
+            return MemberList.failure(etcd, Code.MEMBER_LIST_DISAGREES);
         }
-        // No volume has a list any more. The newest snapshot may have recorded one. kops gives the
-        // etcd clusters of one cluster the same members.
+        // No volume has a list any more, but the newest snapshot may have recorded one. kops also
+        // gives all etcd clusters of a cluster the same members.
         Set<List<String>> lists =
                 new HashSet<>(newestRecord(ledger, etcd.etcd()).stream().toList());
-        for (EtcdCluster other : judged) {
+        for (EtcdCluster other : statuses) {
             if (other.agreed()) {
                 lists.add(other.membersExpected());
             }
         }
         if (lists.size() != 1) {
-            return Proof.missing(etcd, ProblemCode.MEMBERS_UNPROVEN);
+            return MemberList.failure(etcd, ProblemCode.MEMBERS_UNPROVEN);
         }
         List<String> list = lists.iterator().next();
-        // kops gives each member a node. A set that was taken after volumes were lost names only
-        // the members that were left, and one from before members were removed names too many.
+        // kops gives each member a node. A set taken after volumes were lost names too few members,
+        // and one taken before members were removed names too many.
         int nodes = ledger.facts().runningNodes(etcd.cluster()).size();
         boolean fits = nodes == 0 || nodes <= list.size() && nodes > list.size() / 2;
         return fits && list.containsAll(etcd.membersExpected())
-                ? new Proof(list, "the other etcd clusters or snapshot tags", Optional.empty())
-                : Proof.missing(etcd, ProblemCode.MEMBERS_UNPROVEN);
+                ? new MemberList(list, "the other etcd clusters or snapshot tags", Optional.empty())
+                : MemberList.failure(etcd, ProblemCode.MEMBERS_UNPROVEN);
     }
 
     /** A snapshot of volumes that had lost their tags names only the members that were left. */

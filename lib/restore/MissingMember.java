@@ -19,13 +19,13 @@ import java.util.Set;
 public record MissingMember(Problem refusal, Optional<Proposal> instead) {
 
     static Optional<MissingMember> of(
-            Problem refusal, List<EtcdCluster> judged, Set<String> etcds, Proposals proposals) {
+            Problem refusal, List<EtcdCluster> statuses, Set<String> etcds, Proposals proposals) {
         boolean haveQuorum =
-                judged.stream().allMatch(etcd -> etcd.verdict().compareTo(Verdict.DEGRADED) <= 0);
+                statuses.stream().allMatch(etcd -> etcd.verdict().compareTo(Verdict.DEGRADED) <= 0);
         if (!haveQuorum || !refusal.is(ProblemCode.NOTHING_LOST, ProblemCode.NO_RESTORABLE_SET)) {
             return Optional.empty();
         }
-        for (EtcdCluster etcd : judged) {
+        for (EtcdCluster etcd : statuses) {
             for (EtcdCluster.Member member : etcd.members()) {
                 if (member.lacksVolume()) {
                     Proposal empty = proposals.ofNothing(etcds, member.name());
@@ -40,7 +40,8 @@ public record MissingMember(Problem refusal, Optional<Proposal> instead) {
             Problem refusal, EtcdCluster etcd, String member, Proposal empty) {
         // A volume that only lost its tags needs those tags, not a replacement.
         boolean mayBeMistagged = etcd.nearMisses().stream().anyMatch(EtcdCluster.Claim::isUntold);
-        Optional<Proposal> instead = Optional.of(empty).filter(p -> p.helps() && !mayBeMistagged);
+        Optional<Proposal> instead =
+                Optional.of(empty).filter(p -> p.wouldChange() && !mayBeMistagged);
         String summary =
                 "%s has a quorum, so no snapshot set is needed. Member %s has no usable volume."
                         .formatted(etcd.etcd(), member);

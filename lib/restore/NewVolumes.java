@@ -10,7 +10,7 @@ import cluster.VolumeName;
 import cluster.VolumeSettings;
 
 import restore.Restore.NewVolume;
-import restore.RestoreRequest.Piece;
+import restore.RestoreRequest.MemberSource;
 import restore.RestoreRequest.Stage;
 import restore.VolumeSpec.Wish;
 
@@ -26,75 +26,75 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * What the new volumes of a restore are made of: zone, size, type, encryption and first tags.
+ * Chooses the zone, size, type, encryption and initial tags of a restore's new volumes.
  *
- * @param made by piece, the volume that has already been created
+ * @param created the volume that already exists for each source
  */
 record NewVolumes(
         Ledger ledger,
         NodeZones zones,
-        EtcdCluster judged,
+        EtcdCluster status,
         RestoreRequest request,
-        Map<Piece, Optional<Volume>> made) {
-    /** The discovery tags other than Name, which the volume gets when it goes live. */
+        Map<MemberSource, Optional<Volume>> created) {
+    /** The number of discovery tags other than Name, which a staged volume gets later. */
     private static final int ADDED_LATER = 5;
 
-    NewVolume of(Piece piece) {
-        VolumeLabels labels = VolumeLabels.of(ledger, request.etcd(), piece);
-        Map<String, String> tags = new LinkedHashMap<>(inertTags(piece));
+    NewVolume of(MemberSource source) {
+        VolumeLabels labels = VolumeLabels.of(ledger, request.etcd(), source);
+        Map<String, String> tags = new LinkedHashMap<>(stagedTags(source));
         tags.putAll(labels.all());
         List<String> overLimit = Labels.trim(tags, Labels.MOST_TAGS - ADDED_LATER);
-        return new NewVolume(spec(piece), new TreeMap<>(tags), labels.doubtful(), overLimit);
+        return new NewVolume(spec(source), new TreeMap<>(tags), labels.doubtful(), overLimit);
     }
 
-    VolumeSpec spec(Piece piece) {
-        Wish wish = request.wish();
-        VolumeSpec recorded = recorded(piece, wish);
-        VolumeSettings then = recorded(piece, Wish.NONE).settings();
-        List<Volume> allMade = made.values().stream().flatMap(Optional::stream).toList();
-        VolumeSettings now = current(piece).insteadOf(then, allMade);
-        VolumeSpec wanted = now.equals(then) ? recorded : recorded.with(now, wish);
-        Optional<VolumeSettings> actual = made.get(piece).map(VolumeSettings::of);
+    VolumeSpec spec(MemberSource source) {
+        Wish requested = request.wish();
+        VolumeSpec recorded = recorded(source, requested);
+        VolumeSettings original = recorded(source, Wish.NONE).settings();
+        List<Volume> allCreated = created.values().stream().flatMap(Optional::stream).toList();
+        VolumeSettings now = current(source).insteadOf(original, allCreated);
+        VolumeSpec wanted = now.equals(original) ? recorded : recorded.with(now, requested);
+        Optional<VolumeSettings> actual = created.get(source).map(VolumeSettings::of);
         if (actual.isEmpty() || wanted.settings().matches(actual.get())) {
             return wanted;
         }
         // A resumed restore keeps its plan id, even if it has retired the volume that it followed.
         return recorded.settings().matches(actual.get())
                 ? recorded
-                : recorded.with(actual.get(), wish);
+                : recorded.with(actual.get(), requested);
     }
 
-    Optional<Problem> difference(Piece piece) {
-        return current(piece).difference(spec(piece).settings());
+    Optional<Problem> difference(MemberSource source) {
+        return current(source).difference(spec(source).settings());
     }
 
-    private CurrentSettings current(Piece piece) {
-        return new CurrentSettings(ledger.facts(), judged, request, piece);
+    private CurrentSettings current(MemberSource source) {
+        return new CurrentSettings(ledger.facts(), status, request, source);
     }
 
-    private VolumeSpec recorded(Piece piece, Wish wish) {
-        String zone = request.wish().zone().orElseGet(() -> zoneOf(piece));
-        Optional<Volume> like = like(piece.member());
-        if (piece.snapshot().isPresent()) {
-            return VolumeSpec.of(piece.snapshot().get(), zone, like, wish);
+    private VolumeSpec recorded(MemberSource source, Wish requested) {
+        String zone = request.wish().zone().orElseGet(() -> zoneOf(source));
+        Optional<Volume> template = templateFor(source.member());
+        if (source.snapshot().isPresent()) {
+            return VolumeSpec.of(source.snapshot().get(), zone, template, requested);
         }
-        return VolumeSpec.emptyLike(like, zone, wish);
+        return VolumeSpec.emptyLike(template, zone, requested);
     }
 
-    /** Where the member's node is. Where nothing tells, it comes back to the zone of its volume. */
-    private String zoneOf(Piece piece) {
-        Optional<String> ofNode = zones.ofNode(piece.member());
-        if (ofNode.isPresent() || !piece.zone().isEmpty()) {
-            return ofNode.orElse(piece.zone());
+    /** The zone of the member's node. If that is unknown, the zone of its previous volume. */
+    private String zoneOf(MemberSource source) {
+        Optional<String> ofNode = zones.ofNode(source.member());
+        if (ofNode.isPresent() || !source.zone().isEmpty()) {
+            return ofNode.orElse(source.zone());
         }
-        SortedSet<String> possible = zones.of(piece.member());
+        SortedSet<String> possible = zones.candidates(source.member());
         return possible.size() == 1 ? possible.first() : "";
     }
 
-    /** The member's old volume, else another volume of the etcd cluster. */
-    private Optional<Volume> like(String member) {
+    /** The member's old volume, otherwise another volume of the etcd cluster. */
+    private Optional<Volume> templateFor(String member) {
         List<Volume> volumes = new ArrayList<>();
-        judged.claimsNotRetired().forEach(claim -> volumes.add(claim.volume()));
+        status.claimsNotRetired().forEach(claim -> volumes.add(claim.volume()));
         volumes.sort(Comparator.comparing(Volume::id));
         for (Volume volume : volumes) {
             if (request.memberOf(volume).equals(member)) {
@@ -104,17 +104,17 @@ record NewVolumes(
         return volumes.stream().findFirst();
     }
 
-    /** The tags of a volume that nobody may find yet. */
-    private Map<String, String> inertTags(Piece piece) {
+    /** The tags of a staged volume, which no node must discover yet. */
+    private Map<String, String> stagedTags(MemberSource source) {
         Map<String, String> tags = new TreeMap<>();
-        VolumeName name = new VolumeName(piece.member(), request.etcd(), request.cluster());
+        VolumeName name = new VolumeName(source.member(), request.etcd(), request.cluster());
         tags.put(LiveTags.NAME, name.inert());
         tags.put(OwnTags.RESTORE, request.restore());
         tags.put(OwnTags.STATE, OwnTags.INERT);
         tags.put(OwnTags.CLUSTER, request.cluster());
         tags.put(OwnTags.ETCD, request.etcd());
-        tags.put(OwnTags.MEMBER, piece.member());
-        if (request.discards() && request.stage() != Stage.REST) {
+        tags.put(OwnTags.MEMBER, source.member());
+        if (request.discardsSurvivors() && request.stage() != Stage.REST) {
             tags.put(OwnTags.DISCARD_SURVIVORS, "true");
         }
         return tags;

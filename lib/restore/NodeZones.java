@@ -24,51 +24,51 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * In which zone the node of a member is, or will be. A node looks for volumes in its own zone only.
- * kops runs all members of one name on one node, whatever their etcd cluster.
+ * Finds the availability zone in which a member's node runs or will run. A node attaches volumes
+ * only in its own zone. kops runs the same-named members of all etcd clusters on one node.
  */
 final class NodeZones {
     private final Ledger ledger;
     private final Facts facts;
-    private final EtcdCluster judged;
-    private final Map<String, String> proven = new HashMap<>();
+    private final EtcdCluster status;
+    private final Map<String, String> pinned = new HashMap<>();
 
-    NodeZones(Ledger ledger, EtcdCluster judged) {
+    NodeZones(Ledger ledger, EtcdCluster status) {
         this.ledger = ledger;
         this.facts = ledger.facts();
-        this.judged = judged;
+        this.status = status;
     }
 
-    /** A restore that goes on makes no second choice. */
-    void proves(Volume made) {
-        made.tag(OwnTags.MEMBER).ifPresent(member -> proven.put(member, made.zone()));
+    /** A resumed restore keeps the zone that it chose before. */
+    void pinTo(Volume created) {
+        created.tag(OwnTags.MEMBER).ifPresent(member -> pinned.put(member, created.zone()));
     }
 
-    /** The zone in which the member's node runs, also where its group left the volumes behind. */
+    /** The zone of the member's running node, even if its instance group has moved. */
     Optional<String> ofNode(String member) {
-        SortedSet<String> zones = ledger.zonesOfNode(judged.etcd(), member);
+        SortedSet<String> zones = ledger.zonesOfNode(status.etcd(), member);
         if (zones.isEmpty()) {
-            zones = ofHeldVolumes(member);
-            zones.removeIf(zone -> !judged.isAwaitedIn(zone, facts));
+            zones = ofAttachedVolumes(member);
+            zones.removeIf(zone -> !status.isAwaitedIn(zone, facts));
         }
         return zones.size() == 1 ? Optional.of(zones.first()) : Optional.empty();
     }
 
     /**
-     * The zones that are possible; none where nothing tells. Volumes come first. Where a node's
-     * group moved and the volumes stayed behind, the node does. A member that has lost every volume
-     * is known by its snapshots, and by the node that waits for a volume.
+     * The possible zones; empty if there is no evidence. The volumes decide, unless the instance
+     * group has moved away from them. If a member has lost every volume, its snapshots and the
+     * waiting nodes decide.
      */
-    SortedSet<String> of(String member) {
-        if (proven.containsKey(member)) {
-            return new TreeSet<>(Set.of(proven.get(member)));
+    SortedSet<String> candidates(String member) {
+        if (pinned.containsKey(member)) {
+            return new TreeSet<>(Set.of(pinned.get(member)));
         }
-        SortedSet<String> ofNode = ledger.zonesOfNode(judged.etcd(), member);
+        SortedSet<String> ofNode = ledger.zonesOfNode(status.etcd(), member);
         if (!ofNode.isEmpty()) {
             return ofNode;
         }
         SortedSet<String> zones = ofVolumes(member);
-        List<String> members = judged.membersExpected();
+        List<String> members = status.membersExpected();
         if (!zones.isEmpty() || !members.isEmpty() && !members.contains(member)) {
             return zones;
         }
@@ -79,35 +79,37 @@ final class NodeZones {
         }
         zones.addAll(waiting);
         if (!isOnlyOneWithoutNode(member)) {
-            recorded.ifPresent(zones::add); // a node that waits may be another member's
+            recorded.ifPresent(zones::add); // A waiting node may be another member's.
         }
         SortedSet<String> named = bySpec(member).orElseGet(() -> byName(member));
-        // Where several members wait, the names tell which node is whose.
+        // If several members are waiting, the names show which node is whose.
         boolean isOneOfThem =
                 !named.isEmpty() && zones.containsAll(named) && !isOnlyOneWithoutNode(member);
         if (zones.isEmpty() && named.isEmpty()) {
-            return ofAllOthers();
+            return sharedZone();
         }
         return zones.isEmpty() || isOneOfThem ? named : zones;
     }
 
-    /** The zone of a cluster that has only one, as several members show. */
-    private SortedSet<String> ofAllOthers() {
+    /** The cluster's only zone, if a quorum of members shows that it has just one. */
+    private SortedSet<String> sharedZone() {
         List<String> zones = new ArrayList<>();
-        judged.members().forEach(other -> zones.add(other.zone()));
+        status.members().forEach(other -> zones.add(other.zone()));
         zones.removeIf(String::isEmpty);
-        boolean isOne = zones.size() >= judged.quorum() && Set.copyOf(zones).size() == 1;
-        return new TreeSet<>(isOne ? zones : List.of());
+        boolean isSingleZone = zones.size() >= status.quorum() && Set.copyOf(zones).size() == 1;
+        return new TreeSet<>(isSingleZone ? zones : List.of());
     }
 
     private Optional<SortedSet<String>> bySpec(String member) {
-        return ledger.specifiedZone(judged.etcd(), member).map(zone -> new TreeSet<>(Set.of(zone)));
+        return ledger.specifiedZone(status.etcd(), member).map(zone -> new TreeSet<>(Set.of(zone)));
     }
 
-    /** kops names members after their zones. It did so where all others show it. */
+    /**
+     * kops names members after their zones. This is used only if all other members fit the pattern.
+     */
     private SortedSet<String> byName(String member) {
         SortedSet<String> zones = new TreeSet<>();
-        for (EtcdCluster.Member other : judged.members()) {
+        for (EtcdCluster.Member other : status.members()) {
             if (other.zone().isEmpty()) {
                 continue;
             }
@@ -121,16 +123,16 @@ final class NodeZones {
         return zones;
     }
 
-    /** Where a zone has several members, a number follows: a-1, a-2. */
+    /** Several members in one zone are numbered: a-1, a-2. */
     private static String letterOf(String member) {
         return member.split("-", 2)[0];
     }
 
     /** The zones of the member's volumes of any etcd cluster, retired ones included. */
     SortedSet<String> ofVolumes(String member) {
-        SortedSet<String> held = ofHeldVolumes(member);
-        if (held.size() == 1) {
-            return held;
+        SortedSet<String> attached = ofAttachedVolumes(member);
+        if (attached.size() == 1) {
+            return attached;
         }
         SortedSet<String> zones = new TreeSet<>();
         for (Volume volume : volumesOf(member)) {
@@ -141,8 +143,11 @@ final class NodeZones {
         return zones;
     }
 
-    /** Where a running node holds a volume of the member, or where a restore made one for it. */
-    private SortedSet<String> ofHeldVolumes(String member) {
+    /**
+     * The zones in which a running node has a volume of the member, or a restore created an empty
+     * one.
+     */
+    private SortedSet<String> ofAttachedVolumes(String member) {
         SortedSet<String> zones = new TreeSet<>();
         for (Volume volume : volumesOf(member)) {
             boolean runs = facts.holderOf(volume).filter(Instance::isRunning).isPresent();
@@ -155,20 +160,21 @@ final class NodeZones {
 
     private List<Volume> volumesOf(String member) {
         List<Volume> volumes = new ArrayList<>(facts.volumes());
-        volumes.removeIf(volume -> !isOfCluster(volume) || !Membership.isOfMember(volume, member));
+        volumes.removeIf(
+                volume -> !belongsToCluster(volume) || !Membership.isOfMember(volume, member));
         return volumes;
     }
 
-    /** Whether somebody else made it from a snapshot, in another zone than that of its source. */
+    /** Whether another tool created it from a snapshot, outside the zone of the source volume. */
     private boolean isStrayClone(Volume volume) {
         return facts.hasLeftZone(volume) && volume.isFree() && Trace.of(volume).madeBy().isEmpty();
     }
 
-    private boolean isOfCluster(Volume volume) {
+    private boolean belongsToCluster(Volume volume) {
         return volume.exists() && Clusters.evidence(volume).contains(ledger.cluster());
     }
 
-    /** What the newest snapshot of the member says that has a record. */
+    /** The zone recorded on the member's newest snapshot that has one. */
     private Optional<String> recorded(String member) {
         return ledger.clusters().records(ledger.cluster()).stream()
                 .filter(
@@ -179,7 +185,7 @@ final class NodeZones {
                 .flatMap(snapshot -> SnapshotRecord.of(snapshot).zone());
     }
 
-    /** The zones of running control-plane nodes that hold no etcd volume. */
+    /** The zones of running control-plane nodes that have no etcd volume attached. */
     private SortedSet<String> ofWaitingNodes() {
         Set<String> holders = new HashSet<>();
         for (Volume volume : facts.volumes()) {
@@ -197,10 +203,10 @@ final class NodeZones {
     }
 
     private boolean isOnlyOneWithoutNode(String member) {
-        List<String> others = new ArrayList<>(judged.membersExpected());
+        List<String> others = new ArrayList<>(status.membersExpected());
         others.remove(member);
         for (Volume volume : facts.volumes()) {
-            if (isOfCluster(volume) && facts.runningHolderOf(volume).isPresent()) {
+            if (belongsToCluster(volume) && facts.runningHolderOf(volume).isPresent()) {
                 others.removeIf(other -> Membership.isOfMember(volume, other));
             }
         }

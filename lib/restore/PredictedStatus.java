@@ -23,9 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Judges where a plan leads, by the judgement that every command uses. Refused is a plan by which a
- * member gets worse, or after which something speaks against the data of a volume that the plan
- * makes live.
+ * Predicts the status after a plan, with the checks that every command uses. A plan is refused if a
+ * member gets worse, or if a volume that it makes discoverable would fail a check of its data.
  */
 final class PredictedStatus {
     private final Facts facts;
@@ -33,18 +32,18 @@ final class PredictedStatus {
 
     private final Map<String, EtcdCluster> before = new HashMap<>();
 
-    /** Volumes that no tag brings nearer to their nodes. */
-    private final Set<String> elsewhere = new HashSet<>();
+    /** Volumes that were already in the wrong zone, which tags cannot change. */
+    private final Set<String> inWrongZone = new HashSet<>();
 
     /**
-     * @param judged what the plan changes, as it was judged before
+     * @param statuses the etcd clusters that the plan changes, as they are before it
      */
-    PredictedStatus(List<EtcdCluster> judged, Facts after, String cluster) {
-        for (EtcdCluster etcd : judged) {
+    PredictedStatus(List<EtcdCluster> statuses, Facts after, String cluster) {
+        for (EtcdCluster etcd : statuses) {
             before.put(etcd.etcd(), etcd);
             for (Claim claim : etcd.claims()) {
                 if (claim.has(Reason.Code.WRONG_ZONE)) {
-                    elsewhere.add(claim.volume().id());
+                    inWrongZone.add(claim.volume().id());
                 }
             }
         }
@@ -56,14 +55,16 @@ final class PredictedStatus {
         List<Problem> refusals = new ArrayList<>();
         for (EtcdCluster etcd : after) {
             for (Member member : etcd.members()) {
-                Optional<Member> was = before.get(etcd.etcd()).member(member.name());
+                Optional<Member> previous = before.get(etcd.etcd()).member(member.name());
                 Set<String> known = new HashSet<>();
-                was.ifPresent(m -> m.claims().forEach(claim -> known.add(claim.volume().id())));
+                previous.ifPresent(
+                        m -> m.claims().forEach(claim -> known.add(claim.volume().id())));
                 for (Claim claim : member.claims()) {
                     boolean isNew = !known.contains(claim.volume().id());
-                    boolean isWorse = was.isPresent() && was.get().counted() && !member.counted();
+                    boolean isWorse =
+                            previous.isPresent() && previous.get().counted() && !member.counted();
                     if (isNew || isWorse) {
-                        refusals.addAll(against(etcd, claim));
+                        refusals.addAll(dataProblems(etcd, claim));
                     }
                 }
             }
@@ -72,29 +73,29 @@ final class PredictedStatus {
     }
 
     /**
-     * The volumes that a program would find beside the changed ones: a node by the member in the
-     * etcd tag, or kops by the Name.
+     * Refuses volumes that would duplicate a changed one: for a node by the member in the etcd tag,
+     * or for kops by the Name.
      *
-     * @param changed the ids of the volumes that get live tags
-     * @param ofSameName the code under which the command refuses another volume of the same Name
+     * @param changed the ids of the volumes that get discovery tags
+     * @param sameNameCode the code with which to refuse another volume of the same Name
      */
-    List<Problem> duplicates(Set<String> changed, Reason.Code ofSameName) {
+    List<Problem> duplicates(Set<String> changed, Reason.Code sameNameCode) {
         Set<Problem> refusals = new LinkedHashSet<>();
         for (EtcdCluster etcd : after) {
             for (Claim claim : etcd.claims()) {
                 if (changed.contains(claim.volume().id())) {
-                    refusals.addAll(duplicates(etcd, claim, ofSameName));
+                    refusals.addAll(duplicates(etcd, claim, sameNameCode));
                 }
             }
         }
         return List.copyOf(refusals);
     }
 
-    private List<Problem> duplicates(EtcdCluster etcd, Claim claim, Reason.Code ofSameName) {
+    private List<Problem> duplicates(EtcdCluster etcd, Claim claim, Reason.Code sameNameCode) {
         Map<Volume, Reason.Code> others = new LinkedHashMap<>();
-        etcd.twins(claim).forEach(twin -> others.put(twin, Reason.Code.DUPLICATE_MEMBER));
+        etcd.twins(claim).forEach(duplicate -> others.put(duplicate, Reason.Code.DUPLICATE_MEMBER));
         if (claim.has(Reason.Code.DUPLICATE_NAME)) {
-            facts.withNameOf(claim.volume()).forEach(other -> others.put(other, ofSameName));
+            facts.withNameOf(claim.volume()).forEach(other -> others.put(other, sameNameCode));
         }
         others.remove(claim.volume());
         List<Problem> refusals = new ArrayList<>();
@@ -104,14 +105,14 @@ final class PredictedStatus {
         return refusals;
     }
 
-    private List<Problem> against(EtcdCluster etcd, Claim claim) {
-        List<Problem> against = new ArrayList<>();
+    private List<Problem> dataProblems(EtcdCluster etcd, Claim claim) {
+        List<Problem> dataProblems = new ArrayList<>();
         for (Reason reason : claim.reasons()) {
-            if (reason.code().data() != Data.SOUND && !isMeant(reason.code(), claim.volume())) {
-                against.add(refusal(etcd, claim.member(), claim.volume(), reason));
+            if (reason.code().data() != Data.SOUND && !isExpected(reason.code(), claim.volume())) {
+                dataProblems.add(refusal(etcd, claim.member(), claim.volume(), reason));
             }
         }
-        return against;
+        return dataProblems;
     }
 
     private Problem refusal(EtcdCluster etcd, String member, Volume volume, Reason reason) {
@@ -125,11 +126,11 @@ final class PredictedStatus {
     }
 
     /**
-     * A living quorum fills a volume that a restore makes empty. It is made in the zone of the node
-     * that waits for it, which the zones of other volumes do not tell.
+     * An empty volume from a restore resyncs from the quorum. It is created in the zone of its
+     * waiting node, which may differ from the zone of the member's other volumes.
      */
-    private boolean isMeant(Reason.Code code, Volume volume) {
-        if (code == Reason.Code.WRONG_ZONE && elsewhere.contains(volume.id())) {
+    private boolean isExpected(Reason.Code code, Volume volume) {
+        if (code == Reason.Code.WRONG_ZONE && inWrongZone.contains(volume.id())) {
             return true;
         }
         return OwnTags.isMadeEmpty(volume)

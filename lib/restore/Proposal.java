@@ -12,13 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a command would do, decided on facts alone, and what speaks against it.
+ * What a command would do with the given facts, and why it would refuse.
  *
- * @param facts what it was decided on
- * @param refusals empty when the command would do it
- * @param words the command with its options, such as {@code restore-volume --cluster C --set S}. It
- *     shows the plan
- * @param restore the restore that makes volumes; empty for other commands, and where nothing can be
+ * @param refusals empty if the command would proceed
+ * @param words the command line that shows the plan, such as {@code restore-volume --cluster C
+ *     --set S}
+ * @param restore the restore that creates volumes; empty for other commands, and if nothing can be
  *     restored
  */
 public record Proposal(
@@ -54,15 +53,15 @@ public record Proposal(
         this(kind, facts, cluster, plan, refusals, words, Optional.empty());
     }
 
-    /** The same, with something more that speaks against it. */
+    /** A copy with additional refusals. */
     public Proposal refusing(List<Problem> more) {
         List<Problem> all = new ArrayList<>(refusals);
         all.addAll(more);
         return new Proposal(kind, facts, cluster, plan, all, words, restore);
     }
 
-    /** Whether the command would change something. */
-    public boolean helps() {
+    /** Whether the command is accepted and has something left to change. */
+    public boolean wouldChange() {
         return refusals.isEmpty() && !plan.open(facts).isEmpty();
     }
 
@@ -72,13 +71,13 @@ public record Proposal(
     }
 
     /**
-     * What EC2 would say once every change was made. A new volume is free, and is named after its
-     * member and its restore, since nobody knows its id.
+     * The predicted facts after all changes. A new volume is unattached, and has a placeholder id
+     * built from its member and restore name.
      *
-     * @param madeAt when the new volumes were made
+     * @param createdAt the creation time of the new volumes
      */
-    public Facts after(Instant madeAt) {
-        return restore.map(made -> made.after(facts, madeAt))
+    public Facts after(Instant createdAt) {
+        return restore.map(created -> created.after(facts, createdAt))
                 .orElseGet(() -> PlannedChange.applied(plan.changes(), facts));
     }
 }

@@ -26,30 +26,21 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What {@code restore-volume} and {@code fix-tags} would do with a cluster, without AWS and without
- * a command line. The commands themselves ask here, so a step that was tried here is not refused
- * later.
- *
- * <pre>{@code
- * Proposal step = new Proposals(facts, cluster, sets).ofSet("night-1", Set.of("main"), Stage.QUORUM);
- * if (step.helps()) {
- *     print(step.words());
- *     facts = step.after(now);
- * }
- * }</pre>
+ * Computes what {@code restore-volume} and {@code fix-tags} would do, without calling AWS. The
+ * planner and the commands both use this class, so a suggested step is not refused later.
  */
 public final class Proposals {
     /**
-     * What a command line may say beside the source.
+     * The options other than the source of the restore.
      *
-     * @param generation whose readers must be satisfied; empty: the newest that shows
-     * @param proofs reads the data of a set; is asked for no more sets than needed
+     * @param generation the kops generation whose tags are required; empty to detect it
+     * @param inspections reads the data of a snapshot set; called only for the sets that are needed
      */
     public record Options(
             Optional<Generation> generation,
             VolumeSpec.Wish wish,
             Set<GuardOverride> overrides,
-            Function<SnapshotSet, SetProof> proofs) {
+            Function<SnapshotSet, SetProof> inspections) {
         public static final Options NONE =
                 new Options(
                         Optional.empty(), VolumeSpec.Wish.NONE, Set.of(), set -> SetProof.UNREAD);
@@ -61,11 +52,11 @@ public final class Proposals {
     private final List<SnapshotSet> sets;
     private final Options options;
 
-    /** By the etcd clusters that are named, since one set after the other may be tried. */
+    /** Cached by the selected etcd clusters, because the planner tries many snapshot sets. */
     private final Map<Set<String>, RestoreChoice> choices = new HashMap<>();
 
     /**
-     * @param sets all sets of the cluster, newest first
+     * @param sets all snapshot sets of the cluster, newest first
      */
     public Proposals(Facts facts, String cluster, List<SnapshotSet> sets) {
         this(facts, cluster, sets, Options.NONE);
@@ -79,7 +70,7 @@ public final class Proposals {
                 options);
     }
 
-    /** The same, where the cluster may be judged already. */
+    /** Reuses the results of an existing check. */
     public Proposals(QuorumJudgement judgement, List<SnapshotSet> sets, Options options) {
         this.facts = withSnapshots(judgement.clusters().facts(), sets);
         this.judgement = judgement.at(facts);
@@ -95,17 +86,17 @@ public final class Proposals {
     }
 
     /**
-     * {@code restore-volume} without a source: the newest set that brings a quorum back. Where etcd
-     * clusters have different ones, only those of the first set are restored. The same command then
-     * goes on with the others.
+     * {@code restore-volume} without a source: the newest set that can restore a quorum. If that
+     * differs between etcd clusters, only those of the first set are restored. Re-running the
+     * command continues with the others.
      *
-     * @param etcds the etcd clusters that are named; empty: those that are lost
+     * @param etcds the selected etcd clusters; empty for those that have lost quorum
      */
     public Proposal ofNewest(Set<String> etcds, Stage stage) {
         RestoreChoice choice = choice(etcds);
         Map<String, Set<String>> newest = choice.newestRestorable();
         if (newest.isEmpty()) {
-            return impossible(Kind.RESTORE, choice.nothingProposed(), restoreWords(etcds));
+            return refused(Kind.RESTORE, choice.whyNoSet(), restoreCommand(etcds));
         }
         String set = newest.keySet().iterator().next();
         Set<String> first = newest.get(set);
@@ -113,7 +104,7 @@ public final class Proposals {
             return ofSet(choice, set, etcds, stage, List.of("--set", set));
         }
         if (etcds.size() > 1) {
-            return impossible(Kind.RESTORE, noCommonSet(first, set), restoreWords(etcds));
+            return refused(Kind.RESTORE, noCommonSet(first, set), restoreCommand(etcds));
         }
         List<String> words = new ArrayList<>();
         first.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
@@ -127,13 +118,13 @@ public final class Proposals {
                 cluster,
                 "the given etcd clusters have different latest snapshot sets",
                 "restore them one at a time, starting with: "
-                        + String.join(" ", restoreWords(first, "--set", set)));
+                        + String.join(" ", restoreCommand(first, "--set", set)));
     }
 
     /**
      * {@code restore-volume --set}.
      *
-     * @param etcds the etcd clusters that are named; empty: those that are lost
+     * @param etcds the selected etcd clusters; empty for those that have lost quorum
      */
     public Proposal ofSet(String set, Set<String> etcds, Stage stage) {
         return ofSet(choice(etcds), set, etcds, stage, List.of());
@@ -145,36 +136,37 @@ public final class Proposals {
             Set<String> etcds,
             Stage stage,
             List<String> wordsToName) {
-        List<String> words = restoreWords(etcds, "--set", set);
+        List<String> words = restoreCommand(etcds, "--set", set);
         if (stage != Stage.QUORUM) {
             words.addAll(List.of("--stage", stage.word()));
         }
         return choice.ofSet(set, stage, wordsToName)
                 .map(restore -> proposal(Kind.RESTORE, restore, words))
-                .orElseGet(() -> impossible(Kind.RESTORE, choice.nothingOf(set), words));
+                .orElseGet(() -> refused(Kind.RESTORE, choice.whyNothingToRestore(set), words));
     }
 
-    /** What is given up with this set, or was before. */
+    /** Warnings about writes that this set lacks, or that an earlier restore discarded. */
     public List<Problem> givenUp(String set) {
-        return choice(Set.of()).givenUp(set);
+        return choice(Set.of()).lossWarnings(set);
     }
 
     /**
-     * {@code restore-volume --empty}: empty volumes for a member, which living quorums fill.
+     * {@code restore-volume --empty}: empty volumes for a member, which resync from the quorum.
      *
-     * @param etcds the etcd clusters that are named; empty: all that lack the member
+     * @param etcds the selected etcd clusters; empty for all that lack the member
      */
     public Proposal ofNothing(Set<String> etcds, String member) {
-        List<String> words = restoreWords(etcds, "--member", member, "--empty");
+        List<String> words = restoreCommand(etcds, "--member", member, "--empty");
         RestoreChoice choice = choice(etcds);
-        return choice.ofNothing(member)
+        return choice.ofEmptyVolume(member)
                 .map(restore -> proposal(Kind.CREATE_EMPTY, restore, words))
-                .orElseGet(() -> impossible(Kind.CREATE_EMPTY, choice.nothingLacks(member), words));
+                .orElseGet(
+                        () -> refused(Kind.CREATE_EMPTY, choice.whyNoEmptyVolume(member), words));
     }
 
     /** What to do instead, if a restore from a set is refused because only a member is missing. */
     public Optional<MissingMember> missingMember(Problem refusal, Set<String> etcds) {
-        return MissingMember.of(refusal, choice(etcds).judged(), etcds, this);
+        return MissingMember.of(refusal, choice(etcds).statuses(), etcds, this);
     }
 
     /** {@link #ofNothing(Set, String)} for one etcd cluster. */
@@ -182,19 +174,19 @@ public final class Proposals {
         return ofNothing(Set.of(etcd), member);
     }
 
-    /** {@code restore-volume --snapshot}: one member from one snapshot, whoever took it. */
+    /** {@code restore-volume --snapshot}: one member from one snapshot, taken by any tool. */
     public Proposal ofSnapshot(Snapshot snapshot, String etcd, String member) {
         Set<String> etcds = Set.of(etcd);
-        List<String> words = restoreWords(etcds, "--member", member, "--snapshot", snapshot.id());
+        List<String> words = restoreCommand(etcds, "--member", member, "--snapshot", snapshot.id());
         return proposal(Kind.RESTORE, choice(etcds).ofSnapshot(snapshot, etcd, member), words);
     }
 
     /** {@code restore-volume --rollback}. */
     public Proposal ofRollback(String restore, Set<String> etcds) {
         Rollback rollback = new Rollback(judgement.ledger(), restore, etcds);
-        List<String> words = restoreWords(etcds, "--rollback", restore);
+        List<String> words = restoreCommand(etcds, "--rollback", restore);
         if (!rollback.isKnown()) {
-            return impossible(Kind.ROLLBACK, unknown(restore), words);
+            return refused(Kind.ROLLBACK, unknown(restore), words);
         }
         return new Proposal(
                 Kind.ROLLBACK, facts, cluster, rollback.plan(), rollback.refusals(), words);
@@ -218,7 +210,7 @@ public final class Proposals {
                         + (known.isEmpty() ? "none" : String.join(", ", known)));
     }
 
-    /** {@code fix-tags --retire}: a volume that no member needs loses its live tags. */
+    /** {@code fix-tags --retire}: stashes the discovery tags of a volume that no member needs. */
     public Proposal ofSpare(String volume) {
         SpareVolume spare = new SpareVolume(judgement, volume);
         List<String> words =
@@ -229,18 +221,18 @@ public final class Proposals {
     /**
      * {@code fix-tags}.
      *
-     * @param byHand somebody's word for what one volume holds
+     * @param byHand the member that the operator named for one volume
      */
     public Proposal ofTags(Set<String> etcds, Optional<ByHand> byHand) {
         return ofTags(fixes(etcds, byHand));
     }
 
-    /** What {@code fix-tags} finds, one volume after the other. */
+    /** The repairs that {@code fix-tags} finds for each volume. */
     public TagFixes fixes(Set<String> etcds, Optional<ByHand> byHand) {
         return new TagFixes(judgement, etcds, byHand);
     }
 
-    /** The same, where the fixes are known. */
+    /** {@code fix-tags}, with repairs that are already computed. */
     public static Proposal ofTags(TagFixes fixes) {
         return fixes.proposal();
     }
@@ -250,7 +242,7 @@ public final class Proposals {
                 etcds, named -> new RestoreChoice(judgement, sets, named, options));
     }
 
-    private List<String> restoreWords(Set<String> etcds, String... source) {
+    private List<String> restoreCommand(Set<String> etcds, String... source) {
         List<String> words = new ArrayList<>(List.of("restore-volume", "--cluster", cluster));
         etcds.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
         words.addAll(List.of(source));
@@ -263,7 +255,7 @@ public final class Proposals {
                 kind, facts, cluster, restore.plan(), refusals, words, Optional.of(restore));
     }
 
-    private Proposal impossible(Kind kind, Problem refusal, List<String> words) {
+    private Proposal refused(Kind kind, Problem refusal, List<String> words) {
         return new Proposal(kind, facts, cluster, new Plan(List.of()), List.of(refusal), words);
     }
 }

@@ -7,8 +7,8 @@ import cluster.SnapshotRecord;
 import cluster.Times;
 import cluster.Volume;
 
-import restore.RestorePlan.Old;
-import restore.RestoreRequest.Piece;
+import restore.RestorePlan.OldVolume;
+import restore.RestoreRequest.MemberSource;
 import restore.RestoreRequest.Stage;
 
 import sets.RecoveryPoint;
@@ -49,12 +49,12 @@ public final class RecoveryPoints {
     }
 
     /**
-     * Whether a restore that is done has set the revision back, because no volume survived.
+     * Whether a completed restore has set the revision back, because no volume survived.
      *
-     * @param volumes those of the members
+     * @param volumes the members' volumes
      * @param isRecent whether a volume was created during this incident
      */
-    public static boolean wentBack(List<Volume> volumes, Predicate<Volume> isRecent) {
+    public static boolean revisionWentBack(List<Volume> volumes, Predicate<Volume> isRecent) {
         List<Volume> restored =
                 volumes.stream().filter(v -> isRecent.test(v) && !v.snapshot().isEmpty()).toList();
         Optional<Instant> begun = Times.earliest(restored, Volume::createdAt);
@@ -87,17 +87,20 @@ public final class RecoveryPoints {
         if (!survivors.isEmpty()) {
             return canOutvoteNewest() ? DataLoss.POSSIBLE : DataLoss.NONE_IF_SURVIVOR_CURRENT;
         }
-        boolean keepsOthers = !request.isOfSet() && request.members().size() > 1;
+        boolean keepsOthers = !request.isFromSet() && request.members().size() > 1;
         return keepsOthers ? DataLoss.POSSIBLE : DataLoss.ALL_SINCE_SNAPSHOT;
     }
 
-    /** Exactly a quorum elects its longest log. More members than that can elect a shorter one. */
+    /**
+     * Exactly a quorum elects the member with the longest WAL. More members can elect a shorter
+     * one.
+     */
     private boolean canOutvoteNewest() {
         return request.startFirst().size() > request.quorum();
     }
 
     private Optional<Source> source() {
-        List<Snapshot> snapshots = new ArrayList<>(request.stagedSnapshots());
+        List<Snapshot> snapshots = new ArrayList<>(request.snapshotsInStage());
         if (snapshots.isEmpty()) {
             return Optional.empty();
         }
@@ -106,33 +109,35 @@ public final class RecoveryPoints {
         boolean mayBeOlder =
                 SnapshotRecord.hidesItsAge(elected) || elected.tags().containsKey(OwnTags.AT_REST);
         String name = Restores.source(request.restore());
-        return Optional.of(new Source(name, request.isOfSet(), elected.startAt(), mayBeOlder));
+        return Optional.of(new Source(name, request.isFromSet(), elected.startAt(), mayBeOlder));
     }
 
     private List<String> survivors() {
-        Instant begun = plan.begunAt().orElse(Instant.MAX);
+        Instant begun = plan.startedAt().orElse(Instant.MAX);
         Map<String, Volume> kept = request.survivors().kept();
         Set<String> members = new TreeSet<>(kept.keySet());
         members.removeIf(member -> !survived(kept.get(member), begun));
-        request.staged().stream().filter(this::movesSurvivor).forEach(p -> members.add(p.member()));
+        request.inStage().stream()
+                .filter(this::movesSurvivor)
+                .forEach(p -> members.add(p.member()));
         return List.copyOf(members);
     }
 
     /** Whether the snapshot has all data of a surviving volume that is in the wrong zone. */
-    private boolean movesSurvivor(Piece piece) {
+    private boolean movesSurvivor(MemberSource source) {
         List<Snapshot> complete =
-                plan.judged().wholeOfStranded(piece.member(), plan.ledger().facts());
-        return piece.snapshot().filter(complete::contains).isPresent();
+                plan.status().wholeOfStranded(source.member(), plan.ledger().facts());
+        return source.snapshot().filter(complete::contains).isPresent();
     }
 
     private List<String> discarded() {
-        if (!request.discards()) {
+        if (!request.discardsSurvivors()) {
             return List.of();
         }
         Set<String> withWrites = request.survivors().withWrites();
-        return plan.olds().stream()
+        return plan.oldVolumes().stream()
                 .filter(old -> withWrites.contains(old.volume().id()))
-                .map(Old::member)
+                .map(OldVolume::member)
                 .distinct()
                 .sorted()
                 .toList();

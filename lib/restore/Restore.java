@@ -16,7 +16,7 @@ import cluster.SnapshotRecord;
 import cluster.Volume;
 import cluster.VolumeName;
 
-import restore.RestorePlan.Old;
+import restore.RestorePlan.OldVolume;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 
@@ -34,16 +34,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A restore of one or several etcd clusters as a whole: its plan, what the new volumes are made of,
- * and what speaks against it. No volume is retired before all new volumes are there, and none gets
- * live tags before all old ones are retired.
+ * A restore of one or more etcd clusters: its plan, its new volumes and its refusals. All new
+ * volumes are created before any old one is retired, and all old ones are retired before any new
+ * one gets discovery tags.
  */
 public final class Restore {
     private final List<RestorePlan> plans;
     private final List<String> wordsToName;
 
     /**
-     * What CreateVolume is asked for, beside what the plan shows.
+     * The parameters of a CreateVolume call.
      *
      * @param doubtfulLabels the tags that are not among the cluster's current labels
      * @param labelsOverLimit the labels for which the volume has no room
@@ -55,8 +55,8 @@ public final class Restore {
             List<String> labelsOverLimit) {}
 
     /**
-     * @param plans one per etcd cluster, all of the same name
-     * @param wordsToName words that name the set, where it was chosen because nobody named one
+     * @param plans one per etcd cluster, all with the same restore name
+     * @param wordsToName the options that select the set, if the operator did not name one
      */
     Restore(List<RestorePlan> plans, List<String> wordsToName) {
         this.plans = List.copyOf(plans);
@@ -81,15 +81,12 @@ public final class Restore {
         return requests().stream().map(RestoreRequest::etcd).toList();
     }
 
-    /**
-     * By etcd cluster, the version of etcd whose data the new volumes hold; empty where nobody
-     * recorded it.
-     */
+    /** The etcd version of the restored data, by etcd cluster; empty if it was not recorded. */
     public Map<String, String> versions() {
         Map<String, String> versions = new LinkedHashMap<>();
         for (RestoreRequest request : requests()) {
             versions.put(request.etcd(), "");
-            for (Snapshot snapshot : request.stagedSnapshots()) {
+            for (Snapshot snapshot : request.snapshotsInStage()) {
                 String version = SnapshotRecord.etcdVersion(snapshot).orElse("");
                 versions.replace(request.etcd(), "", version);
             }
@@ -97,7 +94,7 @@ public final class Restore {
         return versions;
     }
 
-    /** The set that was proposed, as words for the command line that carries the restore out. */
+    /** The options that select the proposed set, for the command that applies the plan. */
     public List<String> wordsToName() {
         return wordsToName;
     }
@@ -106,37 +103,34 @@ public final class Restore {
         List<PlannedChange> changes = new ArrayList<>();
         plans.forEach(p -> changes.addAll(p.creations()));
         plans.forEach(p -> changes.addAll(p.retirements()));
-        // Else the volumes that are left would lack a tag as soon as a new one is live.
-        plans.forEach(p -> changes.addAll(p.completions()));
-        plans.forEach(p -> changes.addAll(p.publications()));
+        // Otherwise the survivors would lack a required tag as soon as a new volume has it.
+        plans.forEach(p -> changes.addAll(p.survivorTaggings()));
+        plans.forEach(p -> changes.addAll(p.taggings()));
         return new Plan(changes);
     }
 
-    /** What each CREATE_VOLUME of the plan makes, by its target. */
+    /** The volume that each CREATE_VOLUME of the plan creates, by its target. */
     public Map<String, NewVolume> newVolumes() {
         Map<String, NewVolume> all = new LinkedHashMap<>();
         plans.forEach(p -> all.putAll(p.newVolumes()));
         return all;
     }
 
-    /**
-     * What EC2 would say once every change was made. A new volume is free, and is named after its
-     * member and the restore, since nobody knows its id.
-     */
-    Facts after(Facts facts, Instant madeAt) {
-        Map<String, NewVolume> news = newVolumes();
+    /** See {@link Proposal#after}. */
+    Facts after(Facts facts, Instant createdAt) {
+        Map<String, NewVolume> newVolumes = newVolumes();
         List<Volume> volumes = new ArrayList<>(facts.volumes());
-        List<PlannedChange> ofTags = new ArrayList<>();
+        List<PlannedChange> tagChanges = new ArrayList<>();
         for (PlannedChange change : plan().changes()) {
             String id = idOf(change);
             if (change.action() != Action.CREATE_VOLUME) {
-                ofTags.add(change.on(id));
+                tagChanges.add(change.on(id));
             } else if (change.resource().isEmpty()) {
-                NewVolume made = news.get(change.target());
-                volumes.add(made.spec().volume(id, madeAt, made.tags()));
+                NewVolume created = newVolumes.get(change.target());
+                volumes.add(created.spec().volume(id, createdAt, created.tags()));
             }
         }
-        return PlannedChange.applied(ofTags, facts.withVolumes(volumes));
+        return PlannedChange.applied(tagChanges, facts.withVolumes(volumes));
     }
 
     /** Warnings about the labels for which the new volumes have no room. */
@@ -176,10 +170,10 @@ public final class Restore {
     }
 
     /**
-     * How long each step takes that has a known time. CreateVolume is done after 1.5 s, and 99 of
-     * 100 times after 4 s (aws-ebs-csi-driver, cloud.go). etcd-manager looks for its volume each
-     * minute (boot.go, WaitForVolumes). How long etcd takes to start depends on its data, and how
-     * long EC2 takes to load the data without a rate is not said anywhere.
+     * The durations that are known. CreateVolume typically takes 1.5 s, and 4 s at the 99th
+     * percentile (aws-ebs-csi-driver, cloud.go). etcd-manager looks for its volume every minute
+     * (boot.go, WaitForVolumes). etcd's start time depends on its data, and AWS does not document
+     * the load time without an initialization rate.
      */
     public Problem expectedTime(int rate) {
         String loaded = rate == 0 ? "" : ". All data is loaded within " + loadSeconds(rate) + " s";
@@ -190,23 +184,23 @@ public final class Restore {
                         + loaded);
     }
 
-    /** What is given up by going back in time on purpose. */
+    /** Warnings about the effects of {@code --discard-survivors}. */
     public List<Problem> givenUp(Instant now) {
-        List<Problem> givenUp = new ArrayList<>();
+        List<Problem> warnings = new ArrayList<>();
         for (RestorePlan plan : plans) {
-            if (plan.request().discards()) {
-                plan.live().forEach(volume -> givenUp.add(restoredBefore(volume)));
+            if (plan.request().discardsSurvivors()) {
+                plan.discoverable().forEach(volume -> warnings.add(restoredBefore(volume)));
             }
         }
         for (RestoreRequest request : requests()) {
             Optional<Instant> newest =
-                    request.pieces().stream()
-                            .flatMap(piece -> piece.snapshot().stream())
+                    request.sources().stream()
+                            .flatMap(source -> source.snapshot().stream())
                             .map(Snapshot::startAt)
                             .max(Comparator.naturalOrder());
-            givenUp.addAll(request.survivors().givenUp(request.etcd(), newest, now));
+            warnings.addAll(request.survivors().discardWarnings(request.etcd(), newest, now));
         }
-        return givenUp;
+        return warnings;
     }
 
     private Problem restoredBefore(Volume volume) {
@@ -219,17 +213,17 @@ public final class Restore {
     }
 
     /**
-     * Snapshots of volumes that were made empty after their members had data. Such a set is the
-     * newest, and may hold nothing.
+     * Warns about snapshots of volumes that were recreated empty. Such a set is the newest, but may
+     * contain no data.
      */
     public List<Problem> maybeEmpty() {
         List<Problem> problems = new ArrayList<>();
         for (RestorePlan plan : plans) {
             Set<String> sources = new TreeSet<>();
-            for (Snapshot snapshot : plan.request().stagedSnapshots()) {
+            for (Snapshot snapshot : plan.request().snapshotsInStage()) {
                 sources.add(SnapshotRecord.sourceVolume(snapshot));
             }
-            for (Old old : plan.olds()) {
+            for (OldVolume old : plan.oldVolumes()) {
                 String id = old.volume().id();
                 if (sources.contains(id) && old.claim().has(Reason.Code.BLANK_SUSPECT)) {
                     problems.add(
@@ -248,8 +242,7 @@ public final class Restore {
     }
 
     /**
-     * The command lines that tell Terraform of each new volume, also of those that an earlier run
-     * made.
+     * The commands that import each new volume into Terraform, including those of an earlier run.
      */
     public List<Problem> inTerraform(List<PlannedChange> done) {
         return inTerraform(done, Set.of());
@@ -294,12 +287,13 @@ public final class Restore {
                         + change.resource());
     }
 
-    /** Which members must have a leader before any other starts. */
+    /** Which members must elect a leader before any other starts. */
     public List<Problem> startOrder() {
         List<Problem> order = new ArrayList<>();
         for (RestoreRequest request : requests()) {
-            boolean isOlderLeft = request.leavesRest() || !request.survivors().members().isEmpty();
-            if (request.stage() == Stage.QUORUM && isOlderLeft) {
+            boolean hasOlderMembers =
+                    request.leavesRest() || !request.survivors().members().isEmpty();
+            if (request.stage() == Stage.QUORUM && hasOlderMembers) {
                 order.add(startOrder(request));
             }
         }
@@ -308,8 +302,8 @@ public final class Restore {
 
     private static Problem startOrder(RestoreRequest request) {
         String first = String.join(" and ", request.startFirst());
-        String proof = request.isProved() ? ". This order is based on their WALs" : "";
-        String better = request.isProved() ? "" : ". To find the newest WAL, add --inspect";
+        String basis = request.isInspected() ? ". This order is based on their WALs" : "";
+        String advice = request.isInspected() ? "" : ". To find the newest WAL, add --inspect";
         return Problem.note(
                 ProblemCode.START_ORDER,
                 request.etcd(),
@@ -317,46 +311,45 @@ public final class Restore {
                         + ": "
                         + first
                         + " must elect a leader before other members get volumes"
-                        + proof,
-                ProblemCode.START_ORDER.remedy() + better);
+                        + basis,
+                ProblemCode.START_ORDER.remedy() + advice);
     }
 
     /**
-     * What speaks against it.
+     * The failed safety checks.
      *
-     * @param unusableKeys KMS keys that EC2 cannot use, with the state they are in
+     * @param unusableKeys the KMS keys that EC2 cannot use, with their states
      */
     public List<Problem> refusals(Map<String, String> unusableKeys) {
         List<Problem> refusals = new ArrayList<>();
         plans.forEach(p -> refusals.addAll(RestoreGuards.check(p, unusableKeys)));
-        refusals.addAll(atItsEnd(refusals.isEmpty()));
+        refusals.addAll(checkPredictedStatus(refusals.isEmpty()));
         return refusals;
     }
 
     /**
-     * What the judge says against the volumes once every change is made.
+     * Checks the volumes as they would be after all changes.
      *
-     * @param isPossible whether no guard has refused. Else the end is not worth more than a look
-     *     for duplicates
+     * @param hasPassedGuards if false, the plan is already refused and only duplicates are checked
      */
-    private List<Problem> atItsEnd(boolean isPossible) {
+    private List<Problem> checkPredictedStatus(boolean hasPassedGuards) {
         Ledger ledger = plans.get(0).ledger();
         Facts before = ledger.facts();
         Facts after = after(before, ledger.clusters().lastSeen().plusSeconds(1));
-        List<EtcdCluster> judged = plans.stream().map(RestorePlan::judged).toList();
-        PredictedStatus end = new PredictedStatus(judged, after, ledger.cluster());
-        Set<String> published = new TreeSet<>();
+        List<EtcdCluster> statuses = plans.stream().map(RestorePlan::status).toList();
+        PredictedStatus predicted = new PredictedStatus(statuses, after, ledger.cluster());
+        Set<String> tagged = new TreeSet<>();
         for (PlannedChange change : plan().changes()) {
             if (change.after().containsKey(EtcdTag.key(change.etcd()))) {
-                published.add(idOf(change));
+                tagged.add(idOf(change));
             }
         }
         List<Problem> refusals = new ArrayList<>();
         if (!plan().open(before).isEmpty()) {
-            refusals.addAll(end.duplicates(published, Reason.Code.DUPLICATE_NAME));
+            refusals.addAll(predicted.duplicates(tagged, Reason.Code.DUPLICATE_NAME));
         }
-        if (isPossible && refusals.isEmpty()) {
-            refusals.addAll(end.refusals());
+        if (hasPassedGuards && refusals.isEmpty()) {
+            refusals.addAll(predicted.refusals());
         }
         if (requests().get(0).overrides().contains(GuardOverride.INTO_LIVE_QUORUM)) {
             refusals.removeIf(p -> p.is(Reason.Code.BEHIND_QUORUM));
@@ -368,20 +361,22 @@ public final class Restore {
         return change.resource().isEmpty() ? change.target() + " of " + id() : change.resource();
     }
 
-    /** Whether a second command must bring the rest of a set. */
+    /** Whether a second command must restore the remaining members. */
     public boolean leavesRest() {
         return requests().stream().anyMatch(RestoreRequest::leavesRest);
     }
 
     /**
-     * What speaks against making the changes now, though the plan may be shown.
+     * Why the plan can be shown but not yet applied.
      *
-     * @param isPlanNamed whether the operator named the plan, hence has seen it
+     * @param isPlanNamed whether the operator gave the plan id, and has therefore seen the plan
      */
     public List<Problem> refusalsToAct(boolean isPlanNamed) {
         if (!wordsToName.isEmpty()) {
-            return List.of(RestoreGuards.unnamed(Restores.source(id())));
+            return List.of(RestoreGuards.setNotNamed(Restores.source(id())));
         }
-        return isPlanNamed ? List.of() : RestoreGuards.unseen(plans.get(0)).stream().toList();
+        return isPlanNamed
+                ? List.of()
+                : RestoreGuards.clusterNotFound(plans.get(0)).stream().toList();
     }
 }

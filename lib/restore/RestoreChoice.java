@@ -19,7 +19,7 @@ import cluster.Verdict;
 
 import restore.Proposals.Options;
 import restore.RestoreRequest.GuardOverride;
-import restore.RestoreRequest.Piece;
+import restore.RestoreRequest.MemberSource;
 import restore.RestoreRequest.Stage;
 
 import sets.SetProof;
@@ -41,51 +41,50 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/**
- * Chooses what is restored from what: for each etcd cluster the pieces that volumes can be made
- * from, the newest first.
- */
+/** Chooses which members of each etcd cluster are restored from which snapshots, newest first. */
 final class RestoreChoice {
     private final Ledger ledger;
     private final String cluster;
     private final List<SnapshotSet> sets;
     private final Lineage lineage;
-    private final Set<String> named;
-    private final List<EtcdCluster> judged;
+    private final Set<String> selected;
+    private final List<EtcdCluster> statuses;
     private final Options options;
 
     /**
-     * @param judgement on facts with the snapshots of all sets
-     * @param sets all sets of the cluster, newest first
-     * @param named the etcd clusters that were named; empty: those that are lost
+     * @param judgement based on facts that include the snapshots of all sets
+     * @param sets all snapshot sets of the cluster, newest first
+     * @param selected the selected etcd clusters; empty for those that have lost quorum
      */
     RestoreChoice(
-            QuorumJudgement judgement, List<SnapshotSet> sets, Set<String> named, Options options) {
+            QuorumJudgement judgement,
+            List<SnapshotSet> sets,
+            Set<String> selected,
+            Options options) {
         this.ledger = judgement.ledger();
         this.cluster = ledger.cluster();
         this.sets = sets;
         this.lineage = new Lineage(ledger, sets);
-        this.named = named;
+        this.selected = selected;
         this.options = options;
-        Set<String> wanted = new TreeSet<>(named);
-        if (named.isEmpty()) {
+        Set<String> wanted = new TreeSet<>(selected);
+        if (selected.isEmpty()) {
             judgement.judge(Set.of()).forEach(etcd -> wanted.add(etcd.etcd()));
-            // An etcd cluster whose volumes are all gone is known by its snapshots only.
+            // An etcd cluster that has lost all its volumes is known only from its snapshots.
             sets.forEach(set -> wanted.add(set.etcd()));
         }
-        this.judged = judgement.judge(wanted);
+        this.statuses = judgement.judge(wanted);
     }
 
     /**
-     * By set, the etcd clusters that are lost and have no newer set that brings a quorum back. One
-     * of them may have a newer one than the others, and its writes since are not given up. The
-     * first is that of main, if main is lost.
+     * The etcd clusters without a quorum, grouped by their newest restorable set. Each gets its own
+     * newest set, so that it loses as few writes as possible. The set for main comes first.
      */
     Map<String, Set<String>> newestRestorable() {
         Map<String, Set<String>> newest = new LinkedHashMap<>();
         for (String etcd : lost()) {
             for (SnapshotSet set : sets) {
-                if (set.etcd().equals(etcd) && bringsQuorum(set)) {
+                if (set.etcd().equals(etcd) && restoresQuorum(set)) {
                     newest.computeIfAbsent(set.set(), name -> new LinkedHashSet<>()).add(etcd);
                     break;
                 }
@@ -94,23 +93,23 @@ final class RestoreChoice {
         return newest;
     }
 
-    private boolean bringsQuorum(SnapshotSet set) {
+    private boolean restoresQuorum(SnapshotSet set) {
         if (set.membersExpected().isEmpty()) {
             return false;
         }
-        String restore = ledger.restores().current(set.set(), named);
+        String restore = ledger.restores().current(set.set(), selected);
         RestoreRequest request = request(set, restore, Stage.QUORUM);
-        int members = request.survivors().members().size() + request.pieces().size();
+        int members = request.survivors().members().size() + request.sources().size();
         return members >= request.quorum();
     }
 
-    List<EtcdCluster> judged() {
-        return judged;
+    List<EtcdCluster> statuses() {
+        return statuses;
     }
 
     List<String> lost() {
         List<String> lost = new ArrayList<>();
-        for (EtcdCluster etcd : judged) {
+        for (EtcdCluster etcd : statuses) {
             if (etcd.verdict() == Verdict.LOST || etcd.verdict() == Verdict.AMBIGUOUS) {
                 lost.add(etcd.etcd());
             }
@@ -119,18 +118,17 @@ final class RestoreChoice {
     }
 
     /**
-     * Why no set is proposed. Nothing is called sound that is not seen: an etcd cluster may have no
-     * volume left.
+     * An etcd cluster that was not found may have lost every volume, so it is not called healthy.
      */
-    Problem nothingProposed() {
-        List<String> seen = judged.stream().map(EtcdCluster::etcd).toList();
+    Problem whyNoSet() {
+        List<String> seen = statuses.stream().map(EtcdCluster::etcd).toList();
         if (!seen.containsAll(List.of("main", "events")) || !lost().isEmpty()) {
             return Problem.error(
                     ProblemCode.NO_RESTORABLE_SET,
                     cluster,
                     ProblemCode.NO_RESTORABLE_SET.sentence());
         }
-        boolean isAtRisk = judged.stream().anyMatch(e -> e.verdict() == Verdict.AT_RISK);
+        boolean isAtRisk = statuses.stream().anyMatch(e -> e.verdict() == Verdict.AT_RISK);
         return Problem.error(
                 ProblemCode.NOTHING_LOST,
                 cluster,
@@ -142,37 +140,38 @@ final class RestoreChoice {
     }
 
     /**
-     * What is given up with this set, or was before: members may have gone on without what was
-     * written until the set was taken, and other volumes or snapshots may hold more.
+     * Warns if an earlier restore discarded writes in this set, or if other volumes or snapshots
+     * may have later writes.
      */
-    List<Problem> givenUp(String name) {
-        List<Problem> givenUp = new ArrayList<>(lineage.givenUp(name).stream().toList());
+    List<Problem> lossWarnings(String name) {
+        List<Problem> lossWarnings =
+                new ArrayList<>(lineage.discardWarning(name).stream().toList());
         for (SnapshotSet set : sets) {
             if (set.set().equals(name) && lost().contains(set.etcd())) {
-                givenUp.addAll(
-                        new UnrestoredWrites(ledger, of(set.etcd()), set).warnings(twins(set)));
+                lossWarnings.addAll(
+                        new UnrestoredWrites(ledger, statusOf(set.etcd()), set)
+                                .warnings(duplicates(set)));
             }
         }
-        return givenUp;
+        return lossWarnings;
     }
 
-    /** The snapshots that nothing is made from, since the set has several of their member. */
-    private List<Snapshot> twins(SnapshotSet set) {
-        SetProof proof = options.proofs().apply(set);
-        List<Part> twins = new ArrayList<>(set.parts());
-        twins.removeIf(part -> partsOf(set, proof, part.member()) < 2);
-        return twins.stream().map(Part::snapshot).toList();
+    /** The snapshots that are not restored because the set has several for their member. */
+    private List<Snapshot> duplicates(SnapshotSet set) {
+        SetProof proof = options.inspections().apply(set);
+        List<Part> duplicates = new ArrayList<>(set.parts());
+        duplicates.removeIf(part -> countSnapshots(set, proof, part.member()) < 2);
+        return duplicates.stream().map(Part::snapshot).toList();
     }
 
-    /** Why a set gives nothing to restore. */
-    Problem nothingOf(String set) {
+    Problem whyNothingToRestore(String set) {
         Set<String> names = new LinkedHashSet<>();
         sets.forEach(each -> names.add(each.set()));
-        if (names.contains(set) && !named.isEmpty()) {
+        if (names.contains(set) && !selected.isEmpty()) {
             return Problem.error(
                     ProblemCode.NO_SNAPSHOT,
                     set,
-                    "the snapshot set has no snapshot of " + String.join(", ", named));
+                    "the snapshot set has no snapshot of " + String.join(", ", selected));
         }
         if (names.contains(set)) {
             return Problem.error(
@@ -192,26 +191,26 @@ final class RestoreChoice {
     }
 
     /**
-     * A restore from a set, of each etcd cluster that is lost, that was named, or that this restore
-     * has begun with.
+     * Restores from a set each etcd cluster that has lost quorum, is selected, or is partly
+     * restored.
      *
-     * @param wordsToName words that name the set, where it was chosen because nobody named one
-     * @return empty when the set gives nothing to restore
+     * @param wordsToName the options that select the set, if the operator did not name one
+     * @return empty if there is nothing to restore from the set
      */
     Optional<Restore> ofSet(String name, Stage stage, List<String> wordsToName) {
-        String restore = ledger.restores().current(name, named);
+        String restore = ledger.restores().current(name, selected);
         List<String> lost = lost();
         List<RestorePlan> plans = new ArrayList<>();
         for (SnapshotSet set : sets) {
             if (!set.set().equals(name)) {
                 continue;
             }
-            boolean isAsked = named.contains(set.etcd());
-            boolean goesOn = isAsked || named.isEmpty() && isBegun(set, restore);
-            boolean isLost = named.isEmpty() && lost.contains(set.etcd());
-            if (goesOn || isLost) {
+            boolean isSelected = selected.contains(set.etcd());
+            boolean isRequested = isSelected || selected.isEmpty() && hasStarted(set, restore);
+            boolean isLost = selected.isEmpty() && lost.contains(set.etcd());
+            if (isRequested || isLost) {
                 RestoreRequest request = request(set, restore, stage);
-                if (goesOn || !request.hasQuorumLeft()) {
+                if (isRequested || !request.hasSurvivingQuorum()) {
                     plans.add(plan(request));
                 }
             }
@@ -219,89 +218,93 @@ final class RestoreChoice {
         return plans.isEmpty() ? Optional.empty() : Optional.of(new Restore(plans, wordsToName));
     }
 
-    /** Whether a volume of the set is live, or this restore has made one. */
-    private boolean isBegun(SnapshotSet set, String restore) {
+    /** Whether a volume from the set has its discovery tags, or this restore has created one. */
+    private boolean hasStarted(SnapshotSet set, String restore) {
         for (Part part : set.parts()) {
-            if (hasMade(restore, set.etcd(), part.member()) || liveSince(set, part).isPresent()) {
+            if (hasCreated(restore, set.etcd(), part.member())
+                    || restoredAt(set, part).isPresent()) {
                 return true;
             }
         }
         return false;
     }
 
-    /** When the live volume was made that came from the snapshot. */
-    private Optional<Instant> liveSince(SnapshotSet set, Part part) {
-        List<Trace> live = madeFrom(part).filter(t -> t.volume().isTaggedFor(set.etcd())).toList();
-        return Times.earliest(live, Trace::madeAt);
+    /** The creation time of the first discoverable volume from this snapshot. */
+    private Optional<Instant> restoredAt(SnapshotSet set, Part part) {
+        List<Trace> tagged =
+                createdFrom(part).filter(t -> t.volume().isTaggedFor(set.etcd())).toList();
+        return Times.earliest(tagged, Trace::madeAt);
     }
 
-    /** The volumes that came from the snapshot, and are not retired. */
-    private Stream<Trace> madeFrom(Part part) {
+    /** The volumes created from the snapshot, except retired ones. */
+    private Stream<Trace> createdFrom(Part part) {
         return ledger.restores().traces().stream()
                 .filter(t -> !t.isRetired() && t.volume().snapshot().equals(part.snapshot().id()));
     }
 
-    /** Whether the restore has made a volume for the member. */
-    private boolean hasMade(String restore, String etcd, String member) {
+    private boolean hasCreated(String restore, String etcd, String member) {
         return !ledger.restores().madeFor(restore, new Membership(etcd, member)).isEmpty();
     }
 
     /**
-     * A restore of one member from one snapshot, whoever took it: sound only for an etcd cluster of
-     * one member.
+     * Restores one member from any tool's snapshot. On its own, this recovers only a single-member
+     * etcd cluster.
      */
     Restore ofSnapshot(Snapshot snapshot, String etcd, String member) {
         String zone = SnapshotRecord.of(snapshot).zone().orElse("");
-        List<String> expected = of(etcd).membersExpected();
+        List<String> expected = statusOf(etcd).membersExpected();
         List<String> members = expected.isEmpty() ? List.of(member) : expected;
         List<Part> parts = List.of(new Part(member, zone, snapshot));
         SnapshotSet alone = new SnapshotSet(snapshot.id(), cluster, etcd, members, parts);
-        SetProof proof = options.proofs().apply(alone);
-        Piece piece = new Piece(member, zone, Optional.of(snapshot));
+        SetProof proof = options.inspections().apply(alone);
+        MemberSource source = new MemberSource(member, zone, Optional.of(snapshot));
         String restore = ledger.restores().current(snapshot.id(), Set.of(etcd));
-        // What was begun before anybody asked for the volumes that are left is brought to its end.
-        boolean isBegun = hasMade(restore, etcd, member);
+        // A restore that has already started is finished without checking for survivors.
+        boolean hasStarted = hasCreated(restore, etcd, member);
         Survivors survivors =
-                members.size() > 1 || isBegun
+                members.size() > 1 || hasStarted
                         ? Survivors.NONE
                         : survivors(etcd, Set.of(snapshot.id()), proof);
-        List<Problem> against = List.copyOf(proof.against().values());
+        List<Problem> problems = List.copyOf(proof.against().values());
         return new Restore(
-                List.of(ofOne(etcd, members, piece, against, survivors, restore)), List.of());
+                List.of(planForMember(etcd, members, source, problems, survivors, restore)),
+                List.of());
     }
 
     /**
-     * A restore of one member on empty volumes, which living quorums fill.
+     * Gives one member empty volumes, which resync from the quorum.
      *
-     * @return empty when every etcd cluster has the member
+     * @return empty if no etcd cluster lacks the member
      */
-    Optional<Restore> ofNothing(String member) {
-        Piece piece = new Piece(member, "", Optional.empty());
-        String source =
-                named.size() == 1
-                        ? "empty-" + named.iterator().next() + "-" + member
+    Optional<Restore> ofEmptyVolume(String member) {
+        MemberSource source = new MemberSource(member, "", Optional.empty());
+        String sourceName =
+                selected.size() == 1
+                        ? "empty-" + selected.iterator().next() + "-" + member
                         : "empty." + member;
         String restore =
-                isOutOfReach(source, member)
-                        ? ledger.restores().next(source)
-                        : ledger.restores().current(source, named);
+                isOutOfReach(sourceName, member)
+                        ? ledger.restores().next(sourceName)
+                        : ledger.restores().current(sourceName, selected);
         List<RestorePlan> plans = new ArrayList<>();
-        for (EtcdCluster etcd : judged) {
-            boolean isBegun = hasMade(restore, etcd.etcd(), member);
-            if (!named.isEmpty()
-                    || isBegun
+        for (EtcdCluster etcd : statuses) {
+            boolean hasStarted = hasCreated(restore, etcd.etcd(), member);
+            if (!selected.isEmpty()
+                    || hasStarted
                     || etcd.member(member).filter(Member::lacksVolume).isPresent()) {
                 List<String> members = etcd.membersExpected();
-                plans.add(ofOne(etcd.etcd(), members, piece, List.of(), Survivors.NONE, restore));
+                plans.add(
+                        planForMember(
+                                etcd.etcd(), members, source, List.of(), Survivors.NONE, restore));
             }
         }
         return plans.isEmpty() ? Optional.empty() : Optional.of(new Restore(plans, List.of()));
     }
 
-    /** Whether the volume that such a restore made is live, and the node is in another zone now. */
-    private boolean isOutOfReach(String source, String name) {
-        String restore = ledger.restores().current(source, named);
-        for (EtcdCluster etcd : judged) {
+    /** Whether such a restore created the member's volume, and its node has since changed zones. */
+    private boolean isOutOfReach(String sourceName, String name) {
+        String restore = ledger.restores().current(sourceName, selected);
+        for (EtcdCluster etcd : statuses) {
             Optional<Member> moved = etcd.member(name).filter(m -> m.has(Code.WRONG_ZONE));
             if (moved.flatMap(Member::volume)
                     .filter(v -> Trace.of(v).isMadeBy(restore))
@@ -312,8 +315,7 @@ final class RestoreChoice {
         return false;
     }
 
-    /** Why no etcd cluster gets an empty volume. */
-    Problem nothingLacks(String member) {
+    Problem whyNoEmptyVolume(String member) {
         return Problem.error(
                 ProblemCode.NOTHING_LOST,
                 member,
@@ -322,13 +324,13 @@ final class RestoreChoice {
     }
 
     /**
-     * @param against why no member can start with the piece
+     * @param problems why no member can start from the source
      */
-    private RestorePlan ofOne(
+    private RestorePlan planForMember(
             String etcd,
             List<String> members,
-            Piece piece,
-            List<Problem> against,
+            MemberSource source,
+            List<Problem> problems,
             Survivors survivors,
             String restore) {
         RestoreRequest request =
@@ -336,11 +338,11 @@ final class RestoreChoice {
                         cluster,
                         etcd,
                         members,
-                        against.isEmpty() ? List.of(piece) : List.of(),
-                        against,
+                        problems.isEmpty() ? List.of(source) : List.of(),
+                        problems,
                         survivors,
                         Stage.ALL,
-                        generation(piece.snapshot().stream().toList()),
+                        generation(source.snapshot().stream().toList()),
                         restore,
                         options.wish(),
                         options.overrides(),
@@ -350,31 +352,32 @@ final class RestoreChoice {
     }
 
     private RestorePlan plan(RestoreRequest request) {
-        return new RestorePlan(ledger, of(request.etcd()), request);
+        return new RestorePlan(ledger, statusOf(request.etcd()), request);
     }
 
-    private EtcdCluster of(String etcd) {
-        return judged.stream().filter(e -> e.etcd().equals(etcd)).findFirst().orElseThrow();
+    private EtcdCluster statusOf(String etcd) {
+        return statuses.stream().filter(e -> e.etcd().equals(etcd)).findFirst().orElseThrow();
     }
 
-    /** What survivors have stays as it is, and the set brings the other members. */
+    /** Survivors are kept unchanged, and the other members are restored from the set. */
     private RestoreRequest request(SnapshotSet set, String restore, Stage stage) {
-        SetProof read = options.proofs().apply(set);
-        Survivors survivors = survivors(set, read);
-        Map<String, Problem> against = lineage.against(set, survivors.kept());
-        SetProof proof = read.beside(survivors.contents(), set).without(against);
+        SetProof inspected = options.inspections().apply(set);
+        Survivors survivors = survivors(set, inspected);
+        Map<String, Problem> problems = lineage.conflicts(set, survivors.kept());
+        SetProof proof = inspected.beside(survivors.contents(), set).without(problems);
 
-        List<Piece> pieces = new ArrayList<>();
+        List<MemberSource> sources = new ArrayList<>();
         List<Snapshot> snapshots = new ArrayList<>();
         for (Part part : withNodesFirst(usable(set, proof), proof, survivors, set.etcd())) {
             snapshots.add(part.snapshot());
             if (!survivors.members().contains(part.member())) {
-                pieces.add(new Piece(part.member(), part.zone(), Optional.of(part.snapshot())));
+                sources.add(
+                        new MemberSource(part.member(), part.zone(), Optional.of(part.snapshot())));
             }
         }
         List<String> members =
                 set.membersExpected().isEmpty()
-                        ? of(set.etcd()).membersExpected()
+                        ? statusOf(set.etcd()).membersExpected()
                         : set.membersExpected();
         List<String> lost = new ArrayList<>(members);
         lost.removeAll(survivors.members());
@@ -382,7 +385,7 @@ final class RestoreChoice {
                 cluster,
                 set.etcd(),
                 members,
-                pieces,
+                sources,
                 unusable(set, proof, lost),
                 survivors,
                 stage,
@@ -394,54 +397,55 @@ final class RestoreChoice {
                 true);
     }
 
-    private Survivors survivors(SnapshotSet set, SetProof read) {
-        Set<String> pieces = new HashSet<>();
-        usable(set, read).forEach(part -> pieces.add(part.snapshot().id()));
-        return survivors(set.etcd(), pieces, read);
+    private Survivors survivors(SnapshotSet set, SetProof inspected) {
+        Set<String> sources = new HashSet<>();
+        usable(set, inspected).forEach(part -> sources.add(part.snapshot().id()));
+        return survivors(set.etcd(), sources, inspected);
     }
 
     /**
-     * @param pieces the snapshots that volumes can be made from
+     * @param sources the ids of the usable snapshots
      */
-    private Survivors survivors(String etcd, Set<String> pieces, SetProof read) {
+    private Survivors survivors(String etcd, Set<String> sources, SetProof inspected) {
         boolean areKept = !options.overrides().contains(GuardOverride.DISCARD_SURVIVORS);
-        return new Survivors(ledger, of(etcd), pieces, read, areKept);
+        return new Survivors(ledger, statusOf(etcd), sources, inspected, areKept);
     }
 
     /**
-     * Members with exactly one usable snapshot. The newest logs come first, else the newest
-     * moments. Before them come the members whose volumes this restore has made live, in the order
-     * in which it made them: they may have served since.
+     * The members with exactly one usable snapshot, ordered by newest WAL, then by newest snapshot.
+     * Members that this restore has already tagged come first, in order of creation, because they
+     * may have accepted writes since.
      */
     private List<Part> usable(SnapshotSet set, SetProof proof) {
         List<Part> usable = new ArrayList<>();
         for (Part part : set.parts()) {
-            boolean isRefuted = proof.against().containsKey(part.snapshot().id());
-            boolean isSound = !isRefuted && VolumeGuards.unusable(part.snapshot()).isEmpty();
-            if (isSound && !set.isMarked() && partsOf(set, proof, part.member()) == 1) {
+            boolean hasFailedInspection = proof.against().containsKey(part.snapshot().id());
+            boolean isUsable =
+                    !hasFailedInspection && VolumeGuards.unusable(part.snapshot()).isEmpty();
+            if (isUsable && !set.isMarked() && countSnapshots(set, proof, part.member()) == 1) {
                 usable.add(part);
             }
         }
         Comparator<Part> byStart =
-                Comparator.comparing(part -> liveSince(set, part).orElse(Instant.MAX));
-        Comparator<Part> byLog = Comparator.comparing(part -> proof.place(part.snapshot()));
+                Comparator.comparing(part -> restoredAt(set, part).orElse(Instant.MAX));
+        Comparator<Part> byWal = Comparator.comparing(part -> proof.place(part.snapshot()));
         Comparator<Part> byTime = Comparator.comparing(part -> part.snapshot().startAt());
         usable.sort(
-                byStart.thenComparing(byLog)
+                byStart.thenComparing(byWal)
                         .thenComparing(byTime.reversed())
                         .thenComparing(Part::member));
         return usable;
     }
 
     /**
-     * Exactly a quorum elects its newest log. So where the logs were read, any members will do
-     * beside that one, and those come first whose zones have a node for them.
+     * Exactly a quorum elects the member with the newest WAL. If all WALs were read, any members
+     * can therefore accompany that one, and those with a node in their zone are preferred.
      */
     private List<Part> withNodesFirst(
             List<Part> usable, SetProof proof, Survivors survivors, String etcd) {
-        List<Integer> places = usable.stream().map(part -> proof.place(part.snapshot())).toList();
-        if (places.contains(proof.newestFirst().size())) {
-            return usable; // a log that was not read may be the newest
+        List<Integer> ranks = usable.stream().map(part -> proof.place(part.snapshot())).toList();
+        if (ranks.contains(proof.newestFirst().size())) {
+            return usable; // An unread WAL may be the newest.
         }
         List<String> nodes = new ArrayList<>();
         ledger.facts().nodes(cluster).forEach(node -> nodes.add(node.zone()));
@@ -453,9 +457,9 @@ final class RestoreChoice {
             boolean hasNode =
                     survivors.members().contains(part.member())
                             || nodes.remove(zones.size() == 1 ? zones.first() : part.zone());
-            boolean isMade = madeFrom(part).anyMatch(trace -> !trace.isRolledBack());
-            boolean isNewest = proof.place(part.snapshot()) == Collections.min(places);
-            if (hasNode || isMade || isNewest) {
+            boolean isCreated = createdFrom(part).anyMatch(trace -> !trace.isRolledBack());
+            boolean isNewest = proof.place(part.snapshot()) == Collections.min(ranks);
+            if (hasNode || isCreated || isNewest) {
                 first.add(part);
             } else {
                 last.add(part);
@@ -465,14 +469,14 @@ final class RestoreChoice {
         return first;
     }
 
-    /** How many snapshots of a member the set holds, without those that are known to be useless. */
-    private static long partsOf(SnapshotSet set, SetProof proof, String member) {
+    /** The number of the member's snapshots in the set, except those known to be unusable. */
+    private static long countSnapshots(SnapshotSet set, SetProof proof, String member) {
         return set.partsOf(member).stream()
                 .filter(part -> !proof.against().containsKey(part.snapshot().id()))
                 .count();
     }
 
-    /** Why members of a set have no piece. */
+    /** Why members cannot be restored from the set. */
     private static List<Problem> unusable(SnapshotSet set, SetProof proof, List<String> members) {
         List<Problem> unusable = new ArrayList<>();
         for (Part part : set.parts()) {
@@ -480,7 +484,7 @@ final class RestoreChoice {
             VolumeGuards.unusable(part.snapshot())
                     .or(() -> Optional.ofNullable(proof.against().get(id)))
                     .ifPresent(unusable::add);
-            long parts = partsOf(set, proof, part.member());
+            long parts = countSnapshots(set, proof, part.member());
             if (parts > 1) {
                 String who = set.etcd() + "/" + part.member();
                 unusable.add(
@@ -507,8 +511,9 @@ final class RestoreChoice {
     }
 
     /**
-     * The newest generation that volumes, nodes or any set show: one volume may have lost a tag
-     * before its snapshot was taken. Nothing shows one: all tags, which every reader tolerates.
+     * The newest generation seen on volumes, nodes or any set, because a single volume may have
+     * lost a tag before its snapshot. The default is to set all tags, which every kops version
+     * accepts.
      */
     private Generation generation(List<Snapshot> snapshots) {
         if (options.generation().isPresent()) {
@@ -516,15 +521,15 @@ final class RestoreChoice {
         }
         List<Snapshot> all = new ArrayList<>(snapshots);
         sets.forEach(set -> all.addAll(set.snapshots()));
-        Set<Generation> shown = new TreeSet<>();
-        ledger.shownGeneration().ifPresent(shown::add);
+        Set<Generation> detected = new TreeSet<>();
+        ledger.shownGeneration().ifPresent(detected::add);
         for (Snapshot snapshot : all) {
             Set<String> keys = snapshot.tags().keySet();
             if (keys.stream().anyMatch(this::showsGeneration)) {
-                shown.add(Generation.detect(cluster, List.of(snapshot.tags())));
+                detected.add(Generation.detect(cluster, List.of(snapshot.tags())));
             }
         }
-        return shown.isEmpty() ? Generation.ETCD_MANAGER : Collections.max(shown);
+        return detected.isEmpty() ? Generation.ETCD_MANAGER : Collections.max(detected);
     }
 
     private boolean showsGeneration(String key) {

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What speaks against a restore. Each guard stands for one way in which acknowledged writes or a
- * volume get lost. Those that concern one volume are in {@link VolumeGuards}.
+ * The safety checks of a restore. Each prevents one way of losing acknowledged writes or a volume.
+ * The checks of a single volume are in {@link VolumeGuards}.
  */
 final class RestoreGuards {
     private final RestorePlan plan;
@@ -46,51 +46,45 @@ final class RestoreGuards {
     }
 
     /**
-     * Little is asked of a plan that is carried out already: the etcd cluster may be up by now. But
-     * members may have been removed since, and their volumes must not start.
+     * A plan that is already applied skips most checks, because etcd may be up by now. Membership
+     * is still checked, because the volumes of members that were removed since must not start.
      *
-     * @param unusableKeys KMS keys that EC2 cannot use, with the state they are in
+     * @param unusableKeys the KMS keys that EC2 cannot use, with their states
      */
     static List<Problem> check(RestorePlan plan, Map<String, String> unusableKeys) {
         RestoreGuards guards = new RestoreGuards(plan);
-        if (guards.isUndecided()) {
-            guards.refuseUndecided();
+        if (guards.isMembershipUnclear()) {
+            guards.refuseUnclearMembership();
             return guards.refusals;
         }
-        if (plan.isCarriedOut()) {
-            guards.lists();
+        if (plan.isApplied()) {
+            guards.checkMemberLists();
             return guards.refusals;
         }
-        VolumeGuards ofVolumes = new VolumeGuards(plan);
-        guards.refusals.addAll(ofVolumes.keys(unusableKeys));
-        guards.untagged();
-        guards.enough();
-        guards.survivors();
-        guards.order();
-        guards.quorumAlive();
-        guards.lists();
-        guards.clusters();
-        guards.laterRestores();
-        guards.refusals.addAll(ofVolumes.check());
+        VolumeGuards volumeGuards = new VolumeGuards(plan);
+        guards.refusals.addAll(volumeGuards.checkKeys(unusableKeys));
+        guards.checkUntaggedVolumes();
+        guards.checkEnoughMembers();
+        guards.checkSurvivors();
+        guards.checkStartOrder();
+        guards.checkSingleMemberRestore();
+        guards.checkMemberLists();
+        guards.checkForeignClusters();
+        guards.checkLaterRestores();
+        guards.refusals.addAll(volumeGuards.check());
         return guards.refusals.stream().distinct().toList();
     }
 
-    /**
-     * A set that was chosen because nobody named one is only shown: the operator decides how far
-     * back to go.
-     */
-    static Problem unnamed(String proposedSet) {
+    /** A proposed set is only shown, because the operator must choose the recovery point. */
+    static Problem setNotNamed(String proposedSet) {
         return Problem.error(
                 ProblemCode.SET_NOT_NAMED,
                 proposedSet,
                 "this snapshot set is only a suggestion until you select it with --set");
     }
 
-    /**
-     * A region that shows no volume of the cluster may be the wrong one, or what AWS answered may
-     * be wrong.
-     */
-    static Optional<Problem> unseen(RestorePlan plan) {
+    /** If no volume of the cluster is found, the region or the response from AWS may be wrong. */
+    static Optional<Problem> clusterNotFound(RestorePlan plan) {
         String cluster = plan.request().cluster();
         boolean isSeen =
                 QuorumJudgement.clusters(plan.ledger().facts()).contains(cluster)
@@ -112,15 +106,13 @@ final class RestoreGuards {
         refusals.add(request.refusal(code, resource, summary, hint));
     }
 
-    /**
-     * Nothing older is restored past a volume that may be a member's, with what was written since.
-     */
-    private void untagged() {
+    /** An untagged volume may be a member's, and have later writes than the snapshots. */
+    private void checkUntaggedVolumes() {
         Reason.Code code = Reason.Code.UNTAGGED;
-        for (Claim claim : plan.judged().nearMisses()) {
-            // A living quorum has all writes. But a node may run the member on such a volume.
-            boolean isFree = claim.volume().isFree();
-            if (claim.has(code) && !(isFree && request.isOfEmptyVolumes())) {
+        for (Claim claim : plan.status().nearMisses()) {
+            // A healthy quorum has all writes, but a node may be running the member on this volume.
+            boolean isUnattached = claim.volume().isFree();
+            if (claim.has(code) && !(isUnattached && request.createsOnlyEmptyVolumes())) {
                 String id = claim.volume().id();
                 refuse(
                         code,
@@ -129,11 +121,11 @@ final class RestoreGuards {
                         code.remedy().replace("--volume ID", "--volume " + id));
             }
         }
-        if (request.isOfEmptyVolumes()) {
+        if (request.createsOnlyEmptyVolumes()) {
             return;
         }
         Map<String, Volume> unclaimed = plan.ledger().unclaimedSources(request.etcd());
-        unclaimed.keySet().removeIf(plan.judged()::hasData);
+        unclaimed.keySet().removeIf(plan.status()::hasData);
         unclaimed.forEach(this::refuseUnclaimed);
     }
 
@@ -147,23 +139,23 @@ final class RestoreGuards {
                 "restore its tags: fix-tags");
     }
 
-    /** Fewer members than a quorum elect no leader, however they are started. */
-    private void enough() {
-        boolean isAlone = request.pieces().size() == 1 && request.stage() == Stage.ALL;
+    /** Fewer members than a quorum cannot elect a leader. */
+    private void checkEnoughMembers() {
+        boolean isAlone = request.sources().size() == 1 && request.stage() == Stage.ALL;
         int kept = request.survivors().members().size();
-        if (mayQuorumLive()) {
-            refuseBesideQuorum();
+        if (wouldJoinRunningQuorum()) {
+            refuseRunningQuorum();
         } else if (kept >= request.quorum() && request.stage() != Stage.REST) {
             refuse(
                     ProblemCode.NOTHING_LOST,
                     request.etcd(),
                     "found " + Plural.of(kept, "intact volume") + needed(),
                     "start their nodes. To restore older data anyway, add --discard-survivors");
-        } else if (!isAlone && kept + request.pieces().size() < request.quorum()) {
+        } else if (!isAlone && kept + request.sources().size() < request.quorum()) {
             refusals.addAll(request.unusable());
             refuseTooFew(kept);
         }
-        if (request.stage() == Stage.REST && kept + request.pieces().size() <= request.quorum()) {
+        if (request.stage() == Stage.REST && kept + request.sources().size() <= request.quorum()) {
             refusals.addAll(request.unusable());
         }
     }
@@ -177,7 +169,7 @@ final class RestoreGuards {
         refuse(
                 ProblemCode.FEWER_THAN_QUORUM,
                 request.etcd(),
-                request.pieces().size()
+                request.sources().size()
                         + "/"
                         + request.members().size()
                         + " members can be restored"
@@ -187,18 +179,15 @@ final class RestoreGuards {
                         + " --force-new-cluster, isolated from all nodes");
     }
 
-    /**
-     * Whether nothing proves who the members are, so that a volume of a removed one may be taken
-     * for a member's.
-     */
-    private boolean isUndecided() {
-        EtcdCluster judged = plan.judged();
-        if (judged.agreed() || request.discards()) {
+    /** Whether a removed member's volume could be mistaken for a current member's. */
+    private boolean isMembershipUnclear() {
+        EtcdCluster status = plan.status();
+        if (status.agreed() || request.discardsSurvivors()) {
             return false;
         }
-        return !judged.membersPossible().isEmpty()
+        return !status.membersPossible().isEmpty()
                 || !request.members().containsAll(request.survivors().members())
-                || judged.claims().stream().anyMatch(this::listsFewer);
+                || status.claims().stream().anyMatch(this::listsFewer);
     }
 
     /** kops writes a shorter list to the volumes of the members that it keeps. */
@@ -209,7 +198,7 @@ final class RestoreGuards {
                 && request.members().containsAll(tag.get().members());
     }
 
-    private void refuseUndecided() {
+    private void refuseUnclearMembership() {
         refuse(
                 ProblemCode.MEMBERS_UNPROVEN,
                 request.etcd(),
@@ -221,33 +210,33 @@ final class RestoreGuards {
     }
 
     /**
-     * The newest writes may be on the volumes that are left, so these are kept, or somebody
-     * decides. Nobody is told to stop the node of a quorum that may live.
+     * Survivors may have the newest writes, so they are kept unless the operator discards them. The
+     * operator is never told to stop a node of a quorum that may be up.
      */
-    private void survivors() {
-        Optional<String> begun = new InterruptedDiscard(plan.ledger(), plan.judged()).restore();
-        if (begun.isPresent() && !endsWhatWasBegun(begun.get())) {
-            refusals.add(InterruptedDiscard.refusal(begun.get(), plan.judged()));
+    private void checkSurvivors() {
+        Optional<String> begun = new InterruptedDiscard(plan.ledger(), plan.status()).restore();
+        if (begun.isPresent() && !resumes(begun.get())) {
+            refusals.add(InterruptedDiscard.refusal(begun.get(), plan.status()));
             return;
         }
         refusals.addAll(request.survivors().unclear());
-        if (request.stage() != Stage.REST && !mayQuorumLive()) {
-            refusals.addAll(request.survivors().running(request.etcd()));
+        if (request.stage() != Stage.REST && !wouldJoinRunningQuorum()) {
+            refusals.addAll(request.survivors().refusalsIfRunning(request.etcd()));
         }
     }
 
-    /** Whoever names one snapshot for one member gives up the member's old volume, too. */
-    private boolean endsWhatWasBegun(String restore) {
-        boolean discards = request.discards() || !request.isOfSet();
+    /** Restoring one member from a named snapshot also discards the member's old volume. */
+    private boolean resumes(String restore) {
+        boolean discards = request.discardsSurvivors() || !request.isFromSet();
         return discards && Restores.source(restore).equals(Restores.source(request.restore()));
     }
 
     /**
-     * Snapshots of three members are never one moment. The members of the newest snapshots must
-     * have a leader before an older member starts. Else the older member can win the election, and
-     * the newest writes are gone (measured with etcd 3.4, 3.5).
+     * The members' snapshots are never taken at the same instant. The members with the newest ones
+     * must elect a leader before an older member starts. Otherwise the older member can win the
+     * election, and the newest writes are lost (measured with etcd 3.4 and 3.5).
      */
-    private void order() {
+    private void checkStartOrder() {
         boolean isRace =
                 request.stage() == Stage.ALL && request.startFirst().size() > request.quorum();
         if (isRace && !request.overrides().contains(GuardOverride.ACCEPT_SKEW)) {
@@ -257,7 +246,7 @@ final class RestoreGuards {
                     "starting all members at once may elect a leader that lacks the newest writes",
                     "use --stage quorum, wait for a leader, then use --stage rest");
         }
-        int started = started();
+        int started = startedMembers();
         if (request.stage() == Stage.REST && started < request.quorum()) {
             refuse(
                     ProblemCode.QUORUM_NOT_STARTED,
@@ -270,16 +259,13 @@ final class RestoreGuards {
         }
     }
 
-    /**
-     * Members that live have newer data than any snapshot, and count on each other's
-     * acknowledgements.
-     */
-    private void quorumAlive() {
-        if (request.stage() != Stage.ALL || request.bringsQuorum()) {
+    /** A single member cannot form a quorum, so enough other members must be running. */
+    private void checkSingleMemberRestore() {
+        if (request.stage() != Stage.ALL || request.restoresQuorum()) {
             return;
         }
-        int others = serving();
-        if (request.isOfEmptyVolumes() && others < request.quorum()) {
+        int others = runningMembers();
+        if (request.createsOnlyEmptyVolumes() && others < request.quorum()) {
             refuse(
                     ProblemCode.QUORUM_NOT_STARTED,
                     request.etcd(),
@@ -289,8 +275,8 @@ final class RestoreGuards {
                             + needed(),
                     "restore quorum first: restore-volume --set");
         }
-        boolean isOneOfSeveral = !request.isOfEmptyVolumes() && request.members().size() > 1;
-        if (isOneOfSeveral && others < request.quorum() && !onlyMoves()) {
+        boolean isOneOfSeveral = !request.createsOnlyEmptyVolumes() && request.members().size() > 1;
+        if (isOneOfSeveral && others < request.quorum() && !onlyChangesZone()) {
             refuse(
                     ProblemCode.FEWER_THAN_QUORUM,
                     request.etcd(),
@@ -302,36 +288,36 @@ final class RestoreGuards {
         }
     }
 
-    /** Whether the member gets all that it has now, in the zone that its node has moved to. */
-    private boolean onlyMoves() {
-        for (RestoreRequest.Piece piece : request.pieces()) {
-            Snapshot snapshot = piece.snapshot().orElseThrow();
-            Optional<Volume> source = facts.volume(SnapshotRecord.sourceVolume(snapshot));
-            if (source.filter(v -> Trace.of(v).isRetiredBy(request.restore())).isPresent()) {
-                return true; // an earlier run has begun with it
+    /** Whether the member keeps all its data, and only follows its node to another zone. */
+    private boolean onlyChangesZone() {
+        for (RestoreRequest.MemberSource source : request.sources()) {
+            Snapshot snapshot = source.snapshot().orElseThrow();
+            Optional<Volume> sourceVolume = facts.volume(SnapshotRecord.sourceVolume(snapshot));
+            if (sourceVolume.filter(v -> Trace.of(v).isRetiredBy(request.restore())).isPresent()) {
+                return true; // An earlier run started the move.
             }
-            if (plan.judged().wholeOfStranded(piece.member(), facts).contains(snapshot)) {
+            if (plan.status().wholeOfStranded(source.member(), facts).contains(snapshot)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Whether data from snapshots would come beside a quorum that serves. */
-    private boolean mayQuorumLive() {
-        if (request.stage() == Stage.REST || request.isOfEmptyVolumes()) {
+    /** Whether snapshot data would be added to a quorum that may be up. */
+    private boolean wouldJoinRunningQuorum() {
+        if (request.stage() == Stage.REST || request.createsOnlyEmptyVolumes()) {
             return false;
         }
-        return serving() >= request.quorum()
+        return runningMembers() >= request.quorum()
                 && !request.overrides().contains(GuardOverride.INTO_LIVE_QUORUM);
     }
 
-    private void refuseBesideQuorum() {
+    private void refuseRunningQuorum() {
         refuse(
                 ProblemCode.LIVE_QUORUM,
                 request.etcd(),
                 "running nodes have volumes for "
-                        + Plural.of(serving(), "member")
+                        + Plural.of(runningMembers(), "member")
                         + ", so a quorum may be up. Adding snapshot data to it can lose"
                         + " acknowledged writes",
                 "give the lost member an empty volume: restore-volume "
@@ -340,28 +326,31 @@ final class RestoreGuards {
                         + " control-plane node first");
     }
 
-    /** How many members run on what this restore has kept or brought. */
-    private int started() {
+    /** The number of members that run on a survivor or on a volume from this restore. */
+    private int startedMembers() {
         Set<String> kept = request.survivors().members();
-        return plan.judged().serving(facts).count(m -> kept.contains(m.name()) || cameFromPiece(m));
+        return plan.status()
+                .serving(facts)
+                .count(m -> kept.contains(m.name()) || isRestoredFromSource(m));
     }
 
-    private boolean cameFromPiece(Member member) {
+    private boolean isRestoredFromSource(Member member) {
         String snapshot = member.volume().orElseThrow().snapshot();
-        return request.pieces().stream()
+        return request.sources().stream()
                 .anyMatch(p -> p.member().equals(member.name()) && p.isFrom(snapshot));
     }
 
-    /** How many members run. One that is to get an empty volume has nothing to serve from. */
-    private int serving() {
-        RunningQuorum serving = plan.judged().serving(facts);
-        return serving.count(m -> !request.isOfEmptyVolumes() || !request.isStaged(m.name()));
+    /** Excludes a member that is about to get an empty volume, because it has no data. */
+    private int runningMembers() {
+        RunningQuorum quorum = plan.status().serving(facts);
+        return quorum.count(
+                m -> !request.createsOnlyEmptyVolumes() || !request.isInStage(m.name()));
     }
 
-    /** The set and the volumes that are left must speak of one and the same etcd cluster. */
-    private void lists() {
-        List<String> now = plan.judged().membersExpected();
-        if (plan.judged().agreed() && !now.equals(request.members())) {
+    /** The snapshots and the remaining volumes must list the same members. */
+    private void checkMemberLists() {
+        List<String> now = plan.status().membersExpected();
+        if (plan.status().agreed() && !now.equals(request.members())) {
             refuse(
                     Reason.Code.MEMBER_LIST_DISAGREES,
                     request.etcd(),
@@ -373,8 +362,8 @@ final class RestoreGuards {
         }
     }
 
-    private void clusters() {
-        for (Member member : plan.judged().members()) {
+    private void checkForeignClusters() {
+        for (Member member : plan.status().members()) {
             if (member.has(Reason.Code.FOREIGN_CLUSTER)) {
                 refuse(
                         Reason.Code.FOREIGN_CLUSTER,
@@ -386,37 +375,38 @@ final class RestoreGuards {
         }
     }
 
-    /** This restore has begun, and since then another one made volumes. No quorum forms of both. */
-    private void laterRestores() {
-        Optional<Instant> begun = plan.begunAt();
+    /** Volumes from a later restore cannot form a quorum with those of this one. */
+    private void checkLaterRestores() {
+        Optional<Instant> begun = plan.startedAt();
         if (begun.isEmpty()) {
             return;
         }
-        for (Claim claim : plan.judged().claimsNotRetired()) {
+        for (Claim claim : plan.status().claimsNotRetired()) {
             Volume volume = claim.volume();
-            boolean isOfAnother =
+            boolean isFromAnotherSet =
                     !volume.snapshot().isEmpty()
-                            && request.pieces().stream()
+                            && request.sources().stream()
                                     .noneMatch(p -> p.isFrom(volume.snapshot()));
             boolean stays =
                     !request.survivors().isKept(volume)
-                            && plan.olds().stream().noneMatch(old -> old.volume().equals(volume));
-            if (isOfAnother && stays && volume.createdAt().isAfter(begun.get())) {
+                            && plan.oldVolumes().stream()
+                                    .noneMatch(old -> old.volume().equals(volume));
+            if (isFromAnotherSet && stays && volume.createdAt().isAfter(begun.get())) {
                 refuseLater(volume);
             }
         }
     }
 
     private void refuseLater(Volume volume) {
-        String maker = Trace.of(volume).madeBy();
+        String creator = Trace.of(volume).madeBy();
         refuse(
                 ProblemCode.LATER_RESTORE,
                 volume.id(),
                 "the volume was created from another snapshot set after restore "
                         + request.restore()
                         + " began",
-                !maker.isEmpty()
-                        ? "roll that restore back first: restore-volume --rollback " + maker
+                !creator.isEmpty()
+                        ? "roll that restore back first: restore-volume --rollback " + creator
                         : "use a snapshot set taken since then");
     }
 }

@@ -19,7 +19,7 @@ import cluster.Volume;
 import cluster.VolumeName;
 
 import restore.Restore.NewVolume;
-import restore.RestoreRequest.Piece;
+import restore.RestoreRequest.MemberSource;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,59 +31,60 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a restore of one etcd cluster does, in this order. Volumes are made without live tags. Every
- * older volume that a reader could take for one of them is retired. The new volumes get their live
- * tags, each volume all of them in one call. At no instant do two volumes match one member. The
- * same request gives the same plan, however far an earlier run came.
+ * The changes that restore one etcd cluster. New volumes are staged, then every older volume that
+ * could be mistaken for one of them is retired, then each new volume gets all its discovery tags in
+ * one call. Two volumes therefore never match one member. The same request gives the same plan,
+ * however far an earlier run got.
  */
 final class RestorePlan {
     private final Ledger ledger;
-    private final EtcdCluster judged;
+    private final EtcdCluster status;
     private final RestoreRequest request;
     private final NodeZones zones;
-    private final NewVolumes news;
-    private final Map<Piece, Optional<Volume>> made = new LinkedHashMap<>();
-    private final List<Old> olds = new ArrayList<>();
+    private final NewVolumes newVolumes;
+    private final Map<MemberSource, Optional<Volume>> created = new LinkedHashMap<>();
+    private final List<OldVolume> oldVolumes = new ArrayList<>();
 
-    /** A volume that claims a member or has a member's Name, and that this restore did not make. */
-    record Old(Volume volume, String member, Claim claim) {}
+    /** A volume with a member's etcd tag or Name that this restore did not create. */
+    record OldVolume(Volume volume, String member, Claim claim) {}
 
-    RestorePlan(Ledger ledger, EtcdCluster judged, RestoreRequest request) {
+    RestorePlan(Ledger ledger, EtcdCluster status, RestoreRequest request) {
         this.ledger = ledger;
-        this.judged = judged;
+        this.status = status;
         this.request = request;
-        this.zones = new NodeZones(ledger, judged);
-        request.staged().forEach(piece -> made.put(piece, madeFor(piece)));
-        made.values().forEach(volume -> volume.ifPresent(zones::proves));
-        this.news = new NewVolumes(ledger, zones, judged, request, made);
-        for (Claim claim : judged.claimsNotRetired()) {
+        this.zones = new NodeZones(ledger, status);
+        request.inStage().forEach(source -> created.put(source, createdFor(source)));
+        created.values().forEach(volume -> volume.ifPresent(zones::pinTo));
+        this.newVolumes = new NewVolumes(ledger, zones, status, request, created);
+        for (Claim claim : status.claimsNotRetired()) {
             Volume volume = claim.volume();
             String member = request.memberOf(volume);
-            boolean isNew = made.containsValue(Optional.of(volume));
-            boolean isKept = request.isOfSet() && request.survivors().isKept(volume);
+            boolean isNew = created.containsValue(Optional.of(volume));
+            boolean isKept = request.isFromSet() && request.survivors().isKept(volume);
             boolean stays = claim.has(Code.UNTAGGED) || isNew || isKept;
-            if (!stays && isInScope(member)) {
-                olds.add(new Old(volume, member, claim));
+            if (!stays && mustRetireVolumeOf(member)) {
+                oldVolumes.add(new OldVolume(volume, member, claim));
             }
         }
-        olds.sort(Comparator.comparing(old -> old.volume.id()));
+        oldVolumes.sort(Comparator.comparing(old -> old.volume.id()));
     }
 
     /**
-     * A restored quorum may find no older volume, also not of a member that is restored later: with
-     * an older volume that member could lead.
+     * No older volume may stay discoverable alongside a restored quorum. That includes members of
+     * the second stage, because one of them could become the leader on its older volume.
      */
-    private boolean isInScope(String member) {
-        if (!request.bringsQuorum()) {
-            return request.isStaged(member); // a single member replaces only its own volume
+    private boolean mustRetireVolumeOf(String member) {
+        if (!request.restoresQuorum()) {
+            return request.isInStage(member); // A single member replaces only its own volume.
         }
         return !isRestoredAlready(member) && !cameAfterQuorum(member);
     }
 
-    /** Whether this restore brought the member back before. */
+    /** Whether an earlier run of this restore has restored the member. */
     private boolean isRestoredAlready(String member) {
-        for (Piece piece : request.pieces()) {
-            if (piece.member().equals(member) && madeFor(piece).filter(this::isLive).isPresent()) {
+        for (MemberSource source : request.sources()) {
+            if (source.member().equals(member)
+                    && createdFor(source).filter(this::isDiscoverable).isPresent()) {
                 return true;
             }
         }
@@ -91,143 +92,149 @@ final class RestorePlan {
     }
 
     /**
-     * Once a new volume of the quorum is live, all older ones were retired. So the volume of a
-     * member that gets none now came later, and stays. That tells nothing once a member of the
-     * quorum has lost its new volume, and has another one.
+     * All older volumes are retired before a new one is tagged. From then on, the volume of a
+     * member outside this stage must have been created later, and is kept. This does not hold if a
+     * member of the quorum has lost its new volume and has another one.
      */
     private boolean cameAfterQuorum(String member) {
-        if (request.isStaged(member) || live().isEmpty()) {
+        if (request.isInStage(member) || discoverable().isEmpty()) {
             return false;
         }
-        for (Member other : judged.members()) {
+        for (Member other : status.members()) {
             boolean hasAnother = !other.claims().isEmpty() && !isRestoredAlready(other.name());
-            if (hasAnother && request.isStaged(other.name())) {
+            if (hasAnother && request.isInStage(other.name())) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean isLive(Volume volume) {
+    private boolean isDiscoverable(Volume volume) {
         return volume.isTaggedFor(request.etcd());
     }
 
     /**
-     * The volume that this restore made for a piece: by our own tags, or (kops deletes those) by
-     * its snapshot.
+     * The volume that this restore created from a source. It is identified by our tags, or by its
+     * snapshot if kops has deleted them.
      */
-    private Optional<Volume> madeFor(Piece piece) {
-        List<Volume> byTags = taggedFor(piece);
+    private Optional<Volume> createdFor(MemberSource source) {
+        List<Volume> byTags = taggedFor(source);
         for (Trace trace : ledger.restores().traces()) {
-            if (byTags.contains(trace.volume()) || isLiveFrom(piece, trace)) {
+            if (byTags.contains(trace.volume()) || isDiscoverableFrom(source, trace)) {
                 return Optional.of(trace.volume());
             }
         }
         return Optional.empty();
     }
 
-    /** Those that our own tags name. There is more than one only where something went wrong. */
-    List<Volume> taggedFor(Piece piece) {
-        Membership member = new Membership(request.etcd(), piece.member());
+    /** The volumes that our tags attribute to this source. More than one is an error. */
+    List<Volume> taggedFor(MemberSource source) {
+        Membership member = new Membership(request.etcd(), source.member());
         return ledger.restores().madeFor(request.restore(), member);
     }
 
-    /** A volume that is half retired still has its live tags, and may have gone on long since. */
-    private boolean isLiveFrom(Piece piece, Trace trace) {
+    /** A partly retired volume still has its discovery tags, and may have much later writes. */
+    private boolean isDiscoverableFrom(MemberSource source, Trace trace) {
         Volume volume = trace.volume();
-        return piece.isFrom(volume.snapshot())
-                && isLive(volume)
+        return source.isFrom(volume.snapshot())
+                && isDiscoverable(volume)
                 && !trace.isRetired()
                 && !volume.isInError()
-                && request.memberOf(volume).equals(piece.member());
+                && request.memberOf(volume).equals(source.member());
     }
 
-    /** When the restore made its first volume. */
-    Optional<Instant> begunAt() {
-        List<Volume> all = request.pieces().stream().flatMap(p -> madeFor(p).stream()).toList();
+    /** When the restore created its first volume. */
+    Optional<Instant> startedAt() {
+        List<Volume> all = request.sources().stream().flatMap(p -> createdFor(p).stream()).toList();
         return Times.earliest(all, Volume::createdAt);
     }
 
-    List<Old> olds() {
-        return olds;
+    List<OldVolume> oldVolumes() {
+        return oldVolumes;
     }
 
     Ledger ledger() {
         return ledger;
     }
 
-    EtcdCluster judged() {
-        return judged;
+    EtcdCluster status() {
+        return status;
     }
 
     RestoreRequest request() {
         return request;
     }
 
-    /** Where the nodes of the members are. */
     NodeZones zones() {
         return zones;
     }
 
-    /** The pieces of this stage, each with the volume that was made from it. */
-    Map<Piece, Optional<Volume>> made() {
-        return made;
+    /** The sources of this stage, each with its volume if that exists already. */
+    Map<MemberSource, Optional<Volume>> created() {
+        return created;
     }
 
-    /** The volumes of this stage that an earlier run made live. */
-    List<Volume> live() {
-        return made.values().stream().flatMap(Optional::stream).filter(this::isLive).toList();
+    /** The volumes of this stage to which an earlier run gave discovery tags. */
+    List<Volume> discoverable() {
+        return created.values().stream()
+                .flatMap(Optional::stream)
+                .filter(this::isDiscoverable)
+                .toList();
     }
 
     /** Whether an earlier run made every change. */
-    boolean isCarriedOut() {
+    boolean isApplied() {
         Plan whole = new Restore(List.of(this), List.of()).plan();
         return !whole.isEmpty() && whole.open(ledger.facts()).isEmpty();
     }
 
-    /** The name by which a plan speaks of a volume that may not be made yet. */
-    private String target(Piece piece) {
-        return "new " + request.etcd() + "/" + piece.member();
+    /** How the plan refers to a volume that may not exist yet. */
+    private String target(MemberSource source) {
+        return "new " + request.etcd() + "/" + source.member();
     }
 
     Map<String, NewVolume> newVolumes() {
         Map<String, NewVolume> all = new LinkedHashMap<>();
-        made.keySet().forEach(piece -> all.put(target(piece), news.of(piece)));
+        created.keySet().forEach(source -> all.put(target(source), newVolumes.of(source)));
         return all;
     }
 
     List<Problem> differingSettings() {
-        return made.keySet().stream().flatMap(piece -> news.difference(piece).stream()).toList();
+        return created.keySet().stream()
+                .flatMap(source -> newVolumes.difference(source).stream())
+                .toList();
     }
 
     List<PlannedChange> creations() {
-        return made.keySet().stream().map(this::creation).toList();
+        return created.keySet().stream().map(this::creation).toList();
     }
 
-    private PlannedChange creation(Piece piece) {
-        return change(Action.CREATE_VOLUME, piece, "", Map.of(), news.spec(piece).facts());
+    private PlannedChange creation(MemberSource source) {
+        return change(
+                Action.CREATE_VOLUME, source, "", Map.of(), newVolumes.spec(source).reportFields());
     }
 
-    /** A change of the new volume of a piece, which has no id until it is made. */
+    /** A change to a new volume, which has no id until it is created. */
     private PlannedChange change(
             Action action,
-            Piece piece,
+            MemberSource source,
             String reason,
             Map<String, String> before,
             Map<String, String> after) {
-        String id = made.get(piece).map(Volume::id).orElse("");
+        String id = created.get(source).map(Volume::id).orElse("");
         return new PlannedChange(
-                action, target(piece), id, request.etcd(), piece.member(), reason, before, after);
+                action, target(source), id, request.etcd(), source.member(), reason, before, after);
     }
 
-    /** Volumes that an earlier, interrupted run retired already are in the list too. */
+    /** Includes the volumes that an interrupted run has already retired. */
     List<PlannedChange> retirements() {
         Map<String, Retirement> all = new TreeMap<>();
-        olds.forEach(old -> all.put(old.volume.id(), retirement(old.volume, old.member)));
+        oldVolumes.forEach(old -> all.put(old.volume.id(), retirement(old.volume, old.member)));
         for (Trace old : ledger.restores().retiredBy(request.restore())) {
             Volume volume = old.volume();
             Optional<String> member = Membership.parked(volume, request.etcd());
-            if (member.isPresent() && (request.bringsQuorum() || request.isStaged(member.get()))) {
+            if (member.isPresent()
+                    && (request.restoresQuorum() || request.isInStage(member.get()))) {
                 all.put(volume.id(), retirement(volume, member.get()));
             }
         }
@@ -243,45 +250,45 @@ final class RestorePlan {
         return new Retirement(volume, new Membership(request.etcd(), member), request.restore());
     }
 
-    /** In the order in which the members are to start. */
-    List<PlannedChange> publications() {
-        return made.keySet().stream().map(this::publication).toList();
+    /** Sets the new volumes' discovery tags, in the order in which the members must start. */
+    List<PlannedChange> taggings() {
+        return created.keySet().stream().map(this::tagging).toList();
     }
 
     /**
-     * The tags that a survivor never had, and that the new volumes need. kops 1.26 gives every
-     * volume a new tag, and its nodes find none without.
+     * Adds the discovery tags that the new volumes have and a survivor lacks. kops 1.26 introduced
+     * a tag without which its nodes do not find a volume.
      */
-    List<PlannedChange> completions() {
-        List<PlannedChange> completions = new ArrayList<>();
+    List<PlannedChange> survivorTaggings() {
+        List<PlannedChange> survivorTaggings = new ArrayList<>();
         for (Map.Entry<String, Volume> each : request.survivors().kept().entrySet()) {
             Volume volume = each.getValue();
-            Map<String, String> missing = new TreeMap<>(liveTags(each.getKey()));
+            Map<String, String> missing = new TreeMap<>(discoveryTags(each.getKey()));
             missing.keySet().removeAll(volume.tags().keySet());
-            if (request.isOfSet() && !missing.isEmpty()) {
-                completions.add(
+            if (request.isFromSet() && !missing.isEmpty()) {
+                survivorTaggings.add(
                         PlannedChange.tag(
                                 volume, request.etcd(), each.getKey(), "TAG_MISSING", missing));
             }
         }
-        return completions;
+        return survivorTaggings;
     }
 
-    private Map<String, String> liveTags(String member) {
+    private Map<String, String> discoveryTags(String member) {
         EtcdTag tag = new EtcdTag(request.etcd(), member, request.members());
         return LiveTags.required(request.generation(), request.cluster(), tag);
     }
 
-    private PlannedChange publication(Piece piece) {
-        Optional<Volume> volume = made.get(piece);
-        Map<String, String> after = new TreeMap<>(liveTags(piece.member()));
+    private PlannedChange tagging(MemberSource source) {
+        Optional<Volume> volume = created.get(source);
+        Map<String, String> after = new TreeMap<>(discoveryTags(source.member()));
         Map<String, String> before = new TreeMap<>();
-        if (volume.isEmpty() || taggedFor(piece).contains(volume.get())) {
-            VolumeName name = new VolumeName(piece.member(), request.etcd(), request.cluster());
+        if (volume.isEmpty() || taggedFor(source).contains(volume.get())) {
+            VolumeName name = new VolumeName(source.member(), request.etcd(), request.cluster());
             after.put(OwnTags.STATE, OwnTags.LIVE);
             before.put(OwnTags.STATE, OwnTags.INERT);
             before.put(LiveTags.NAME, name.inert());
         }
-        return change(Action.TAG, piece, "RESTORED", before, after);
+        return change(Action.TAG, source, "RESTORED", before, after);
     }
 }

@@ -15,24 +15,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What one etcd cluster is to be restored from, and how far.
+ * What one etcd cluster is restored from, and which stage is due.
  *
  * @param members all members of the etcd cluster, sorted
- * @param pieces what volumes can be made from, the members to be started first in front; at most
- *     one piece a member
- * @param unusable why further members have no piece
- * @param survivors volumes that stay as they are
- * @param isProved whether the logs were read that tell which members are the newest; else their
- *     StartTime is a guess
- * @param isOfSet whether it brings a quorum back, and not one member alone
- * @param restore the name of the restore, which every new volume and every retired volume carries:
- *     SET.N
+ * @param sources at most one per member, in start order
+ * @param unusable why other members have no source
+ * @param survivors the volumes that are kept
+ * @param restore the restore name, SET.N, with which new and retired volumes are tagged
+ * @param isInspected whether the start order comes from the WALs, and not from snapshot times
+ * @param isFromSet whether it restores a quorum from a set, and not a single member
  */
 public record RestoreRequest(
         String cluster,
         String etcd,
         List<String> members,
-        List<Piece> pieces,
+        List<MemberSource> sources,
         List<Problem> unusable,
         Survivors survivors,
         Stage stage,
@@ -40,56 +37,56 @@ public record RestoreRequest(
         String restore,
         VolumeSpec.Wish wish,
         Set<GuardOverride> overrides,
-        boolean isProved,
-        boolean isOfSet) {
+        boolean isInspected,
+        boolean isFromSet) {
 
-    /** Which members get their volumes by this command. */
+    /** Which members get their volumes in this run. */
     public enum Stage {
         /**
-         * With the survivors exactly a quorum, from the newest snapshots: then the longest log wins
-         * the election.
+         * Exactly a quorum of survivors and newest snapshots, so that the longest WAL wins the
+         * election.
          */
         QUORUM,
         /** The other members, once the quorum has a leader. */
         REST,
-        /** Every piece at once. */
+        /** All members at once. */
         ALL;
 
-        /** As the command line spells it. */
+        /** The value on the command line. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** Which guard the operator switched off. */
+    /** A safety check that the operator disabled. */
     public enum GuardOverride {
         ACCEPT_SKEW,
         INTO_LIVE_QUORUM,
         DISCARD_SURVIVORS;
 
-        /** As the command line spells the option. */
+        /** The option on the command line. */
         public String option() {
             return "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
     /**
-     * What one member's volume is made from.
+     * What one member's volume is created from.
      *
      * @param zone as recorded, or empty
      * @param snapshot empty for an empty volume
      */
-    public record Piece(String member, String zone, Optional<Snapshot> snapshot) {
-        /** Whether it is this snapshot, given by its id. */
+    public record MemberSource(String member, String zone, Optional<Snapshot> snapshot) {
+        /** Whether its snapshot has this id. */
         boolean isFrom(String id) {
             return snapshot.filter(s -> s.id().equals(id)).isPresent();
         }
     }
 
-    /** The members that must have a leader before any other starts, in the order of their names. */
+    /** The members that must elect a leader before any other starts, sorted by name. */
     public List<String> startFirst() {
         Set<String> first = new TreeSet<>(survivors.members());
-        staged().forEach(piece -> first.add(piece.member()));
+        inStage().forEach(source -> first.add(source.member()));
         return List.copyOf(first);
     }
 
@@ -97,68 +94,62 @@ public record RestoreRequest(
         return members.size() / 2 + 1;
     }
 
-    /** The pieces of this stage. */
-    public List<Piece> staged() {
+    /** The sources that this stage restores. */
+    public List<MemberSource> inStage() {
         int missing = Math.max(0, quorum() - survivors.members().size());
-        int first = Math.min(missing, pieces.size());
+        int first = Math.min(missing, sources.size());
         return switch (stage) {
-            case QUORUM -> pieces.subList(0, first);
-            case REST -> pieces.subList(first, pieces.size());
-            case ALL -> pieces;
+            case QUORUM -> sources.subList(0, first);
+            case REST -> sources.subList(first, sources.size());
+            case ALL -> sources;
         };
     }
 
-    /** Whether the member gets a volume at this stage. */
-    boolean isStaged(String member) {
-        return staged().stream().anyMatch(piece -> piece.member().equals(member));
+    /** Whether the member gets a volume in this stage. */
+    boolean isInStage(String member) {
+        return inStage().stream().anyMatch(source -> source.member().equals(member));
     }
 
-    /** The snapshots that this stage makes volumes from. */
-    List<Snapshot> stagedSnapshots() {
-        return staged().stream().flatMap(piece -> piece.snapshot().stream()).toList();
+    List<Snapshot> snapshotsInStage() {
+        return inStage().stream().flatMap(source -> source.snapshot().stream()).toList();
     }
 
-    /** Whether the operator gives up the volumes that are left. */
-    boolean discards() {
+    boolean discardsSurvivors() {
         return overrides.contains(GuardOverride.DISCARD_SURVIVORS);
     }
 
-    /** Whether sound volumes make a quorum, so that nothing is lost but time. */
-    boolean hasQuorumLeft() {
+    /** Whether the survivors form a quorum, so that no data is lost. */
+    boolean hasSurvivingQuorum() {
         return survivors.members().size() >= quorum();
     }
 
-    /** Whether a second command must bring the rest. */
+    /** Whether a second command must restore the remaining members. */
     boolean leavesRest() {
-        return stage == Stage.QUORUM && pieces.size() > staged().size();
+        return stage == Stage.QUORUM && sources.size() > inStage().size();
     }
 
-    /**
-     * Whether the stage brings a quorum of its own. Beside such a quorum no node may find an older
-     * volume.
-     */
-    boolean bringsQuorum() {
-        boolean areEnough = survivors.members().size() + staged().size() >= quorum();
-        boolean haveData = staged().stream().allMatch(piece -> piece.snapshot.isPresent());
+    /** Whether this stage forms a quorum, alongside which no older volume may be discoverable. */
+    boolean restoresQuorum() {
+        boolean areEnough = survivors.members().size() + inStage().size() >= quorum();
+        boolean haveData = inStage().stream().allMatch(source -> source.snapshot.isPresent());
         return areEnough && haveData && stage != Stage.REST;
     }
 
-    /** Whether only empty volumes are to be made, which a living quorum fills. */
-    boolean isOfEmptyVolumes() {
-        List<Piece> staged = staged();
-        return !staged.isEmpty() && staged.stream().allMatch(piece -> piece.snapshot.isEmpty());
+    boolean createsOnlyEmptyVolumes() {
+        List<MemberSource> inStage = inStage();
+        return !inStage.isEmpty() && inStage.stream().allMatch(source -> source.snapshot.isEmpty());
     }
 
     /**
-     * Whose the volume is. A malformed tag names no member, and `kops update cluster` goes by the
-     * Name alone.
+     * Falls back to the Name if the etcd tag is malformed, because {@code kops update} uses the
+     * Name.
      */
     String memberOf(Volume volume) {
         Optional<String> claimed = Membership.claimed(volume, etcd).filter(members::contains);
         return claimed.or(() -> VolumeName.of(volume).map(VolumeName::member)).orElse("");
     }
 
-    /** Why it is refused, as a problem that names the etcd cluster. */
+    /** A refusal whose summary names the etcd cluster. */
     Problem refusal(ReportCode code, String resource, String summary, String hint) {
         return Problem.error(code, resource, etcd + " of " + cluster + ": " + summary, hint);
     }

@@ -22,17 +22,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Rolls a restore back. First every new volume loses its live tags. Then every old volume gets back
- * all tags that it had. Interrupted anywhere, the same command finishes the rest.
+ * Rolls back a restore. First every new volume loses its discovery tags, then every old volume gets
+ * its tags back. After an interruption, the same command finishes the rollback.
  */
 public final class Rollback {
     private final Ledger ledger;
     private final String restore;
-    private final List<Trace> made = new ArrayList<>();
+    private final List<Trace> created = new ArrayList<>();
     private final List<Trace> retired = new ArrayList<>();
 
     /**
-     * @param etcds only these etcd clusters; empty: all of the restore
+     * @param etcds the selected etcd clusters; empty for all of the restore
      */
     public Rollback(Facts facts, String cluster, String restore, Set<String> etcds) {
         this(Ledger.of(facts, cluster), restore, etcds);
@@ -42,32 +42,34 @@ public final class Rollback {
         this.ledger = ledger;
         this.restore = restore;
         for (Trace trace : ledger.restores().madeBy(restore)) {
-            if (isOpen(trace) && !trace.isRetiredBy(restore)) {
-                made.add(trace);
+            if (needsRollback(trace) && !trace.isRetiredBy(restore)) {
+                created.add(trace);
             }
         }
         retired.addAll(ledger.restores().retiredBy(restore));
         retired.removeIf(
                 old ->
                         !old.isFound()
-                                && madeAnew(ledger, restore, old.of().etcd()).contains(old.of()));
+                                && recreatedMembers(ledger, restore, old.of().etcd())
+                                        .contains(old.of()));
         if (!etcds.isEmpty()) {
-            made.removeIf(trace -> !etcds.contains(trace.of().etcd()));
+            created.removeIf(trace -> !etcds.contains(trace.of().etcd()));
             retired.removeIf(trace -> !etcds.contains(trace.of().etcd()));
         }
     }
 
     /**
-     * The members that kops has given another volume since, while no new volume is live and a
-     * quorum runs on the old ones. That quorum fills them, and their old volumes stay retired.
+     * The members whose volumes kops has recreated since, if a quorum runs on the old volumes and
+     * no restored one is discoverable. They resync from that quorum, so their old volumes stay
+     * retired.
      */
-    static Set<Membership> madeAnew(Ledger ledger, String restore, String etcd) {
+    static Set<Membership> recreatedMembers(Ledger ledger, String restore, String etcd) {
         if (ledger.restores().madeBy(restore).stream()
                 .anyMatch(t -> t.volume().isTaggedFor(etcd))) {
             return Set.of();
         }
         Instant begun = ledger.restores().begunAt(restore).orElse(Instant.MAX);
-        Set<Membership> anew = new HashSet<>();
+        Set<Membership> recreated = new HashSet<>();
         Set<Membership> running = new HashSet<>();
         for (Trace trace : ledger.restores().traces()) {
             Volume volume = trace.volume();
@@ -75,19 +77,16 @@ public final class Rollback {
                 continue;
             }
             if (volume.snapshot().isEmpty() && volume.createdAt().isAfter(begun)) {
-                anew.add(trace.of());
+                recreated.add(trace.of());
             } else if (ledger.isHeldByNode(volume) && volume.createdAt().isBefore(begun)) {
                 running.add(trace.of());
             }
         }
-        return running.size() > ledger.members(etcd).names().size() / 2 ? anew : Set.of();
+        return running.size() > ledger.members(etcd).names().size() / 2 ? recreated : Set.of();
     }
 
-    /**
-     * Whether the new volume is to be rolled back. One that no tag of ours tells of claims a
-     * member.
-     */
-    private boolean isOpen(Trace trace) {
+    /** A volume without our tags needs a rollback as long as it has an etcd tag. */
+    private boolean needsRollback(Trace trace) {
         if (!trace.isMadeBy(restore)) {
             return EtcdTag.isOn(trace.volume());
         }
@@ -102,63 +101,74 @@ public final class Rollback {
         return restore;
     }
 
-    /** The new volumes that are not rolled back yet, in the order of their ids. */
-    List<Trace> made() {
-        return made;
+    /** The new volumes that are not rolled back yet, sorted by id. */
+    List<Trace> created() {
+        return created;
     }
 
-    /** The old volumes whose tags are parked, in the order of their ids. */
+    /** The old volumes whose tags are stashed, sorted by id. */
     List<Trace> retired() {
         return retired;
     }
 
     /** Whether anything of the restore is left in EC2. */
     public boolean isKnown() {
-        boolean isLeft = !made.isEmpty() || !retired.isEmpty();
-        return isLeft || ledger.restores().traces().stream().anyMatch(t -> t.isMadeBy(restore));
+        boolean hasVolumes = !created.isEmpty() || !retired.isEmpty();
+        return hasVolumes || ledger.restores().traces().stream().anyMatch(t -> t.isMadeBy(restore));
     }
 
     public Plan plan() {
         List<PlannedChange> changes = new ArrayList<>();
-        made.forEach(trace -> changes.addAll(withdrawal(trace)));
+        created.forEach(trace -> changes.addAll(withdrawal(trace)));
         List<Retirement> retirements = new ArrayList<>();
         retired.forEach(old -> retirements.add(new Retirement(old.volume(), old.of(), restore)));
         retirements.forEach(retirement -> changes.add(retirement.giveBack()));
-        // Until then, a volume that is back is known.
+        // Last, because these tags identify the old volumes if the rollback is interrupted.
         retirements.forEach(retirement -> changes.add(retirement.forget()));
         return new Plan(changes);
     }
 
-    /** What speaks against rolling back. */
+    /** The failed safety checks. */
     public List<Problem> refusals() {
         return new RollbackGuards(this).refusals();
     }
 
     /**
-     * Our own tags come first. By them the volume is known once its live tags are gone. A volume
-     * that only its source tells of may be somebody else's work, so its live tags are parked.
+     * Our tags are set first, because they identify the volume once its discovery tags are gone. A
+     * volume that is known only by its source snapshot may come from another tool, so its discovery
+     * tags are stashed.
      */
     private List<PlannedChange> withdrawal(Trace trace) {
         Volume volume = trace.volume();
-        Membership of = trace.of();
-        Map<String, String> live = new TreeMap<>(volume.tags());
-        live.keySet().removeIf(key -> !LiveTags.isLive(key) || key.equals(LiveTags.NAME));
+        Membership membership = trace.of();
+        Map<String, String> discoveryTags = new TreeMap<>(volume.tags());
+        discoveryTags.keySet().removeIf(key -> !LiveTags.isLive(key) || key.equals(LiveTags.NAME));
 
         Map<String, String> own = new TreeMap<>();
-        own.put(LiveTags.NAME, new VolumeName(of.member(), of.etcd(), ledger.cluster()).inert());
+        own.put(
+                LiveTags.NAME,
+                new VolumeName(membership.member(), membership.etcd(), ledger.cluster()).inert());
         own.put(OwnTags.STATE, OwnTags.ROLLED_BACK);
         own.put(OwnTags.RESTORE, restore);
         own.put(OwnTags.CLUSTER, ledger.cluster());
-        own.put(OwnTags.ETCD, of.etcd());
-        own.put(OwnTags.MEMBER, of.member());
+        own.put(OwnTags.ETCD, membership.etcd());
+        own.put(OwnTags.MEMBER, membership.member());
         if (!trace.isMadeBy(restore)) {
-            live.forEach((key, value) -> own.put(OwnTags.parked(key), value));
+            discoveryTags.forEach((key, value) -> own.put(OwnTags.parked(key), value));
         }
 
         List<PlannedChange> changes = new ArrayList<>();
-        changes.add(PlannedChange.tag(volume, of.etcd(), of.member(), "ROLLED_BACK", own));
-        if (!live.isEmpty()) {
-            changes.add(PlannedChange.untag(volume, of.etcd(), of.member(), "ROLLED_BACK", live));
+        changes.add(
+                PlannedChange.tag(
+                        volume, membership.etcd(), membership.member(), "ROLLED_BACK", own));
+        if (!discoveryTags.isEmpty()) {
+            changes.add(
+                    PlannedChange.untag(
+                            volume,
+                            membership.etcd(),
+                            membership.member(),
+                            "ROLLED_BACK",
+                            discoveryTags));
         }
         return changes;
     }

@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What speaks against rolling a restore back. Each guard stands for one way in which writes are
- * lost, or in which two volumes match one member.
+ * The safety checks of a rollback. Each prevents one way of losing writes, or of making two volumes
+ * match one member.
  */
 final class RollbackGuards {
     private final Rollback rollback;
@@ -44,21 +44,20 @@ final class RollbackGuards {
     }
 
     List<Problem> refusals() {
-        madeSince();
-        rollback.made().forEach(this::newVolume);
-        membersRemoved();
-        rollback.retired().forEach(this::leftBehind);
-        atItsEnd();
+        checkLaterVolumes();
+        rollback.created().forEach(this::checkNewVolume);
+        checkRemovedMembers();
+        rollback.retired().forEach(this::checkBehindQuorum);
+        checkPredictedStatus();
         return refusals;
     }
 
     /**
-     * Other members' volumes that were made since. They went on from the restored data. Beside an
-     * old volume one of them can win the election, and then the old volume's newest writes are
-     * gone.
+     * Volumes that were created after the restore descend from the restored data. One of them could
+     * win an election against an old volume, whose newest writes would then be lost.
      */
-    private void madeSince() {
-        Set<String> etcds = waitingForTheirTags();
+    private void checkLaterVolumes() {
+        Set<String> etcds = etcdsWithStashedTags();
         Restores restores = rollback.ledger().restores();
         // If all new volumes are gone, the restore began after the old ones were created.
         Optional<Instant> begun =
@@ -66,8 +65,8 @@ final class RollbackGuards {
         for (Trace trace : restores.traces()) {
             Volume volume = trace.volume();
             boolean isLater = begun.isPresent() && volume.createdAt().isAfter(begun.get());
-            if (isLater && !isOfRestore(trace) && isLiveInAny(etcds, volume)) {
-                refuseMadeSince(trace);
+            if (isLater && !belongsToRestore(trace) && isDiscoverableInAny(etcds, volume)) {
+                refuseLaterVolume(trace);
             }
         }
     }
@@ -76,7 +75,7 @@ final class RollbackGuards {
         refusals.add(Problem.error(code, volume, summary, hint));
     }
 
-    private void refuseMadeSince(Trace trace) {
+    private void refuseLaterVolume(Trace trace) {
         String id = trace.volume().id();
         String untagIt =
                 "remove its etcd tag first: aws ec2 delete-tags --resources "
@@ -94,24 +93,24 @@ final class RollbackGuards {
                 rollBackFirst(trace).orElse(untagIt));
     }
 
-    /** The etcd clusters of which an old volume has not got its etcd tag back. */
-    private Set<String> waitingForTheirTags() {
+    /** The etcd clusters in which an old volume does not have its etcd tag back yet. */
+    private Set<String> etcdsWithStashedTags() {
         Set<String> etcds = new TreeSet<>();
         for (Trace old : rollback.retired()) {
             String key = EtcdTag.key(old.of().etcd());
-            boolean isParked = old.volume().tag(OwnTags.parked(key)).isPresent();
-            if (isParked && old.volume().tag(key).isEmpty()) {
+            boolean isStashed = old.volume().tag(OwnTags.parked(key)).isPresent();
+            if (isStashed && old.volume().tag(key).isEmpty()) {
                 etcds.add(old.of().etcd());
             }
         }
         return etcds;
     }
 
-    private boolean isOfRestore(Trace trace) {
-        return rollback.made().contains(trace) || trace.isRetiredBy(restore);
+    private boolean belongsToRestore(Trace trace) {
+        return rollback.created().contains(trace) || trace.isRetiredBy(restore);
     }
 
-    private boolean isLiveInAny(Set<String> etcds, Volume volume) {
+    private boolean isDiscoverableInAny(Set<String> etcds, Volume volume) {
         return volume.hasTag(LiveTags.KUBERNETES_CLUSTER, cluster)
                 && etcds.stream().anyMatch(etcd -> volume.isTaggedFor(etcd));
     }
@@ -124,30 +123,30 @@ final class RollbackGuards {
                                 + trace.madeBy());
     }
 
-    private void newVolume(Trace made) {
-        String whose = "the new volume of " + made.of();
-        facts.runningHolderOf(made.volume())
-                .map(holder -> VolumeGuards.stillAttached(made.volume(), whose, holder))
+    private void checkNewVolume(Trace created) {
+        String description = "the new volume of " + created.of();
+        facts.runningHolderOf(created.volume())
+                .map(holder -> VolumeGuards.stillAttached(created.volume(), description, holder))
                 .ifPresent(refusals::add);
-        if (made.isRetired()) {
+        if (created.isRetired()) {
             refuse(
                     ProblemCode.LATER_RESTORE,
-                    made.volume().id(),
-                    whose + " was retired by restore " + made.retiredBy(),
+                    created.volume().id(),
+                    description + " was retired by restore " + created.retiredBy(),
                     "roll back that restore first");
         }
     }
 
     /**
-     * New volumes that members left who were removed since. The old volumes are of those members
-     * too, and know no other list.
+     * If members were removed after the restore, the old volumes would bring back the old member
+     * list.
      */
-    private void membersRemoved() {
-        Set<String> made = ids(rollback.made());
-        for (EtcdCluster etcd : judge(Set.of())) {
+    private void checkRemovedMembers() {
+        Set<String> created = ids(rollback.created());
+        for (EtcdCluster etcd : statusOf(Set.of())) {
             for (Claim claim : etcd.nearMisses()) {
                 String id = claim.volume().id();
-                if (made.contains(id) && claim.has(Code.LEFT_OVER)) {
+                if (created.contains(id) && claim.has(Code.LEFT_OVER)) {
                     refuse(
                             Reason.Code.LEFT_OVER,
                             id,
@@ -165,22 +164,22 @@ final class RollbackGuards {
     }
 
     /**
-     * A quorum that stays has served with the new volume of this member. The old one knows nothing
-     * of what the member acknowledged since, and may vote for a log that lacks it.
+     * The remaining quorum has run with this member's new volume. The old volume lacks what the
+     * member has acknowledged since, and could vote for a WAL without those writes.
      */
-    private void leftBehind(Trace old) {
-        boolean hasServed = false;
-        for (Trace made : rollback.made()) {
-            hasServed |= made.of().equals(old.of()) && facts.wasOnNode(made.volume());
+    private void checkBehindQuorum(Trace old) {
+        boolean wasAttached = false;
+        for (Trace created : rollback.created()) {
+            wasAttached |= created.of().equals(old.of()) && facts.wasOnNode(created.volume());
         }
-        if (!hasServed || !old.volume().isReadable()) {
+        if (!wasAttached || !old.volume().isReadable()) {
             return;
         }
         Set<String> etcds = Set.of(old.of().etcd());
-        for (EtcdCluster etcd : judge(etcds)) {
+        for (EtcdCluster etcd : statusOf(etcds)) {
             Set<String> staying = new TreeSet<>();
             etcd.volumes().forEach(volume -> staying.add(volume.id()));
-            staying.removeAll(ids(rollback.made()));
+            staying.removeAll(ids(rollback.created()));
             staying.removeAll(ids(rollback.retired()));
             if (staying.size() >= etcd.quorum()) {
                 Reason.Code code = Reason.Code.BEHIND_QUORUM;
@@ -190,8 +189,8 @@ final class RollbackGuards {
         }
     }
 
-    /** What the judge says against the old volumes once they have their tags back. */
-    private void atItsEnd() {
+    /** Checks the old volumes as they would be with their tags back. */
+    private void checkPredictedStatus() {
         Set<String> etcds = new TreeSet<>();
         rollback.retired().forEach(old -> etcds.add(old.of().etcd()));
         etcds.remove("");
@@ -199,19 +198,20 @@ final class RollbackGuards {
             return;
         }
         Facts after = PlannedChange.applied(rollback.plan().changes(), facts);
-        List<EtcdCluster> judged = judge(etcds);
-        PredictedStatus end = new PredictedStatus(judged, after, cluster);
-        refusals.addAll(end.duplicates(ids(rollback.retired()), Reason.Code.DUPLICATE_MEMBER));
+        List<EtcdCluster> statuses = statusOf(etcds);
+        PredictedStatus predicted = new PredictedStatus(statuses, after, cluster);
+        refusals.addAll(
+                predicted.duplicates(ids(rollback.retired()), Reason.Code.DUPLICATE_MEMBER));
         if (refusals.isEmpty()) {
-            refusals.addAll(end.refusals());
-            // After a restore from S3 every old volume looks so, and only these have the data.
+            refusals.addAll(predicted.refusals());
+            // After an S3 restore every old volume looks blank, although only these have the data.
             refusals.removeIf(problem -> problem.is(Reason.Code.BLANK_SUSPECT));
-            // No node takes a volume in error, and the next restore retires it again.
+            // No node attaches a volume in the error state, and the next restore retires it again.
             refusals.removeIf(problem -> facts.isGone(problem.resource()));
         }
     }
 
-    private List<EtcdCluster> judge(Set<String> etcds) {
+    private List<EtcdCluster> statusOf(Set<String> etcds) {
         return QuorumJudgement.judge(
                 rollback.ledger().clusters(), cluster, Optional.empty(), etcds);
     }

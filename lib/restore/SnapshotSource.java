@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Whose data a snapshot holds. Another tool may have written nothing down. Then the volume tells of
- * which it was taken, or another snapshot of that volume.
+ * Identifies whose data a snapshot contains. If another tool did not tag it, the answer comes from
+ * its source volume or from another snapshot of that volume.
  */
 final class SnapshotSource {
     private SnapshotSource() {}
 
     static SnapshotRecord of(Snapshot snapshot, Facts facts) {
         SnapshotRecord own = SnapshotRecord.of(snapshot);
-        boolean isTold = own.cluster().isPresent() && own.etcd().isPresent();
-        if (isTold || SnapshotRecord.hidesItsAge(snapshot)) {
-            return own; // a copy names no volume of ours
+        boolean isIdentified = own.cluster().isPresent() && own.etcd().isPresent();
+        if (isIdentified || SnapshotRecord.hidesItsAge(snapshot)) {
+            return own; // A copied snapshot does not name its source volume.
         }
         Optional<SnapshotRecord> ofVolume =
                 facts.volume(snapshot.volume())
@@ -43,7 +43,7 @@ final class SnapshotSource {
                 own.kmsKey().or(other::kmsKey));
     }
 
-    /** The tags of the volume, also where a restore has parked them. */
+    /** The volume's tags, including stashed ones. */
     private static Map<String, String> tagsOf(Volume volume) {
         Map<String, String> tags = new TreeMap<>();
         for (Map.Entry<String, String> tag : volume.tags().entrySet()) {

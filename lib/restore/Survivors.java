@@ -30,33 +30,34 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which volumes of an etcd cluster outlived the loss of its quorum with their data. A survivor that
- * ran until the loss holds the writes up to it, and no snapshot does. EC2 does not show how long a
- * survivor ran. Exactly a quorum of survivors and newest snapshots elects the longest log of all
- * (measured with etcd 3.4, 3.5 and 3.6), so a survivor that lagged costs nothing.
+ * Finds the volumes of an etcd cluster whose data survived the loss of quorum. A survivor that ran
+ * until the loss has writes that no snapshot has, but EC2 does not show how long it ran. Exactly a
+ * quorum of survivors and newest snapshots elects the longest WAL (measured with etcd 3.4, 3.5 and
+ * 3.6), so keeping a survivor that lagged does no harm.
  */
 final class Survivors {
-    private static final String READ_IT =
+    private static final String INSPECT_HINT =
             "to check its data, run snapshot-all, then restore-volume --inspect";
 
     /**
-     * For a restore of one member, which asks for a living quorum or for an etcd cluster of one
-     * member.
+     * For a restore of one member, which needs a healthy quorum or a single-member etcd cluster.
      */
     static final Survivors NONE = new Survivors();
 
     private final Facts facts;
     private final boolean areKept;
 
-    /** By member, the volumes whose data is the member's. */
-    private final Map<String, Volume> sound = new TreeMap<>();
+    /** The volumes with their member's data, by member. */
+    private final Map<String, Volume> intact = new TreeMap<>();
 
     private final List<Problem> unclear = new ArrayList<>();
 
-    /** Those that came from the same snapshots earlier. They stay too, and may have gone on. */
+    /**
+     * Volumes restored earlier from the same snapshots. They are kept, and may have later writes.
+     */
     private final List<Volume> restoredBefore = new ArrayList<>();
 
-    /** The sound and the unclear ones, each with its member. */
+    /** The intact and the unclear volumes, each with its member. */
     private final Map<Volume, String> withWrites = new LinkedHashMap<>();
 
     private Survivors() {
@@ -65,53 +66,57 @@ final class Survivors {
     }
 
     /**
-     * @param pieces the snapshots that volumes can be made from; a volume that was made from one is
-     *     a part of the restore
-     * @param read what these snapshots hold
-     * @param areKept false to go back in time on purpose
+     * @param sources the ids of the usable snapshots; volumes from them are part of the restore
+     * @param inspected the contents of these snapshots
+     * @param areKept false to go back to an earlier point in time
      */
     Survivors(
-            Ledger ledger, EtcdCluster judged, Set<String> pieces, SetProof read, boolean areKept) {
+            Ledger ledger,
+            EtcdCluster status,
+            Set<String> sources,
+            SetProof inspected,
+            boolean areKept) {
         this.facts = ledger.facts();
         this.areKept = areKept;
         Map<String, Member> vacant = new TreeMap<>();
-        for (Member member : judged.members()) {
+        for (Member member : status.members()) {
             if (member.claims().stream().allMatch(claim -> facts.isBlank(claim.volume().id()))
                     && !member.counted()) {
                 vacant.put(member.name(), member);
             }
             for (Claim claim : member.claims()) {
                 Volume volume = claim.volume();
-                boolean isOfPiece = pieces.contains(volume.snapshot());
-                if (isOfPiece && isUnderOtherName(claim)) {
+                boolean isFromSource = sources.contains(volume.snapshot());
+                if (isFromSource && isTaggedAsAnother(claim)) {
                     Reason mismatch = Reason.of(Reason.Code.RECORD_MISMATCH);
-                    addUnclear(judged, member, volume, List.of(mismatch));
-                } else if (isOfPiece) {
+                    addUnclear(status, member, volume, List.of(mismatch));
+                } else if (isFromSource) {
                     restoredBefore.add(volume);
-                } else if (pieces.stream()
-                        .noneMatch(id -> isSaved(ledger, judged, claim, id, read))) {
-                    add(judged, member, claim);
+                } else if (sources.stream()
+                        .noneMatch(id -> isSaved(ledger, status, claim, id, inspected))) {
+                    add(status, member, claim);
                 }
             }
         }
-        for (Claim claim : judged.nearMisses()) {
+        for (Claim claim : status.nearMisses()) {
             Volume volume = claim.volume();
-            boolean isNamed = Membership.claimedOrNamed(volume, judged.etcd()).isPresent();
-            boolean isNew = pieces.contains(volume.snapshot());
+            boolean isNamed = Membership.claimedOrNamed(volume, status.etcd()).isPresent();
+            boolean isNew = sources.contains(volume.snapshot());
             if (vacant.containsKey(claim.member())
                     && !isNew
                     && isNamed
                     && !claim.has(Reason.Code.RETIRED)) {
-                add(judged, vacant.get(claim.member()), claim);
+                add(status, vacant.get(claim.member()), claim);
             }
         }
     }
 
     /**
-     * Whether the volume came from another member's snapshot, and that member may have gone on with
-     * it before tags were mixed up. It is in that member's zone, or was saved on a node since.
+     * Whether the volume came from another member's snapshot, and that member may have used it
+     * before the tags were mixed up. It is in that member's zone, or was later snapshotted while
+     * attached.
      */
-    private boolean isUnderOtherName(Claim claim) {
+    private boolean isTaggedAsAnother(Claim claim) {
         Volume volume = claim.volume();
         Optional<Snapshot> origin = facts.originOf(volume);
         if (origin.isEmpty() || !claim.has(Reason.Code.RECORD_MISMATCH)) {
@@ -126,101 +131,101 @@ final class Survivors {
      * another volume, of which the snapshot was taken.
      */
     private boolean isSaved(
-            Ledger ledger, EtcdCluster judged, Claim claim, String id, SetProof read) {
+            Ledger ledger, EtcdCluster status, Claim claim, String id, SetProof inspected) {
         Snapshot snapshot = facts.snapshots().get(id);
         if (snapshot == null) {
             return false;
         }
-        Content saved = read.contents().get(id);
-        return holdsAll(snapshot, claim, judged)
+        Content saved = inspected.contents().get(id);
+        return coversStrandedVolume(snapshot, claim, status)
                 || saved != null && ledger.holdings().isBehind(claim.volume(), snapshot, saved);
     }
 
-    /** Whether the snapshot holds all that a volume does which cannot stay in its zone. */
-    private boolean holdsAll(Snapshot snapshot, Claim claim, EtcdCluster judged) {
+    /** Whether the volume is in the wrong zone, and the snapshot has all its data. */
+    private boolean coversStrandedVolume(Snapshot snapshot, Claim claim, EtcdCluster status) {
         Volume volume = claim.volume();
         if (!claim.has(Reason.Code.WRONG_ZONE)) {
             return false;
         }
-        // Its own snapshot would be the newest, and hold less than one of its source.
+        // A stale clone's own snapshot is the newest, but has less data than one of its source.
         if (facts.originOf(volume).isPresent() && facts.isStaleClone(volume)) {
             return isNewerThanOrigin(snapshot, volume);
         }
         return facts.wasJustRead(snapshot, volume)
-                || Clusters.holdsAll(facts, judged.cluster(), snapshot, volume);
+                || Clusters.holdsAll(facts, status.cluster(), snapshot, volume);
     }
 
     /** Whether it is a later snapshot of the volume that this one is an unused clone of. */
     private boolean isNewerThanOrigin(Snapshot snapshot, Volume clone) {
         Snapshot origin = facts.originOf(clone).orElseThrow();
-        boolean isOfSource =
+        boolean hasSameSource =
                 SnapshotRecord.sourceVolume(snapshot).equals(SnapshotRecord.sourceVolume(origin));
-        return isOfSource
+        return hasSameSource
                 && snapshot.startAt().isAfter(origin.startAt())
                 && clone.isFree()
                 && !facts.wasOnNode(clone);
     }
 
-    private void add(EtcdCluster judged, Member member, Claim claim) {
+    private void add(EtcdCluster status, Member member, Claim claim) {
         Volume volume = claim.volume();
-        // Once a quorum has filled it, the member counts.
+        // A blank volume is usable once it has resynced from a quorum.
         if (facts.isBlank(volume.id()) && !member.counted()) {
             return;
         }
-        List<Reason> against = new ArrayList<>(claim.reasons());
+        List<Reason> reasons = new ArrayList<>(claim.reasons());
         if (member.claims().size() > 1) {
-            against = new ArrayList<>(List.of(Reason.of(Reason.Code.DUPLICATE_MEMBER)));
+            reasons = new ArrayList<>(List.of(Reason.of(Reason.Code.DUPLICATE_MEMBER)));
         }
-        against.removeIf(reason -> dataBehind(reason, volume) == Data.SOUND);
-        boolean counts = member.counted() && member.claims().size() == 1;
-        if (counts || against.isEmpty()) {
-            sound.put(member.name(), volume);
+        reasons.removeIf(reason -> effectOnData(reason, volume) == Data.SOUND);
+        boolean isUsable = member.counted() && member.claims().size() == 1;
+        if (isUsable || reasons.isEmpty()) {
+            intact.put(member.name(), volume);
             withWrites.put(volume, member.name());
             return;
         }
-        if (against.stream().anyMatch(reason -> dataBehind(reason, volume) == Data.NONE)) {
+        if (reasons.stream().anyMatch(reason -> effectOnData(reason, volume) == Data.NONE)) {
             return;
         }
-        addUnclear(judged, member, volume, against);
+        addUnclear(status, member, volume, reasons);
     }
 
     private void addUnclear(
-            EtcdCluster judged, Member member, Volume volume, List<Reason> against) {
+            EtcdCluster status, Member member, Volume volume, List<Reason> reasons) {
         withWrites.put(volume, member.name());
-        Reason first = against.get(0);
-        boolean mayBeBlank = against.contains(Reason.of(Reason.Code.BLANK_SUSPECT));
-        String who = judged.describe(member.name());
+        Reason first = reasons.get(0);
+        boolean mayBeBlank = reasons.contains(Reason.of(Reason.Code.BLANK_SUSPECT));
+        String who = status.describe(member.name());
         unclear.add(
                 Problem.error(
                         ProblemCode.SURVIVOR_UNCLEAR,
                         volume.id(),
                         who + ": the volume may hold the newest writes, but " + first.sentence(),
-                        (mayBeBlank ? READ_IT : first.code().remedy())
+                        (mayBeBlank ? INSPECT_HINT : first.code().remedy())
                                 + ". To discard its writes: restore-volume --discard-survivors"));
     }
 
-    /** What the reason says of the data. Of two reasons the volume itself tells more. */
-    private Data dataBehind(Reason reason, Volume volume) {
+    /** For NOT_READY, the volume's state is more specific than the reason. */
+    private Data effectOnData(Reason reason, Volume volume) {
         return reason.code() == Reason.Code.NOT_READY ? ofState(volume) : reason.code().data();
     }
 
     private Data ofState(Volume volume) {
         if (volume.isInError()) {
-            return Data.NONE; // EC2 cannot bring it back (EC2 API reference, Volume)
+            return Data.NONE; // EC2 cannot recover it (EC2 API reference, Volume).
         }
         return isAtRest(volume) ? Data.SOUND : Data.UNCLEAR;
     }
 
-    /** Free, or held by a node that is stopped. */
+    /** Unattached, or attached to a stopped node. */
     private boolean isAtRest(Volume volume) {
-        boolean isHeld = volume.state().equals("in-use");
+        boolean isAttached = volume.state().equals("in-use");
         return volume.state().equals("available")
-                || isHeld && facts.runningHolderOf(volume).isEmpty();
+                || isAttached && facts.runningHolderOf(volume).isEmpty();
     }
 
-    /** By member, the volumes that stay live and untouched. */
+    /** The volumes that keep their discovery tags, by member. */
     Map<String, Volume> kept() {
-        return areKept ? sound : Map.of();
+        return areKept ? intact : Map.of();
     }
 
     Set<String> members() {
@@ -231,7 +236,7 @@ final class Survivors {
         return kept().containsValue(volume);
     }
 
-    /** What the volumes hold that stay, as far as it was read. */
+    /** The contents of the kept volumes, if they were inspected. */
     List<Content> contents() {
         List<Volume> staying = new ArrayList<>(kept().values());
         staying.addAll(restoredBefore);
@@ -257,10 +262,10 @@ final class Survivors {
     }
 
     /**
-     * An etcd that lived through the loss remembers how far the lost members were, and panics when
-     * one comes back with less (measured with etcd 3.4). A newly started etcd remembers nothing.
+     * An etcd that kept running remembers the progress of the lost members, and panics if one
+     * rejoins with less (measured with etcd 3.4). A restart clears that memory.
      */
-    List<Problem> running(String etcd) {
+    List<Problem> refusalsIfRunning(String etcd) {
         List<Problem> running = new ArrayList<>();
         for (Map.Entry<String, Volume> each : kept().entrySet()) {
             Volume volume = each.getValue();
@@ -280,20 +285,20 @@ final class Survivors {
                 "An etcd that kept running panics if a member rejoins with older data");
     }
 
-    /** What is given up when nothing is kept. */
-    List<Problem> givenUp(String etcd, Optional<Instant> newest, Instant now) {
+    /** Warnings about the writes that are lost if the survivors are discarded. */
+    List<Problem> discardWarnings(String etcd, Optional<Instant> newest, Instant now) {
         if (areKept) {
             return List.of();
         }
-        Duration age = Duration.ZERO; // the clocks of this machine and of EC2 may differ
+        Duration age = Duration.ZERO; // The local clock may differ from that of EC2.
         if (newest.isPresent() && newest.get().isBefore(now)) {
             age = Duration.between(newest.get(), now);
         }
         String old = age.toHours() + " h " + age.toMinutesPart() + " min old";
-        List<Problem> givenUp = new ArrayList<>();
+        List<Problem> discardWarnings = new ArrayList<>();
         for (Volume volume : withWrites.keySet()) {
             String member = withWrites.get(volume);
-            givenUp.add(
+            discardWarnings.add(
                     Problem.warning(
                             ProblemCode.OVERRIDDEN,
                             volume.id(),
@@ -307,6 +312,6 @@ final class Survivors {
                                     + " snapshot set is "
                                     + old));
         }
-        return givenUp;
+        return discardWarnings;
     }
 }

@@ -38,16 +38,16 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Which tags fix one cluster's etcd volumes for their readers, or why tags must not be changed. All
- * fixes are made or none, since tags are right only together. The changes are tried on the facts
- * first. A volume that would then be claimed twice, be in a wrong place or rest on a guess is
- * refused. What tags cannot fix, such as a volume that is gone, is no reason to refuse.
+ * Plans the repair of one cluster's discovery tags, or refuses it. All repairs are made or none,
+ * because tags are only correct together. The changes are simulated first, and refused if they
+ * would create a duplicate, expose a misplaced volume or rely on a guess. A problem that tags
+ * cannot fix, such as a missing volume, is not a reason to refuse.
  */
 public final class TagFixes {
-    /** Somebody's word for what one volume holds. */
+    /** The member that the operator named for one volume. */
     public record ByHand(String volume, String etcd, String member) {}
 
-    /** The changes of one volume and what proves them. */
+    /** The changes to one volume, and the evidence for them. */
     public record Fix(
             Volume volume,
             String etcd,
@@ -58,7 +58,7 @@ public final class TagFixes {
     private final Facts facts;
     private final String cluster;
     private final Optional<ByHand> byHand;
-    private final Set<String> wanted;
+    private final Set<String> selected;
     private final Clusters clusters;
     private final Ledger ledger;
     private final List<EtcdCluster> before;
@@ -72,40 +72,40 @@ public final class TagFixes {
 
     private final List<EtcdCluster> after;
 
-    /** The same, where the cluster may be judged already. */
-    TagFixes(QuorumJudgement judgement, Set<String> wanted, Optional<ByHand> byHand) {
+    /** Reuses the results of an existing check. */
+    TagFixes(QuorumJudgement judgement, Set<String> selected, Optional<ByHand> byHand) {
         this.clusters = judgement.clusters();
         this.facts = clusters.facts();
         this.ledger = judgement.ledger();
         this.cluster = ledger.cluster();
         this.byHand = byHand;
-        this.wanted = wanted;
+        this.selected = selected;
         this.before = judgement.judge(Set.of());
         this.lists = new MemberLists(ledger, before);
         if (byHand.isPresent()) {
             fixNamed(byHand.get());
         } else {
             volumes().forEach(this::fix);
-            leaveCopies(judgement);
+            skipUnneededCopies(judgement);
         }
-        makeRoom();
-        refuseBesideHalfARestore();
+        untagBeforeSwapping();
+        refuseDuringInterruptedRestore();
         this.after = judgement.at(PlannedChange.applied(changes(), facts)).judge(Set.of());
         after.forEach(this::check);
-        after.forEach(this::refuseTwins);
+        after.forEach(this::refuseDuplicates);
     }
 
     /**
-     * @param wanted the etcd clusters that are meant; empty: all
+     * @param selected the selected etcd clusters; empty for all
      */
     public static TagFixes of(
             Facts facts,
             String cluster,
-            Optional<Generation> asked,
-            Set<String> wanted,
+            Optional<Generation> generation,
+            Set<String> selected,
             Optional<ByHand> byHand) {
         return new TagFixes(
-                new QuorumJudgement(new Clusters(facts), cluster, asked), wanted, byHand);
+                new QuorumJudgement(new Clusters(facts), cluster, generation), selected, byHand);
     }
 
     Proposal proposal() {
@@ -116,7 +116,7 @@ public final class TagFixes {
     private List<String> words() {
         List<String> words = new ArrayList<>(List.of("fix-tags", "--cluster", cluster));
         if (byHand.isEmpty()) {
-            wanted.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
+            selected.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
             return words;
         }
         ByHand named = byHand.get();
@@ -125,7 +125,7 @@ public final class TagFixes {
         return words;
     }
 
-    /** In the order of this plan no member is ever claimed twice. */
+    /** The changes are ordered so that two volumes never match one member. */
     public Plan plan() {
         return new Plan(changes());
     }
@@ -140,22 +140,23 @@ public final class TagFixes {
         return List.copyOf(fixes.values());
     }
 
-    /** The fixes that nothing speaks against, so that each may be made by itself. */
+    /** The repairs that are not refused. Each can be applied on its own. */
     public List<Fix> sound() {
         return fixes().stream().filter(fix -> !refusals.containsKey(fix.volume.id())).toList();
     }
 
-    /** What the volumes would be once it is done. */
+    /** The predicted status after the repairs. */
     public List<EtcdCluster> after() {
         return after;
     }
 
-    private boolean isWanted(String etcd) {
-        return wanted.isEmpty() || wanted.contains(etcd);
+    private boolean isSelected(String etcd) {
+        return selected.isEmpty() || selected.contains(etcd);
     }
 
     /**
-     * Tags are removed first: between two calls a volume may match too little, never two members.
+     * Tags are removed first, so that between two calls a volume may match no member, but never
+     * two.
      */
     private List<PlannedChange> changes() {
         List<PlannedChange> changes = new ArrayList<>();
@@ -183,15 +184,12 @@ public final class TagFixes {
         refusals.computeIfAbsent(volume, id -> new ArrayList<>()).add(refusal);
     }
 
-    /**
-     * Every volume that the judgement speaks of, each once. What a removed member left needs no
-     * tags.
-     */
+    /** The volumes of the selected etcd clusters, except those of removed members. */
     private Set<Volume> volumes() {
         Set<Volume> volumes = new LinkedHashSet<>();
         for (EtcdCluster etcd : before) {
             for (Claim claim : etcd.claims()) {
-                if (isWanted(etcd.etcd()) && !claim.has(Code.LEFT_OVER)) {
+                if (isSelected(etcd.etcd()) && !claim.has(Code.LEFT_OVER)) {
                     volumes.add(claim.volume());
                 }
             }
@@ -212,29 +210,29 @@ public final class TagFixes {
     private void fix(Volume volume) {
         Trace trace = Trace.of(volume);
         if (byHand.isEmpty() && trace.isParked() && !EtcdTag.isOn(volume)) {
-            return; // it was retired, and nobody misses it
+            return; // It is retired, and needs no tags.
         }
         Finding finding = evidence(volume);
         boolean isReplaced = finding.membership().filter(this::isReplaced).isPresent();
-        boolean isOffered = byHand.isPresent() || Clusters.isUntagged(volume) && !isReplaced;
-        if (!isOffered && isSpare(volume, finding.membership())) {
+        boolean isCandidate = byHand.isPresent() || Clusters.isUntagged(volume) && !isReplaced;
+        if (!isCandidate && isSpare(volume, finding.membership())) {
             return;
         }
-        if (isOfRestore(trace)) {
+        if (refuseIfManagedByRestore(trace)) {
             return;
         }
-        refuseForCluster(volume);
+        checkCluster(volume);
         if (finding.code().isPresent()) {
             refuse(
                     finding.code().get(),
                     volume.id(),
-                    "cannot identify the volume's member: " + finding.because(),
-                    byHandInstead(volume));
+                    "cannot identify the volume's member: " + finding.explanation(),
+                    nameMemberHint(volume));
         }
         Optional<Membership> member = finding.membership();
         if (!refusals.containsKey(volume.id())
-                && member.filter(of -> isWanted(of.etcd())).isPresent()) {
-            fix(volume, member.get(), finding.because());
+                && member.filter(of -> isSelected(of.etcd())).isPresent()) {
+            fix(volume, member.get(), finding.explanation());
         }
     }
 
@@ -242,20 +240,20 @@ public final class TagFixes {
         MemberEvidence evidence = new MemberEvidence(ledger, volume, lists);
         if (byHand.isPresent()) {
             ByHand named = byHand.get();
-            return evidence.byHand(new Membership(named.etcd(), named.member()));
+            return evidence.confirm(new Membership(named.etcd(), named.member()));
         }
-        return evidence.found();
+        return evidence.identify();
     }
 
     /**
-     * A copy may lack what its member has acknowledged since. Where the others are a quorum without
-     * it, the member rejoins on an empty volume.
+     * A copy may lack writes that its member has acknowledged since. If the others form a quorum
+     * without it, the member rejoins on an empty volume instead.
      */
-    private void leaveCopies(QuorumJudgement judgement) {
+    private void skipUnneededCopies(QuorumJudgement judgement) {
         for (Fix fix : fixes()) {
             boolean isUsed = EtcdTag.isOn(fix.volume) || fix.volume.attachedTo().isPresent();
             if (isUsed || !fix.volume.snapshot().startsWith("vol-")) {
-                continue; // what tools put in the place of a volume is made from a snapshot
+                continue; // Tools that replace a volume create it from a snapshot.
             }
             fixes.remove(fix.volume.id());
             Facts without = PlannedChange.applied(changes(), facts);
@@ -267,8 +265,8 @@ public final class TagFixes {
         }
     }
 
-    /** A restore, or its rollback, gives its volumes their tags itself. */
-    private boolean isOfRestore(Trace trace) {
+    /** A restore or its rollback tags its own volumes. */
+    private boolean refuseIfManagedByRestore(Trace trace) {
         String id = trace.volume().id();
         String hint =
                 "use restore-volume --rollback to re-tag a retired volume, or re-run"
@@ -278,7 +276,7 @@ public final class TagFixes {
             refuse(Code.RETIRED, id, retired, hint);
             return true;
         }
-        // A rollback ends where a node has gone on with the volume.
+        // The rollback no longer applies once a node runs on the volume.
         boolean isBeingRolledBack =
                 trace.isRolledBack()
                         && EtcdTag.isOn(trace.volume())
@@ -290,26 +288,26 @@ public final class TagFixes {
         return false;
     }
 
-    private static String byHandInstead(Volume volume) {
+    private static String nameMemberHint(Volume volume) {
         return "if you know the member, specify it: --volume "
                 + volume.id()
                 + " --etcd ETCD --member MEMBER";
     }
 
     /**
-     * Whether nobody needs the volume: it claims no member, and the member whose data it may hold
-     * counts without it. Where nothing names that member, all members must count.
+     * Whether the volume is tagged for no member, and the member whose data it may hold has another
+     * usable volume. If that member is unknown, every member must have one.
      */
     private boolean isSpare(Volume volume, Optional<Membership> of) {
         for (EtcdCluster etcd : before) {
-            boolean isMeant =
+            boolean isSameEtcd =
                     of.isPresent()
                             ? of.get().etcd().equals(etcd.etcd())
-                            : holds(etcd.nearMisses(), volume);
+                            : contains(etcd.nearMisses(), volume);
             for (Member member : etcd.members()) {
-                boolean isIts = of.isEmpty() || of.get().member().equals(member.name());
-                boolean isMissing = isMeant && isIts && !member.counted();
-                if (isMissing || holds(member.claims(), volume)) {
+                boolean isSameMember = of.isEmpty() || of.get().member().equals(member.name());
+                boolean isMissing = isSameEtcd && isSameMember && !member.counted();
+                if (isMissing || contains(member.claims(), volume)) {
                     return false;
                 }
             }
@@ -317,38 +315,40 @@ public final class TagFixes {
         return true;
     }
 
-    /** Whether the member runs on another volume, which a quorum fills. */
+    /** Whether the member runs on another volume, which resyncs from a quorum. */
     private boolean isReplaced(Membership of) {
         return before.stream()
                 .anyMatch(
-                        e -> e.etcd().equals(of.etcd()) && e.serving(facts).isFilled(of.member()));
+                        e ->
+                                e.etcd().equals(of.etcd())
+                                        && e.serving(facts).isResyncing(of.member()));
     }
 
-    private static boolean holds(List<Claim> claims, Volume volume) {
+    private static boolean contains(List<Claim> claims, Volume volume) {
         return claims.stream().anyMatch(claim -> claim.volume().id().equals(volume.id()));
     }
 
-    private void refuseForCluster(Volume volume) {
+    private void checkCluster(Volume volume) {
         List<String> named = Clusters.evidence(volume);
-        boolean isAtHome = clusters.isHome(volume, cluster);
+        boolean belongsToCluster = clusters.isHome(volume, cluster);
         boolean namesAnother = clusters.namesAnother(volume, cluster);
-        if (namesAnother || !named.isEmpty() && !isAtHome) {
+        if (namesAnother || !named.isEmpty() && !belongsToCluster) {
             refuse(Reason.of(Code.FOREIGN_CLUSTER), volume.id(), "not exclusive to " + cluster);
-        } else if (!isAtHome && byHand.isEmpty()) {
+        } else if (!belongsToCluster && byHand.isEmpty()) {
             refuse(
                     ProblemCode.CLUSTER_UNPROVEN,
                     volume.id(),
                     ProblemCode.CLUSTER_UNPROVEN.sentence(),
-                    byHandInstead(volume));
+                    nameMemberHint(volume));
         }
     }
 
-    private void fix(Volume volume, Membership membership, String because) {
-        MemberLists.Proof list = lists.of(membership.etcd());
+    private void fix(Volume volume, Membership membership, String source) {
+        MemberLists.MemberList list = lists.of(membership.etcd());
         String who = membership + " of " + cluster;
-        if (list.missing().isPresent()) {
+        if (list.failure().isPresent()) {
             refuse(
-                    list.missing().get(),
+                    list.failure().get(),
                     volume.id(),
                     who + ": cannot determine the member list of " + membership.etcd(),
                     ProblemCode.MEMBERS_UNPROVEN.remedy());
@@ -359,28 +359,29 @@ public final class TagFixes {
             refuse(Reason.of(Code.MEMBER_NOT_IN_LIST, key), volume.id(), who);
             return;
         }
-        EtcdTag right = new EtcdTag(membership.etcd(), membership.member(), list.members());
-        List<PlannedChange> changes = changes(volume, right);
+        EtcdTag correct = new EtcdTag(membership.etcd(), membership.member(), list.members());
+        List<PlannedChange> changes = changes(volume, correct);
         if (!changes.isEmpty()) {
             String evidence =
                     who
                             + ": identified from "
-                            + because
+                            + source
                             + ". Member list "
                             + String.join(",", list.members())
                             + " taken from "
-                            + list.by();
+                            + list.source();
             fixes.put(
-                    volume.id(), new Fix(volume, right.etcd(), right.member(), changes, evidence));
-            refuseForWhatItIs(volume, right);
+                    volume.id(),
+                    new Fix(volume, correct.etcd(), correct.member(), changes, evidence));
+            checkVolume(volume, correct);
         }
     }
 
-    private List<PlannedChange> changes(Volume volume, EtcdTag right) {
+    private List<PlannedChange> changes(Volume volume, EtcdTag correct) {
         Map<String, String> wrongKeys = new TreeMap<>(volume.tags());
-        wrongKeys.keySet().removeIf(key -> !EtcdTag.isKey(key) || key.equals(right.key()));
+        wrongKeys.keySet().removeIf(key -> !EtcdTag.isKey(key) || key.equals(correct.key()));
         Map<String, String> wrong =
-                new TreeMap<>(LiveTags.required(before.get(0).generation(), cluster, right));
+                new TreeMap<>(LiveTags.required(before.get(0).generation(), cluster, correct));
         if (Trace.of(volume).isRolledBack() && ledger.isHeldByNode(volume)) {
             wrong.put(OwnTags.STATE, OwnTags.LIVE);
         }
@@ -389,21 +390,18 @@ public final class TagFixes {
         if (!wrongKeys.isEmpty()) {
             changes.add(
                     PlannedChange.untag(
-                            volume, right.etcd(), right.member(), "WRONG_ETCD_KEY", wrongKeys));
+                            volume, correct.etcd(), correct.member(), "WRONG_ETCD_KEY", wrongKeys));
         }
         if (!wrong.isEmpty()) {
-            boolean areThere = volume.tags().keySet().containsAll(wrong.keySet());
-            String reason = areThere ? "TAG_WRONG_VALUE" : "TAG_MISSING";
-            changes.add(PlannedChange.tag(volume, right.etcd(), right.member(), reason, wrong));
+            boolean areKeysPresent = volume.tags().keySet().containsAll(wrong.keySet());
+            String reason = areKeysPresent ? "TAG_WRONG_VALUE" : "TAG_MISSING";
+            changes.add(PlannedChange.tag(volume, correct.etcd(), correct.member(), reason, wrong));
         }
         return changes;
     }
 
-    /**
-     * The volumes of a restore that is under way, or of its rollback, get their tags from
-     * restore-volume alone.
-     */
-    private void refuseBesideHalfARestore() {
+    /** Only restore-volume may tag volumes while a restore or rollback is unfinished. */
+    private void refuseDuringInterruptedRestore() {
         for (EtcdCluster etcd : before) {
             List<Fix> of = fixes().stream().filter(f -> f.etcd.equals(etcd.etcd())).toList();
             if (of.isEmpty()) {
@@ -417,11 +415,11 @@ public final class TagFixes {
         }
     }
 
-    private void refuseForWhatItIs(Volume volume, EtcdTag right) {
-        String who = right.etcd() + "/" + right.member() + " of " + cluster;
+    private void checkVolume(Volume volume, EtcdTag correct) {
+        String who = correct.etcd() + "/" + correct.member() + " of " + cluster;
         Optional<String> named = VolumeName.of(volume).map(VolumeName::etcd);
-        boolean isKnown = QuorumJudgement.KNOWN_ETCDS.contains(right.etcd());
-        if (!isKnown && !named.equals(Optional.of(right.etcd()))) {
+        boolean isKnown = QuorumJudgement.KNOWN_ETCDS.contains(correct.etcd());
+        if (!isKnown && !named.equals(Optional.of(correct.etcd()))) {
             refuse(
                     ProblemCode.UNKNOWN_ETCD,
                     volume.id(),
@@ -444,16 +442,16 @@ public final class TagFixes {
     }
 
     /**
-     * A volume may move from one member to another that a second changed volume still claims, or
-     * the second one may get the member that it leaves. Then the first volume loses its tag before
-     * it gets the new one. Else the two would for an instant claim the same member.
+     * A volume may be retagged for a member that another repaired volume still has, or the reverse.
+     * It then loses its etcd tag before it gets the new one. Otherwise both volumes would briefly
+     * match the same member.
      */
-    private void makeRoom() {
+    private void untagBeforeSwapping() {
         for (Fix fix : fixes()) {
             String now = Membership.claimed(fix.volume, fix.etcd).orElse("");
             boolean leaves = lists.isMember(fix.etcd, now) && !now.equals(fix.member);
             if (leaves && isTaken(fix, now)) {
-                List<PlannedChange> changes = withRoom(fix, EtcdTag.key(fix.etcd));
+                List<PlannedChange> changes = withUntagFirst(fix, EtcdTag.key(fix.etcd));
                 fixes.put(
                         fix.volume.id(),
                         new Fix(fix.volume, fix.etcd, fix.member, changes, fix.evidence));
@@ -461,45 +459,41 @@ public final class TagFixes {
         }
     }
 
-    /**
-     * Whether another volume that is fixed claims the member now, or is to claim the former one.
-     */
+    /** Whether another repaired volume has the new member now, or will get the former one. */
     private boolean isTaken(Fix fix, String former) {
         for (Fix other : fixes()) {
             Optional<String> claimed = Membership.claimed(other.volume, fix.etcd);
             boolean isOther = other != fix && other.etcd.equals(fix.etcd);
-            boolean isMet = claimed.equals(Optional.of(fix.member)) || other.member.equals(former);
-            if (isOther && isMet) {
+            boolean conflicts =
+                    claimed.equals(Optional.of(fix.member)) || other.member.equals(former);
+            if (isOther && conflicts) {
                 return true;
             }
         }
         return false;
     }
 
-    private static List<PlannedChange> withRoom(Fix fix, String key) {
-        Map<String, String> off = new TreeMap<>(Map.of(key, fix.volume.tags().get(key)));
+    private static List<PlannedChange> withUntagFirst(Fix fix, String key) {
+        Map<String, String> removed = new TreeMap<>(Map.of(key, fix.volume.tags().get(key)));
         Map<String, String> set = new TreeMap<>();
         for (PlannedChange change : fix.changes) {
             if (change.action() == Action.UNTAG) {
-                off.putAll(change.before());
+                removed.putAll(change.before());
             } else {
                 set.putAll(change.after());
             }
         }
-        Map<String, String> left = new TreeMap<>(fix.volume.tags());
-        left.keySet().removeAll(off.keySet());
-        Volume without = fix.volume.withTags(left);
+        Map<String, String> remaining = new TreeMap<>(fix.volume.tags());
+        remaining.keySet().removeAll(removed.keySet());
+        Volume without = fix.volume.withTags(remaining);
         return List.of(
-                PlannedChange.untag(fix.volume, fix.etcd, fix.member, "WRONG_ETCD_KEY", off),
+                PlannedChange.untag(fix.volume, fix.etcd, fix.member, "WRONG_ETCD_KEY", removed),
                 PlannedChange.tag(without, fix.etcd, fix.member, "TAG_WRONG_VALUE", set));
     }
 
-    /**
-     * Compares the outcome with what must be. For a volume named by hand only its own member is
-     * looked at.
-     */
+    /** Checks the predicted status. If the operator named a volume, only its member is checked. */
     private void check(EtcdCluster etcd) {
-        if (!isWanted(etcd.etcd())) {
+        if (!isSelected(etcd.etcd())) {
             return;
         }
         for (Member member : etcd.members()) {
@@ -509,21 +503,21 @@ public final class TagFixes {
             if (isFixed || byHand.isEmpty()) {
                 member.claims().forEach(claim -> check(claim, member, who));
             }
-            // The tags of others move no volume. They only show that its node is elsewhere, or
-            // holds another one too.
-            boolean isShown =
+            // Tagging other volumes does not move this one. It only reveals that its node is in
+            // another zone, or has a second volume.
+            boolean isOnlyRevealed =
                     !isFixed
                             && (member.hasOnly(Code.WRONG_ZONE)
                                     || member.hasOnly(Code.TWO_MEMBERS_ONE_NODE));
-            if (!member.counted() && !isShown && wasCounted(etcd.etcd(), member.name())) {
+            if (!member.counted() && !isOnlyRevealed && wasUsable(etcd.etcd(), member.name())) {
                 String worse = " would no longer have a usable volume: " + member.reasons();
                 fixes.keySet().forEach(id -> refuse(ProblemCode.WOULD_WORSEN, id, who + worse));
             }
         }
     }
 
-    /** Nodes go by the tag, also where data shows that the other volume is of another member. */
-    private void refuseTwins(EtcdCluster etcd) {
+    /** Nodes use the tag, even if the data shows that the other volume is another member's. */
+    private void refuseDuplicates(EtcdCluster etcd) {
         for (Claim claim : etcd.claims()) {
             String id = claim.volume().id();
             boolean isAccepted = fixes.containsKey(id) && !refusals.containsKey(id);
@@ -549,8 +543,8 @@ public final class TagFixes {
                         case HARM ->
                                 isFixed
                                         && !member.counted()
-                                        && !wasSo(reason, id)
-                                        && !isToBeFilled(reason, claim)
+                                        && !hadReasonBefore(reason, id)
+                                        && !willResync(reason, claim)
                                         && !isOutOfReach(reason, claim);
                         case NO_HELP -> false;
                     };
@@ -561,15 +555,15 @@ public final class TagFixes {
     }
 
     /**
-     * Whether nodes find the volume now, with the same reason against it. Then the name that its
-     * data proves does no harm.
+     * Whether nodes can already discover the volume despite this reason. Tagging it for the member
+     * in its data then does no harm.
      */
-    private boolean wasSo(Reason reason, String volume) {
+    private boolean hadReasonBefore(Reason reason, String volume) {
         if (!facts.contents().containsKey(volume)) {
             return false;
         }
-        for (EtcdCluster was : before) {
-            for (Claim claim : was.claims()) {
+        for (EtcdCluster previous : before) {
+            for (Claim claim : previous.claims()) {
                 boolean isSame = claim.volume().id().equals(volume);
                 if (isSame && !claim.satisfied().isEmpty() && claim.reasons().contains(reason)) {
                     return true;
@@ -579,8 +573,10 @@ public final class TagFixes {
         return false;
     }
 
-    /** Whether a restore made the volume empty, and the quorum runs that fills it. */
-    private boolean isToBeFilled(Reason reason, Claim claim) {
+    /**
+     * Whether a restore created the volume empty, and a quorum is running from which it can resync.
+     */
+    private boolean willResync(Reason reason, Claim claim) {
         if (reason.code() != Code.BLANK_SUSPECT || !OwnTags.isMadeEmpty(claim.volume())) {
             return false;
         }
@@ -590,19 +586,20 @@ public final class TagFixes {
     }
 
     /**
-     * No node can take what was left in a zone without one. With its tags, a set can bring it to
-     * its node.
+     * A volume in a zone without nodes cannot be attached. Once it is tagged, it can be snapshotted
+     * and restored in its node's zone.
      */
     private boolean isOutOfReach(Reason reason, Claim claim) {
         Volume volume = claim.volume();
         if (facts.hasNodeIn(cluster, volume.zone())) {
             return false;
         }
-        boolean isOfPlace = Set.of(Code.WRONG_ZONE, Code.BEHIND_QUORUM).contains(reason.code());
-        return isOfPlace && claim.has(Code.WRONG_ZONE) && facts.memberByData(volume).isPresent();
+        boolean isAboutZone = Set.of(Code.WRONG_ZONE, Code.BEHIND_QUORUM).contains(reason.code());
+        return isAboutZone && claim.has(Code.WRONG_ZONE) && facts.memberByData(volume).isPresent();
     }
 
-    private boolean wasCounted(String etcd, String name) {
-        return before.stream().anyMatch(was -> was.etcd().equals(etcd) && was.hasData(name));
+    private boolean wasUsable(String etcd, String name) {
+        return before.stream()
+                .anyMatch(previous -> previous.etcd().equals(etcd) && previous.hasData(name));
     }
 }

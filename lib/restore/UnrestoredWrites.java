@@ -29,8 +29,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Volumes and snapshots that may hold writes which a set lacks, and which a restore from it does
- * without. Whatever their tags say, they descend from a volume of the etcd cluster.
+ * Finds volumes and snapshots that may have later writes than a set, and that a restore from it
+ * would not use. They are found by descent from the etcd cluster's volumes, regardless of tags.
  */
 final class UnrestoredWrites {
 
@@ -39,41 +39,43 @@ final class UnrestoredWrites {
     private final EtcdCluster etcd;
     private final SnapshotSet set;
 
-    /** The ids of all volumes that had data of the etcd cluster, also of those that are gone. */
-    private final Set<String> family = new HashSet<>();
+    /** The ids of all volumes that had data of the etcd cluster, including deleted ones. */
+    private final Set<String> related = new HashSet<>();
 
-    /** Up to when the set has the writes for certain. */
-    private final Instant until;
+    /** The time until which the set certainly has all writes. */
+    private final Instant coveredUntil;
 
     UnrestoredWrites(Ledger ledger, EtcdCluster etcd, SnapshotSet set) {
         this.ledger = ledger;
         this.facts = ledger.facts();
         this.etcd = etcd;
         this.set = set;
-        etcd.claims().forEach(claim -> family.add(claim.volume().id()));
+        etcd.claims().forEach(claim -> related.add(claim.volume().id()));
         for (Snapshot snapshot : ledger.clusters().records(etcd.cluster(), etcd.etcd())) {
-            family.add(SnapshotRecord.sourceVolume(snapshot));
+            related.add(SnapshotRecord.sourceVolume(snapshot));
         }
-        addRelatives();
-        this.until = Times.latest(set.parts(), this::momentOf).orElse(Instant.MIN);
+        addRelatedVolumes();
+        this.coveredUntil = Times.latest(set.parts(), this::dataTimeOf).orElse(Instant.MIN);
     }
 
-    private void addRelatives() {
+    private void addRelatedVolumes() {
         int known = 0;
-        while (family.size() > known) {
-            known = family.size();
+        while (related.size() > known) {
+            known = related.size();
             for (Volume volume : facts.volumes()) {
                 String source = facts.sourceOf(volume).orElse(SnapshotRecord.OF_COPY);
                 if (!source.equals(SnapshotRecord.OF_COPY)
-                        && (family.contains(source) || family.contains(volume.id()))) {
-                    family.addAll(List.of(source, volume.id()));
+                        && (related.contains(source) || related.contains(volume.id()))) {
+                    related.addAll(List.of(source, volume.id()));
                 }
             }
         }
     }
 
-    /** A volume that was saved at rest may have lain there since it was last seen on a node. */
-    private Instant momentOf(Part part) {
+    /**
+     * A volume that was idle at its snapshot may have been idle since it was last seen attached.
+     */
+    private Instant dataTimeOf(Part part) {
         Optional<Volume> source = facts.volume(part.sourceVolume());
         if (source.isEmpty() || !SnapshotRecord.isOfVolumeAtRest(part.snapshot(), source.get())) {
             return part.snapshot().startAt();
@@ -90,7 +92,7 @@ final class UnrestoredWrites {
     }
 
     /**
-     * @param unused snapshots of the set itself that the restore does without
+     * @param unused the set's own snapshots that the restore does not use
      */
     List<Problem> warnings(List<Snapshot> unused) {
         Map<String, Problem> byVolume = new TreeMap<>();
@@ -104,32 +106,32 @@ final class UnrestoredWrites {
         for (Snapshot snapshot : oldestFirst) {
             String source = SnapshotRecord.sourceVolume(snapshot);
             boolean isGone = facts.isGone(source);
-            // Of two volumes that were saved together, either may have been the member's.
+            // If two volumes were snapshotted together, either may have been the member's.
             Duration margin = set.partOf(source).isPresent() ? Duration.ZERO : Content.ONE_SET;
-            boolean isNewer = snapshot.startAt().plus(margin).isAfter(until);
-            if (isGone && isNewer && family.contains(source)) {
-                String of =
+            boolean isNewer = snapshot.startAt().plus(margin).isAfter(coveredUntil);
+            if (isGone && isNewer && related.contains(source)) {
+                String inSet =
                         SnapshotRecord.of(snapshot)
                                 .set()
                                 .map(name -> " in snapshot set " + name)
                                 .orElse("");
-                byVolume.put(source, warning(snapshot.id(), "the snapshot" + of));
+                byVolume.put(source, warning(snapshot.id(), "the snapshot" + inSet));
             }
         }
         for (Volume volume : facts.volumes()) {
-            if (isAside(volume) && mayBeNewer(volume)) {
+            if (isUnusedCandidate(volume) && mayBeNewer(volume)) {
                 byVolume.put(volume.id(), warning(volume.id(), "the volume"));
             }
         }
         return List.copyOf(byVolume.values());
     }
 
-    /** Whether it may have data of the etcd cluster, and is no member's volume. */
-    private boolean isAside(Volume volume) {
-        boolean isOfEtcd = family.contains(volume.id()) || isCloneOfNode(volume);
+    /** Whether it may have data of the etcd cluster, but is not a current member's volume. */
+    private boolean isUnusedCandidate(Volume volume) {
+        boolean isRelated = related.contains(volume.id()) || isCloneOfNode(volume);
         boolean isClaimed =
                 etcd.claimsOfMembers().stream().anyMatch(claim -> claim.volume().equals(volume));
-        return isOfEtcd
+        return isRelated
                 && (!isClaimed || ledger.holdings().isRemoved(volume))
                 && volume.isReadable()
                 && !facts.isBlank(volume.id());
@@ -142,14 +144,15 @@ final class UnrestoredWrites {
     private boolean mayBeNewer(Volume volume) {
         Optional<Part> saved = set.partOf(volume.id());
         if (saved.isPresent()) {
-            return !SnapshotRecord.isOfVolumeAtRest(saved.get().snapshot(), volume); // it went on
+            // A volume that was in use may have been written to after its snapshot.
+            return !SnapshotRecord.isOfVolumeAtRest(saved.get().snapshot(), volume);
         }
         if (Trace.of(volume).isInert()) {
             return false;
         }
-        boolean mayHaveServed = Clusters.isEtcd(volume) || isCloneOfNode(volume);
-        Optional<Snapshot> origin = facts.originOf(volume).filter(any -> !mayHaveServed);
-        return origin.map(Snapshot::startAt).orElse(volume.createdAt()).isAfter(until);
+        boolean mayHaveBeenUsed = Clusters.isEtcd(volume) || isCloneOfNode(volume);
+        Optional<Snapshot> origin = facts.originOf(volume).filter(any -> !mayHaveBeenUsed);
+        return origin.map(Snapshot::startAt).orElse(volume.createdAt()).isAfter(coveredUntil);
     }
 
     private Problem warning(String resource, String what) {

@@ -12,8 +12,8 @@ import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
 
-import restore.RestorePlan.Old;
-import restore.RestoreRequest.Piece;
+import restore.RestorePlan.OldVolume;
+import restore.RestoreRequest.MemberSource;
 import restore.RestoreRequest.Stage;
 
 import java.time.Instant;
@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What speaks against making a single volume, and against retiring one. */
+/** The safety checks for creating or retiring a single volume. */
 final class VolumeGuards {
     private final RestorePlan plan;
     private final RestoreRequest request;
@@ -39,14 +39,14 @@ final class VolumeGuards {
     }
 
     List<Problem> check() {
-        for (Piece piece : plan.made().keySet()) {
-            member(piece);
-            piece.snapshot().ifPresent(snapshot -> snapshot(piece, snapshot));
-            madeBefore(piece);
+        for (MemberSource source : plan.created().keySet()) {
+            checkMember(source);
+            source.snapshot().ifPresent(snapshot -> checkSnapshot(source, snapshot));
+            checkEarlierRun(source);
         }
-        plan.olds().forEach(this::old);
-        plan.olds().forEach(this::replaced);
-        plan.made().keySet().forEach(this::zone);
+        plan.oldVolumes().forEach(this::checkRetirable);
+        plan.oldVolumes().forEach(this::checkNotReplaced);
+        plan.created().keySet().forEach(this::checkZone);
         return refusals;
     }
 
@@ -54,8 +54,10 @@ final class VolumeGuards {
         refusals.add(request.refusal(code, resource, summary, hint));
     }
 
-    /** EC2 looks at the key after it has answered; the volume is then gone without an error. */
-    List<Problem> keys(Map<String, String> unusable) {
+    /**
+     * EC2 checks the key only after it has responded, and then deletes the volume without an error.
+     */
+    List<Problem> checkKeys(Map<String, String> unusable) {
         Set<String> keys = new TreeSet<>();
         plan.newVolumes().values().forEach(volume -> keys.add(volume.spec().kmsKey()));
         keys.retainAll(unusable.keySet());
@@ -73,21 +75,21 @@ final class VolumeGuards {
         return problems;
     }
 
-    private void member(Piece piece) {
-        if (!request.members().contains(piece.member())) {
+    private void checkMember(MemberSource source) {
+        if (!request.members().contains(source.member())) {
             refuse(
                     Reason.Code.MEMBER_NOT_IN_LIST,
-                    piece.member(),
+                    source.member(),
                     "no member has this name. The members are "
                             + String.join(", ", request.members()),
                     "specify one of them");
         }
     }
 
-    private void snapshot(Piece piece, Snapshot snapshot) {
+    private void checkSnapshot(MemberSource source, Snapshot snapshot) {
         unusable(snapshot).ifPresent(refusals::add);
         SnapshotRecord record = SnapshotSource.of(snapshot, facts);
-        if (record.contradicts(request.cluster(), request.etcd(), piece.member())) {
+        if (record.contradicts(request.cluster(), request.etcd(), source.member())) {
             refuse(
                     Reason.Code.RECORD_MISMATCH,
                     snapshot.id(),
@@ -100,85 +102,86 @@ final class VolumeGuards {
                             + ", not to "
                             + request.etcd()
                             + "/"
-                            + piece.member(),
+                            + source.member(),
                     "a member cannot join with another member's data");
         }
     }
 
-    /** Why nothing can be made from a snapshot today; empty when something can. */
-    static Optional<Problem> unusable(Snapshot s) {
-        if (SnapshotRecord.isMarked(s)) {
+    /** Why no volume can be created from the snapshot now; empty if one can. */
+    static Optional<Problem> unusable(Snapshot snapshot) {
+        if (SnapshotRecord.isMarked(snapshot)) {
             return Optional.of(
                     Problem.error(
                             ProblemCode.BEING_DELETED,
-                            s.id(),
-                            s.id() + " is marked for deletion",
+                            snapshot.id(),
+                            snapshot.id() + " is marked for deletion",
                             ProblemCode.BEING_DELETED.remedy()));
         }
-        if (s.tier().equals("archive")) {
+        if (snapshot.tier().equals("archive")) {
             return Optional.of(
                     Problem.error(
                             ProblemCode.SNAPSHOT_ARCHIVED,
-                            s.id(),
-                            s.id() + " is in the archive tier",
+                            snapshot.id(),
+                            snapshot.id() + " is in the archive tier",
                             "retrieve it, which takes up to 72 hours: aws ec2"
                                     + " restore-snapshot-tier --snapshot-id "
-                                    + s.id()
+                                    + snapshot.id()
                                     + " --temporary-restore-days 7"));
         }
-        if (!s.isCompleted()) {
-            String progress = s.state().equals("pending") ? ", " + s.progress() + " %" : "";
+        if (!snapshot.isCompleted()) {
+            String progress =
+                    snapshot.state().equals("pending") ? ", " + snapshot.progress() + " %" : "";
             return Optional.of(
                     Problem.error(
                             ProblemCode.SNAPSHOT_NOT_COMPLETED,
-                            s.id(),
-                            s.id() + " is " + s.state() + progress,
-                            s.isFailed()
+                            snapshot.id(),
+                            snapshot.id() + " is " + snapshot.state() + progress,
+                            snapshot.isFailed()
                                     ? "it cannot be restored. Use another snapshot set"
                                     : "wait for it to complete: aws ec2 wait"
                                             + " snapshot-completed --snapshot-ids "
-                                            + s.id()));
+                                            + snapshot.id()));
         }
         return Optional.empty();
     }
 
-    /** What an earlier run made for the member must be one volume, and still the member's. */
-    private void madeBefore(Piece piece) {
-        for (Volume made : plan.taggedFor(piece)) {
-            String claimed = Membership.claimed(made, request.etcd()).orElse(piece.member());
-            if (!claimed.equals(piece.member()) && request.members().contains(claimed)) {
+    /**
+     * An earlier run must have created at most one volume for the member, and it must still be that
+     * member's.
+     */
+    private void checkEarlierRun(MemberSource source) {
+        for (Volume created : plan.taggedFor(source)) {
+            String claimed = Membership.claimed(created, request.etcd()).orElse(source.member());
+            if (!claimed.equals(source.member()) && request.members().contains(claimed)) {
                 refuse(
                         Reason.Code.RECORD_MISMATCH,
-                        made.id(),
+                        created.id(),
                         "the volume was created for "
-                                + piece.member()
+                                + source.member()
                                 + ", but is tagged for "
                                 + claimed,
                         "correct the tags first: fix-tags --inspect");
             }
         }
-        if (plan.taggedFor(piece).size() > 1) {
+        if (plan.taggedFor(source).size() > 1) {
             refuse(
                     Reason.Code.DUPLICATE_MEMBER,
-                    piece.member(),
+                    source.member(),
                     "this restore created more than one volume for the member",
                     "delete all but one");
         }
     }
 
-    /**
-     * Why an old volume cannot be retired: somebody still needs it, or its tags could not be given
-     * back.
-     */
-    private void old(Old old) {
+    /** An old volume cannot be retired if it is in use, or if its tags could not be restored. */
+    private void checkRetirable(OldVolume old) {
         Volume volume = old.volume();
-        String whose = "the old volume of " + request.etcd() + "/" + old.member();
-        // On a blank volume no etcd runs, unless it is the one that a quorum is about to fill.
+        String description = "the old volume of " + request.etcd() + "/" + old.member();
+        // No etcd runs on a blank volume, unless it is about to resync from a quorum.
         boolean isForeign = old.claim().has(Reason.Code.FOREIGN_ATTACHMENT);
         boolean isBlank = facts.isBlank(volume.id());
         if (!isBlank || !isForeign && EtcdTag.isOn(volume)) {
             facts.runningHolderOf(volume)
-                    .map(holder -> stillAttached(volume, whose, holder))
+                    .map(instance -> stillAttached(volume, description, instance))
                     .ifPresent(refusals::add);
         }
         for (Reason.Code code : List.of(Reason.Code.TWO_ETCD_TAGS, Reason.Code.FOREIGN_CLUSTER)) {
@@ -196,24 +199,25 @@ final class VolumeGuards {
         }
     }
 
-    /** A volume is to lose its tags while an etcd works on it. */
-    static Problem stillAttached(Volume volume, String whose, String holder) {
+    /** The refusal to remove the tags of a volume that etcd may be using. */
+    static Problem stillAttached(Volume volume, String description, String instance) {
         String because = "Changing tags does not stop etcd from using it";
-        return stillAttached(volume, whose, holder, because);
+        return stillAttached(volume, description, instance, because);
     }
 
-    static Problem stillAttached(Volume volume, String whose, String holder, String because) {
+    static Problem stillAttached(
+            Volume volume, String description, String instance, String because) {
         return Problem.error(
                 ProblemCode.STILL_ATTACHED,
                 volume.id(),
-                whose + " is attached to running instance " + holder + ". " + because,
+                description + " is attached to running instance " + instance + ". " + because,
                 "stop etcd, but leave the node running: . runbooks/commands.sh; "
                         + etcdForCommands(volume)
                         + "stop_etcd "
-                        + holder);
+                        + instance);
     }
 
-    /** The commands of the runbooks are for etcd main unless ETCD names another. */
+    /** The runbooks' commands act on main unless ETCD names another etcd cluster. */
     private static String etcdForCommands(Volume volume) {
         for (String etcd : List.of("events", "cilium", "leases")) {
             if (volume.isTaggedFor(etcd)) {
@@ -224,13 +228,13 @@ final class VolumeGuards {
     }
 
     /**
-     * etcd-manager lets a member in anew on an empty volume. Data of the former member never joins
-     * (seen with 3.0.20260707).
+     * etcd-manager re-adds a member that starts on an empty volume. The previous member's data can
+     * then never join (seen with 3.0.20260707).
      */
-    private void replaced(Old old) {
-        Optional<Instant> begun = plan.begunAt();
-        boolean isYounger = begun.filter(old.volume().createdAt()::isAfter).isPresent();
-        if (request.stage() == Stage.REST && isYounger) {
+    private void checkNotReplaced(OldVolume old) {
+        Optional<Instant> begun = plan.startedAt();
+        boolean isNewer = begun.filter(old.volume().createdAt()::isAfter).isPresent();
+        if (request.stage() == Stage.REST && isNewer) {
             refuse(
                     ProblemCode.MEMBER_REPLACED,
                     old.volume().id(),
@@ -244,33 +248,33 @@ final class VolumeGuards {
         }
     }
 
-    /** A node looks for volumes in its own zone only. */
-    private void zone(Piece piece) {
-        boolean isKnown = plan.zones().ofNode(piece.member()).isPresent();
+    /** A node attaches volumes only in its own zone. */
+    private void checkZone(MemberSource source) {
+        boolean isKnown = plan.zones().ofNode(source.member()).isPresent();
         if (request.wish().zone().isPresent() || isKnown) {
             return;
         }
-        if (piece.zone().isEmpty()) {
-            zoneOfNode(piece.member());
+        if (source.zone().isEmpty()) {
+            checkNodeZone(source.member());
             return;
         }
-        SortedSet<String> known = plan.zones().ofVolumes(piece.member());
+        SortedSet<String> known = plan.zones().ofVolumes(source.member());
         if (known.size() == 1
-                && !known.contains(piece.zone())
-                && !plan.judged().isAwaitedIn(piece.zone(), plan.ledger().facts())) {
+                && !known.contains(source.zone())
+                && !plan.status().isAwaitedIn(source.zone(), plan.ledger().facts())) {
             refuse(
                     Reason.Code.WRONG_ZONE,
-                    piece.member(),
+                    source.member(),
                     "the snapshot's source volume was in "
-                            + piece.zone()
+                            + source.zone()
                             + ", but the member's volumes are in "
                             + known.first(),
                     "the member changed zones. Use a newer snapshot set");
         }
     }
 
-    private void zoneOfNode(String member) {
-        SortedSet<String> possible = plan.zones().of(member);
+    private void checkNodeZone(String member) {
+        SortedSet<String> possible = plan.zones().candidates(member);
         if (possible.size() == 1) {
             return;
         }

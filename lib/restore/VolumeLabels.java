@@ -8,7 +8,7 @@ import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
 
-import restore.RestoreRequest.Piece;
+import restore.RestoreRequest.MemberSource;
 
 import sets.Labels;
 
@@ -27,17 +27,17 @@ import java.util.TreeSet;
  * @param doubtful the keys that are not among the cluster's current labels
  */
 record VolumeLabels(Map<String, String> all, Set<String> doubtful) {
-    static VolumeLabels of(Ledger ledger, String etcd, Piece piece) {
+    static VolumeLabels of(Ledger ledger, String etcd, MemberSource source) {
         Map<String, String> current = Labels.current(ledger.facts(), ledger.cluster());
         Map<String, String> all = new LinkedHashMap<>(current);
         List<Volume> volumes = Labels.references(ledger.facts(), ledger.cluster());
         for (Volume volume : volumes) {
-            if (new Membership(etcd, piece.member()).isClaimedBy(volume)) {
+            if (new Membership(etcd, source.member()).isClaimedBy(volume)) {
                 Labels.addMissing(all, Labels.of(volume.tags()));
             }
         }
-        piece.snapshot()
-                .or(() -> newestSnapshot(ledger, etcd, piece.member()))
+        source.snapshot()
+                .or(() -> newestSnapshot(ledger, etcd, source.member()))
                 .ifPresent(snapshot -> Labels.addMissing(all, recorded(snapshot, current)));
         Labels.addMissing(all, onEveryVolume(volumes));
         Set<String> doubtful = new TreeSet<>(all.keySet());

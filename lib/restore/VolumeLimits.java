@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What EC2 takes of each type of volume (EC2 API reference, CreateVolume; EBS User Guide, "Amazon
- * EBS volume types"). Types without IOPS of their own take neither IOPS nor throughput.
+ * The limits of each volume type (EC2 API reference, CreateVolume; EBS User Guide, "Amazon EBS
+ * volume types"). Types without provisioned IOPS accept neither IOPS nor throughput.
  */
 enum VolumeLimits {
     GP2(1, 16_384, 0, 0, 0),
@@ -16,100 +16,100 @@ enum VolumeLimits {
     SC1(125, 16_384, 0, 0, 0),
     STANDARD(1, 1_024, 0, 0, 0);
 
-    private static final int LEAST_THROUGHPUT = 125;
-    private static final int MOST_THROUGHPUT = 2_000;
+    private static final int MIN_THROUGHPUT = 125;
+    private static final int MAX_THROUGHPUT = 2_000;
     private static final int IOPS_PER_MIB = 4;
 
-    private final int leastGib;
-    private final int mostGib;
-    private final int leastIops;
-    private final int mostIops;
+    private final int minGib;
+    private final int maxGib;
+    private final int minIops;
+    private final int maxIops;
     private final int iopsPerGib;
 
-    VolumeLimits(int leastGib, int mostGib, int leastIops, int mostIops, int iopsPerGib) {
-        this.leastGib = leastGib;
-        this.mostGib = mostGib;
-        this.leastIops = leastIops;
-        this.mostIops = mostIops;
+    VolumeLimits(int minGib, int maxGib, int minIops, int maxIops, int iopsPerGib) {
+        this.minGib = minGib;
+        this.maxGib = maxGib;
+        this.minIops = minIops;
+        this.maxIops = maxIops;
         this.iopsPerGib = iopsPerGib;
     }
 
     /**
-     * Why EC2 would refuse such a volume.
+     * Why EC2 would reject such a volume.
      *
-     * @param gib 0 while nobody knows the size
+     * @param gib 0 if the size is not known yet
      * @param iops 0 for none
      * @param throughput 0 for none
      */
     static Optional<String> refusal(String type, int gib, int iops, int throughput) {
         for (VolumeLimits limits : values()) {
-            if (limits.word().equals(type)) {
+            if (limits.apiName().equals(type)) {
                 return limits.refusal(gib, iops, throughput);
             }
         }
         return Optional.of("EBS has no volume type '" + type + "'");
     }
 
-    private String word() {
+    private String apiName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     private Optional<String> refusal(int gib, int iops, int throughput) {
-        if (gib > 0 && (gib < leastGib || gib > mostGib)) {
+        if (gib > 0 && (gib < minGib || gib > maxGib)) {
             return Optional.of(
-                    word() + " supports " + leastGib + " to " + mostGib + " GiB, not " + gib);
+                    apiName() + " supports " + minGib + " to " + maxGib + " GiB, not " + gib);
         }
-        if (mostIops == 0) {
+        if (maxIops == 0) {
             return iops > 0 || throughput > 0
-                    ? Optional.of(word() + " supports neither --iops nor --throughput")
+                    ? Optional.of(apiName() + " supports neither --iops nor --throughput")
                     : Optional.empty();
         }
-        Optional<String> ofIops = refusalOfIops(gib, iops);
-        return ofIops.isPresent()
-                ? ofIops
-                : refusalOfThroughput(Math.max(iops, leastIops), throughput);
+        Optional<String> iopsRefusal = checkIops(gib, iops);
+        return iopsRefusal.isPresent()
+                ? iopsRefusal
+                : checkThroughput(Math.max(iops, minIops), throughput);
     }
 
-    private Optional<String> refusalOfIops(int gib, int iops) {
-        if (iops == 0) { // gp3 has a baseline
-            return this == GP3 ? Optional.empty() : Optional.of(word() + " needs --iops");
+    private Optional<String> checkIops(int gib, int iops) {
+        if (iops == 0) { // gp3 has a baseline.
+            return this == GP3 ? Optional.empty() : Optional.of(apiName() + " needs --iops");
         }
-        if (iops < leastIops || iops > mostIops) {
+        if (iops < minIops || iops > maxIops) {
             return Optional.of(
-                    word()
+                    apiName()
                             + " supports --iops from "
-                            + leastIops
+                            + minIops
                             + " to "
-                            + mostIops
+                            + maxIops
                             + ", not "
                             + iops);
         }
-        int most = Math.max(leastIops, gib * iopsPerGib);
-        return gib > 0 && iops > most
+        int maxForSize = Math.max(minIops, gib * iopsPerGib);
+        return gib > 0 && iops > maxForSize
                 ? Optional.of(
-                        word()
+                        apiName()
                                 + " of "
                                 + gib
                                 + " GiB supports at most --iops "
-                                + most
+                                + maxForSize
                                 + ", not "
                                 + iops)
                 : Optional.empty();
     }
 
-    private Optional<String> refusalOfThroughput(int iops, int throughput) {
+    private Optional<String> checkThroughput(int iops, int throughput) {
         if (throughput == 0) {
             return Optional.empty();
         }
         if (this != GP3) {
-            return Optional.of(word() + " does not support --throughput");
+            return Optional.of(apiName() + " does not support --throughput");
         }
-        if (throughput < LEAST_THROUGHPUT || throughput > MOST_THROUGHPUT) {
+        if (throughput < MIN_THROUGHPUT || throughput > MAX_THROUGHPUT) {
             return Optional.of(
                     "gp3 supports --throughput from "
-                            + LEAST_THROUGHPUT
+                            + MIN_THROUGHPUT
                             + " to "
-                            + MOST_THROUGHPUT
+                            + MAX_THROUGHPUT
                             + ", not "
                             + throughput);
         }

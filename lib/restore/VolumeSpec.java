@@ -12,9 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a new volume is made of. Size in GiB, throughput in MiB/s; {@code iops} and {@code
- * throughput} are 0 where the type takes none or nothing is known, an empty snapshot makes an empty
- * volume, an empty key leaves the choice to EC2.
+ * The settings of a new volume.
+ *
+ * @param iops 0 if unknown, or if the type has none
+ * @param throughput in MiB/s; 0 if unknown, or if the type has none
+ * @param kmsKey empty to let EC2 choose
+ * @param snapshot empty for an empty volume
  */
 public record VolumeSpec(
         String zone,
@@ -26,7 +29,7 @@ public record VolumeSpec(
         String kmsKey,
         String snapshot) {
 
-    /** What the user asks for instead of what was recorded. */
+    /** The settings that the operator requested instead of the recorded ones. */
     public record Wish(
             Optional<String> zone,
             Optional<String> type,
@@ -35,7 +38,7 @@ public record VolumeSpec(
         public static final Wish NONE =
                 new Wish(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-        /** Why EC2 would make no such volume, as far as the wish alone shows. */
+        /** Why EC2 would reject these settings, regardless of the volume's size. */
         public Optional<String> refusal() {
             return type.flatMap(
                     named -> VolumeLimits.refusal(named, 0, iops.orElse(0), throughput.orElse(0)));
@@ -52,49 +55,54 @@ public record VolumeSpec(
         }
     }
 
-    /** Why EC2 would not make the volume that the user asks for. */
-    public Optional<String> refusal(Wish wish) {
+    /** Why EC2 would reject the volume with the requested settings. */
+    public Optional<String> refusal(Wish requested) {
         return VolumeLimits.refusal(
-                type, sizeGib, wish.iops.orElse(iops), wish.throughput.orElse(throughput));
+                type,
+                sizeGib,
+                requested.iops.orElse(iops),
+                requested.throughput.orElse(throughput));
     }
 
     /**
-     * As recorded on the snapshot, else as the old volume is. kops refuses another zone, encryption
-     * or key for ever, and silently changes type, size and rates back (awstasks/ebsvolume.go). So
-     * all of these are as they were.
+     * Keeps the settings recorded on the snapshot, otherwise those of the old volume. kops rejects
+     * a changed zone, encryption or key, and silently reverts the type, size, IOPS and throughput
+     * (awstasks/ebsvolume.go).
      *
-     * @param like a volume of the same etcd cluster, for whatever the snapshot does not say
+     * @param template a volume of the same etcd cluster, for settings that were not recorded
      */
-    static VolumeSpec of(Snapshot snapshot, String zone, Optional<Volume> like, Wish wish) {
+    static VolumeSpec of(
+            Snapshot snapshot, String zone, Optional<Volume> template, Wish requested) {
         boolean isRecorded = snapshot.tags().containsKey(OwnTags.VOLUME_TYPE);
         VolumeSettings recorded = recordedOn(snapshot);
         VolumeSettings otherwise =
-                like.map(VolumeSettings::of).orElse(new VolumeSettings(0, "gp3", 0, 0));
-        boolean isOfRecordedType = wish.type.orElse(recorded.type()).equals(recorded.type());
-        String key = key(snapshot, isRecorded ? Optional.empty() : like);
+                template.map(VolumeSettings::of).orElse(new VolumeSettings(0, "gp3", 0, 0));
+        boolean isRecordedType = requested.type.orElse(recorded.type()).equals(recorded.type());
+        String key = key(snapshot, isRecorded ? Optional.empty() : template);
         return create(
                 zone,
-                wish.applyTo(isRecorded ? recorded : recorded.orElse(otherwise), isOfRecordedType),
+                requested.applyTo(
+                        isRecorded ? recorded : recorded.orElse(otherwise), isRecordedType),
                 snapshot.encrypted() || !key.isEmpty(),
                 key,
                 snapshot.id());
     }
 
-    private static String key(Snapshot snapshot, Optional<Volume> like) {
+    private static String key(Snapshot snapshot, Optional<Volume> template) {
         if (snapshot.tags().containsKey(OwnTags.KMS_KEY)) {
             return snapshot.tags().get(OwnTags.KMS_KEY);
         }
-        String ofLike = like.map(Volume::kmsKey).orElse("");
-        return ofLike.isEmpty() ? snapshot.kmsKey() : ofLike;
+        String templateKey = template.map(Volume::kmsKey).orElse("");
+        return templateKey.isEmpty() ? snapshot.kmsKey() : templateKey;
     }
 
     /** An empty volume like another one, or with kops' own defaults if none is left. */
-    static VolumeSpec emptyLike(Optional<Volume> like, String zone, Wish wish) {
+    static VolumeSpec emptyLike(Optional<Volume> template, String zone, Wish requested) {
         VolumeSettings known =
-                like.map(VolumeSettings::of).orElse(new VolumeSettings(20, "gp3", 3000, 125));
-        boolean encrypted = like.filter(Volume::encrypted).isPresent();
-        String key = like.map(Volume::kmsKey).orElse("");
-        return create(zone, wish.applyTo(known, wish.type.isEmpty()), encrypted, key, "");
+                template.map(VolumeSettings::of).orElse(new VolumeSettings(20, "gp3", 3000, 125));
+        boolean encrypted = template.filter(Volume::encrypted).isPresent();
+        String key = template.map(Volume::kmsKey).orElse("");
+        return create(zone, requested.applyTo(known, requested.type.isEmpty()), encrypted, key, "");
     }
 
     /** The settings of the snapshot's source volume, as far as they were recorded. */
@@ -113,9 +121,9 @@ public record VolumeSpec(
     }
 
     /** The same volume with other settings, except for those that the user has chosen. */
-    VolumeSpec with(VolumeSettings other, Wish wish) {
-        boolean isSameType = wish.type.orElse(other.type()).equals(other.type());
-        return create(zone, wish.applyTo(other, isSameType), encrypted, kmsKey, snapshot);
+    VolumeSpec with(VolumeSettings other, Wish requested) {
+        boolean isSameType = requested.type.orElse(other.type()).equals(other.type());
+        return create(zone, requested.applyTo(other, isSameType), encrypted, kmsKey, snapshot);
     }
 
     private static VolumeSpec create(
@@ -131,13 +139,13 @@ public record VolumeSpec(
                 snapshot);
     }
 
-    /** The volume that EC2 makes of it, once it is ready. */
-    Volume volume(String id, Instant madeAt, Map<String, String> tags) {
+    /** The predicted volume, once it is available. */
+    Volume volume(String id, Instant createdAt, Map<String, String> tags) {
         return new Volume(
                 id,
                 "available",
                 zone,
-                madeAt,
+                createdAt,
                 sizeGib,
                 type,
                 iops,
@@ -149,23 +157,23 @@ public record VolumeSpec(
                 tags);
     }
 
-    /** As reports say it. */
-    Map<String, String> facts() {
-        Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("zone", zone);
-        facts.put("size_gib", Integer.toString(sizeGib));
-        facts.put("type", type);
+    /** The settings as they appear in a plan. */
+    Map<String, String> reportFields() {
+        Map<String, String> reportFields = new LinkedHashMap<>();
+        reportFields.put("zone", zone);
+        reportFields.put("size_gib", Integer.toString(sizeGib));
+        reportFields.put("type", type);
         if (iops > 0) {
-            facts.put("iops", Integer.toString(iops));
+            reportFields.put("iops", Integer.toString(iops));
         }
         if (throughput > 0) {
-            facts.put("throughput", Integer.toString(throughput));
+            reportFields.put("throughput", Integer.toString(throughput));
         }
-        facts.put("encrypted", Boolean.toString(encrypted));
+        reportFields.put("encrypted", Boolean.toString(encrypted));
         if (!kmsKey.isEmpty()) {
-            facts.put("kms_key", kmsKey);
+            reportFields.put("kms_key", kmsKey);
         }
-        facts.put("snapshot", snapshot.isEmpty() ? "none: an empty volume" : snapshot);
-        return facts;
+        reportFields.put("snapshot", snapshot.isEmpty() ? "none: an empty volume" : snapshot);
+        return reportFields;
     }
 }

@@ -16,33 +16,33 @@ import java.util.Optional;
 /**
  * Decides whether recovery steps are part of a restore, and what must follow them.
  *
- * @param before the account before the steps
- * @param way the account after them
+ * @param before the state before the steps
+ * @param plan the steps, and the state after them
  */
-record AfterRestore(PlanningState before, PlanBuilder way) {
+record AfterRestore(PlanningState before, PlanBuilder plan) {
     /** A volume that is older than this belongs to an earlier incident. */
     private static final Duration ONE_INCIDENT = Duration.ofDays(1);
 
     /** Empty if the steps start no restored volume, or do not reach a healthy cluster. */
     Optional<Step> followUp() {
-        if (way.steps().isEmpty()
-                || !way.isHome()
-                || way.judged().stream().noneMatch(this::startsRestoredVolume)) {
+        if (plan.steps().isEmpty()
+                || !plan.isHealthy()
+                || plan.selected().stream().noneMatch(this::startsRestoredVolume)) {
             return Optional.empty();
         }
-        List<String> wentBack =
-                way.judged().stream()
+        List<String> regressed =
+                plan.selected().stream()
                         .filter(etcd -> startsRestoredVolume(etcd) && revisionGoesBack(etcd))
                         .map(EtcdCluster::etcd)
                         .toList();
         String what =
-                wentBack.isEmpty()
+                regressed.isEmpty()
                         ? "check the cluster"
                         : "check the cluster, then restart the API servers, controllers and"
                                 + " kubelets, because the revision of "
-                                + String.join(" and ", wentBack)
+                                + String.join(" and ", regressed)
                                 + " goes back";
-        return Optional.of(Question.AFTER_RESTORE.asked(what));
+        return Optional.of(Question.AFTER_RESTORE.ask(what));
     }
 
     private boolean startsRestoredVolume(EtcdCluster etcd) {
@@ -57,14 +57,16 @@ record AfterRestore(PlanningState before, PlanBuilder way) {
         return false;
     }
 
-    /** A restore among the steps knows the answer. For one that is done, the volumes tell. */
+    /**
+     * A planned restore declares the answer. For a completed one, it is inferred from the volumes.
+     */
     private boolean revisionGoesBack(EtcdCluster etcd) {
-        return way.steps().stream()
+        return plan.steps().stream()
                 .flatMap(step -> step.recoveryPoints().stream())
                 .filter(point -> point.etcd().equals(etcd.etcd()))
                 .findFirst()
                 .map(RecoveryPoint::revisionGoesBack)
-                .orElseGet(() -> RecoveryPoints.wentBack(etcd.volumes(), this::isRecent));
+                .orElseGet(() -> RecoveryPoints.revisionWentBack(etcd.volumes(), this::isRecent));
     }
 
     private boolean isRecent(Volume volume) {

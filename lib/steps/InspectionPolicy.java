@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides which volumes must be read before any step relies on them. A volume is plain if kops or a
- * restore created it for a member, its tag and Name agree, it is in the member's zone, and the
- * member has no second volume. Every other volume is in doubt.
+ * Decides which volumes must be inspected before any step relies on them. A volume is trusted if
+ * kops or a restore created it for a member, its tag and Name agree, it is in the member's zone,
+ * and the member has no second volume. Every other volume is suspect.
  */
-record InspectionPolicy(PlanningState account, EtcdCluster etcd) {
+record InspectionPolicy(PlanningState state, EtcdCluster etcd) {
     private static final Set<Code> UNUSUAL =
             Set.of(
                     Code.DUPLICATE_NAME,
@@ -31,72 +31,74 @@ record InspectionPolicy(PlanningState account, EtcdCluster etcd) {
                     Code.BEHIND_QUORUM,
                     Code.DATA_UNFIT);
 
-    List<Claim> claims() {
-        if (etcd.isAtHome(account.facts())) {
+    List<Claim> suspectClaims() {
+        if (etcd.isAtHome(state.facts())) {
             return List.of();
         }
-        List<Claim> doubtful = new ArrayList<>(etcd.claimsNotRetired());
-        doubtful.removeIf(claim -> !claim.volume().isReadable() || isPlain(claim));
-        Predicate<Member> isPlain = m -> m.counted() && !doubtful.containsAll(m.claims());
-        if (account.serving(etcd).count(isPlain) >= etcd.quorum()) {
-            doubtful.removeIf(this::isDispensable);
+        List<Claim> suspect = new ArrayList<>(etcd.claimsNotRetired());
+        suspect.removeIf(claim -> !claim.volume().isReadable() || isTrusted(claim));
+        Predicate<Member> isTrusted = m -> m.counted() && !suspect.containsAll(m.claims());
+        if (state.quorum(etcd).count(isTrusted) >= etcd.quorum()) {
+            suspect.removeIf(this::isDispensable);
         }
-        return doubtful;
+        return suspect;
     }
 
-    /** A quorum on plain volumes has every write, so it does not matter what a free one holds. */
+    /**
+     * A quorum on trusted volumes has every write, so an unattached volume's data is irrelevant.
+     */
     private boolean isDispensable(Claim claim) {
-        return hasRival(claim)
-                ? account.serving(etcd).isFilled(claim.member())
+        return hasCompetingVolume(claim)
+                ? state.quorum(etcd).isResyncing(claim.member())
                 : claim.volume().isFree();
     }
 
-    private boolean isPlain(Claim claim) {
+    private boolean isTrusted(Claim claim) {
         Volume volume = claim.volume();
         if (claim.has(Code.LEFT_OVER)) {
-            // A restore from S3 may have used it, if a node could take it in place of a member's.
-            return !account.running(etcd).isEmpty()
+            // An S3 restore may have used it, if a node could attach it instead of a member's.
+            return !state.running(etcd).isEmpty()
                     || etcd.members().stream().noneMatch(m -> m.zone().equals(volume.zone()));
         }
         boolean isUnusual = claim.reasons().stream().anyMatch(r -> UNUSUAL.contains(r.code()));
-        if (isUnusual || !etcd.agreed() || !isNamedAlike(claim) || hasRival(claim)) {
+        if (isUnusual || !etcd.agreed() || !tagAndNameAgree(claim) || hasCompetingVolume(claim)) {
             return false;
         }
         if (claim.has(Code.WRONG_ZONE) && !isOutOfReach(volume)) {
             return false;
         }
         if (claim.has(Code.BLANK_SUSPECT)) {
-            boolean isUnfilled = volume.attachedTo().isPresent() && !etcd.hasData(claim.member());
-            return account.isServing(etcd) && !isUnfilled;
+            boolean isUnsynced = volume.attachedTo().isPresent() && !etcd.hasData(claim.member());
+            return state.isUp(etcd) && !isUnsynced;
         }
         boolean isOurs = volume.snapshot().isEmpty() || Trace.of(volume).isOfRestore();
-        return isOurs || account.isServing(etcd);
+        return isOurs || state.isUp(etcd);
     }
 
     /** Whether all nodes are in other zones, as after an instance group has moved. */
     private boolean isOutOfReach(Volume volume) {
-        Facts facts = account.facts();
+        Facts facts = state.facts();
         return !facts.nodes(etcd.cluster()).isEmpty()
                 && !facts.hasNodeIn(etcd.cluster(), volume.zone());
     }
 
-    private boolean isNamedAlike(Claim claim) {
+    private boolean tagAndNameAgree(Claim claim) {
         List<String> names = new ArrayList<>();
         VolumeName.of(claim.volume()).map(VolumeName::member).ifPresent(names::add);
         Membership.claimed(claim.volume(), etcd.etcd()).ifPresent(names::add);
         return !claim.member().isEmpty() && names.stream().allMatch(claim.member()::equals);
     }
 
-    /** A second volume of the member, or one that the restore of this volume had given up. */
-    private boolean hasRival(Claim claim) {
+    /** Whether the member has a second volume, or one that this volume's restore discarded. */
+    private boolean hasCompetingVolume(Claim claim) {
         Volume volume = claim.volume();
         for (Claim other : etcd.claimsNotRetired()) {
-            boolean isTwin = other != claim && other.member().equals(claim.member());
-            boolean wasGivenUp =
+            boolean isDuplicate = other != claim && other.member().equals(claim.member());
+            boolean wasDiscarded =
                     Trace.of(volume).isOfDiscard()
                             && !Trace.of(other.volume()).isOfRestore()
                             && other.volume().createdAt().isBefore(volume.createdAt());
-            if (isTwin || wasGivenUp) {
+            if (isDuplicate || wasDiscarded) {
                 return true;
             }
         }

@@ -15,17 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The steps that tell nodes what to do. Each method says whether it has taken one. */
-record NodeSteps(PlanBuilder way) {
+/** Plans the steps that act on nodes. Each rule returns whether it added a step. */
+record NodeSteps(PlanBuilder plan) {
 
-    /** A node runs one member of an etcd cluster, and the others wait for a node of their own. */
+    /** A node runs only one member of an etcd cluster, so a second volume blocks another node. */
     boolean detachUnused() {
-        for (EtcdCluster etcd : way.judged()) {
-            for (Instance node : way.nodes().running()) {
-                List<Volume> held = new ArrayList<>(etcd.volumes());
-                held.removeIf(volume -> !volume.attachedTo().equals(Optional.of(node.id())));
-                if (held.size() > 1) {
-                    free(etcd, node, held.subList(1, held.size()));
+        for (EtcdCluster etcd : plan.selected()) {
+            for (Instance node : plan.nodes().running()) {
+                List<Volume> attached = new ArrayList<>(etcd.volumes());
+                attached.removeIf(volume -> !volume.attachedTo().equals(Optional.of(node.id())));
+                if (attached.size() > 1) {
+                    addDetach(etcd, node, attached.subList(1, attached.size()));
                     return true;
                 }
             }
@@ -33,32 +33,33 @@ record NodeSteps(PlanBuilder way) {
         return false;
     }
 
-    private void free(EtcdCluster etcd, Instance node, List<Volume> unused) {
-        List<Volume> volumes = new ArrayList<>(way.facts().volumes());
+    private void addDetach(EtcdCluster etcd, Instance node, List<Volume> unused) {
+        List<Volume> volumes = new ArrayList<>(plan.facts().volumes());
         volumes.replaceAll(volume -> unused.contains(volume) ? volume.free() : volume);
         String does = "detach the node's unused volumes";
-        way.take(
-                way.onNodes(
+        plan.add(
+                plan.onNodes(
                         Operation.DETACH_UNUSED, List.of(node.id()), Set.of(etcd.etcd()), does, 30),
-                way.facts().withVolumes(volumes));
+                plan.facts().withVolumes(volumes));
     }
 
-    /** etcd-manager lets an empty member in only while no other one waits. */
+    /** etcd-manager adds an empty member only while no other empty member is waiting. */
     boolean joinInTurn() {
-        for (EtcdCluster etcd : way.judged()) {
+        for (EtcdCluster etcd : plan.selected()) {
             List<String> nodes = new ArrayList<>();
-            Map<String, Content> filled = new HashMap<>();
-            for (Member member : way.serving(etcd).keptOut()) {
+            Map<String, Content> resynced = new HashMap<>();
+            for (Member member : plan.quorum(etcd).blockedFromJoining()) {
                 Volume volume = member.volume().orElseThrow();
                 nodes.add(volume.attachedTo().orElseThrow());
-                filled.put(volume.id(), new Content(Content.Kind.SOUND, ""));
+                resynced.put(volume.id(), new Content(Content.Kind.SOUND, ""));
             }
             if (!nodes.isEmpty()) {
                 String does = "let the members with empty volumes join one at a time";
                 Set<String> etcds = Set.of(etcd.etcd());
                 Step step =
-                        way.onNodes(Operation.JOIN_IN_TURN, nodes, etcds, does, 180 * nodes.size());
-                way.take(step, way.knowing(filled));
+                        plan.onNodes(
+                                Operation.JOIN_IN_TURN, nodes, etcds, does, 180 * nodes.size());
+                plan.add(step, plan.withContents(resynced));
                 return true;
             }
         }
@@ -66,18 +67,20 @@ record NodeSteps(PlanBuilder way) {
     }
 
     boolean start() {
-        SafeStarts starts = new SafeStarts(way);
-        return take(starts.onRunningNodes()) || take(starts.ofMissingNodes());
+        SafeStarts starts = new SafeStarts(plan);
+        return addIfSafe(starts.onRunningNodes()) || addIfSafe(starts.onMissingNodes());
     }
 
-    private boolean take(Optional<SafeStarts.Start> start) {
-        Optional<SafeStarts.Start> safe = start.filter(found -> !way.forgets(found.after()));
-        safe.ifPresent(found -> way.take(found.step(), found.after()));
+    private boolean addIfSafe(Optional<SafeStarts.Start> start) {
+        Optional<SafeStarts.Start> safe = start.filter(found -> !plan.losesWrites(found.after()));
+        safe.ifPresent(found -> plan.add(found.step(), found.after()));
         return safe.isPresent();
     }
 
-    /** Whether members wait for nodes that would start an etcd cluster which was not named. */
-    boolean waitsForOthers() {
-        return way.judged().size() < way.all().size() && new SafeStarts(way).isAnyWaiting();
+    /**
+     * Whether members wait for nodes that would also start an etcd cluster that is not selected.
+     */
+    boolean waitsForUnselectedEtcd() {
+        return plan.selected().size() < plan.all().size() && new SafeStarts(plan).isAnyWaiting();
     }
 }

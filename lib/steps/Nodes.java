@@ -19,24 +19,24 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What the control-plane nodes of a kops cluster do with etcd volumes when they are told to. A node
- * that has no volume of an etcd cluster takes the first free one that it finds in its zone, and no
- * second (etcd-manager, pkg/volumes/mounter.go).
+ * Predicts how control-plane nodes attach and detach etcd volumes. A node without a volume of an
+ * etcd cluster attaches the first available one in its zone, and only that one (etcd-manager,
+ * pkg/volumes/mounter.go).
  */
 record Nodes(Facts facts, String cluster, Generation generation) {
     /** Where a node attaches its first etcd volume (etcd-manager, pkg/volumes/aws/volumes.go). */
     private static final String DEVICE = "/dev/xvdu";
 
-    private static final String NEW = "new node ";
+    private static final String NEW_NODE_PREFIX = "new node ";
 
     List<Instance> running() {
         return facts.runningNodes(cluster);
     }
 
-    /** The running nodes that hold no volume of the etcd cluster. */
+    /** The running nodes that have no volume of the etcd cluster attached. */
     List<Instance> waiting(String etcd) {
         List<Instance> nodes = new ArrayList<>(running());
-        nodes.removeIf(node -> holds(node, etcd, facts.volumes()));
+        nodes.removeIf(node -> hasVolumeOf(node, etcd, facts.volumes()));
         return nodes;
     }
 
@@ -44,19 +44,16 @@ record Nodes(Facts facts, String cluster, Generation generation) {
         return waiting(etcd).stream().filter(node -> node.zone().equals(zone)).toList();
     }
 
-    /**
-     * As somebody can type them: a node that is not launched yet has no id, and is named by its
-     * zone.
-     */
-    List<String> typed(Collection<String> ids) {
-        SortedSet<String> typed = new TreeSet<>();
+    /** A node that has not been launched yet has no id, so a step names its zone instead. */
+    List<String> asTargets(Collection<String> ids) {
+        SortedSet<String> targets = new TreeSet<>();
         for (String id : ids) {
-            typed.add(id.startsWith(NEW) ? facts.instances().get(id).zone() : id);
+            targets.add(id.startsWith(NEW_NODE_PREFIX) ? facts.instances().get(id).zone() : id);
         }
-        return List.copyOf(typed);
+        return List.copyOf(targets);
     }
 
-    private static boolean holds(Instance node, String etcd, List<Volume> volumes) {
+    private static boolean hasVolumeOf(Instance node, String etcd, List<Volume> volumes) {
         for (Volume volume : volumes) {
             boolean isOfEtcd = volume.isTaggedFor(etcd);
             if (isOfEtcd && volume.attachedTo().equals(Optional.of(node.id()))) {
@@ -66,73 +63,72 @@ record Nodes(Facts facts, String cluster, Generation generation) {
         return false;
     }
 
-    /** After {@code stop_etcd}: the volumes of these etcd clusters are free. */
-    Facts stopped(Collection<String> etcds, Collection<String> nodes) {
+    /** The facts after {@code stop_etcd} has detached the volumes of these etcd clusters. */
+    Facts afterStop(Collection<String> etcds, Collection<String> nodes) {
         List<Volume> volumes = new ArrayList<>();
         for (Volume volume : facts.volumes()) {
-            boolean isHeld = volume.attachedTo().filter(nodes::contains).isPresent();
+            boolean isAttached = volume.attachedTo().filter(nodes::contains).isPresent();
             boolean isOfEtcd = etcds.stream().anyMatch(etcd -> volume.isTaggedFor(etcd));
-            volumes.add(isHeld && isOfEtcd ? volume.free() : volume);
+            volumes.add(isAttached && isOfEtcd ? volume.free() : volume);
         }
         return facts.withVolumes(volumes);
     }
 
-    /** After etcd was started on these nodes: each has taken what it finds. */
-    Facts started(Collection<String> etcds, Collection<Instance> nodes, Instant now) {
+    /** The facts after etcd has started on these nodes, and each has attached a volume. */
+    Facts afterStart(Collection<String> etcds, Collection<Instance> nodes, Instant now) {
         List<Volume> volumes = new ArrayList<>(facts.volumes());
         volumes.sort(Comparator.comparing(Volume::id));
         for (String etcd : etcds) {
             for (Instance node : nodes) {
-                if (!holds(node, etcd, volumes)) {
-                    take(node, etcd, volumes, now);
+                if (!hasVolumeOf(node, etcd, volumes)) {
+                    attachFirstMatch(node, etcd, volumes, now);
                 }
             }
         }
         return facts.withVolumes(volumes);
     }
 
-    private void take(Instance node, String etcd, List<Volume> volumes, Instant now) {
+    private void attachFirstMatch(Instance node, String etcd, List<Volume> volumes, Instant now) {
         for (int n = 0; n < volumes.size(); n++) {
             Volume volume = volumes.get(n);
-            boolean isFree = volume.exists() && volume.isFree();
-            if (isFree && volume.zone().equals(node.zone()) && finds(volume, etcd)) {
+            boolean isUnattached = volume.exists() && volume.isFree();
+            if (isUnattached && volume.zone().equals(node.zone()) && discovers(volume, etcd)) {
                 volumes.set(n, volume.heldBy(node.id(), DEVICE, now));
                 return;
             }
         }
     }
 
-    /** Whether a node takes the volume for one of the etcd cluster. */
-    boolean finds(Volume volume, String etcd) {
+    /** Whether a node would recognise the volume as one of this etcd cluster. */
+    boolean discovers(Volume volume, String etcd) {
         return !volume.isInError()
                 && Reader.finders(generation).get(0).finds(volume, cluster, etcd);
     }
 
     /**
-     * After the nodes of these zones came back: those that were stopped run again, and where more
-     * members wait than nodes are there, the Auto Scaling groups have launched new ones. A node
-     * that starts takes volumes of every etcd cluster.
+     * The facts after the nodes of these zones are back. Stopped nodes are restarted, and the Auto
+     * Scaling groups launch the rest. A booting node attaches volumes of every etcd cluster.
      *
-     * @param missing by zone, how many nodes it lacks
+     * @param missing the number of missing nodes, by zone
      */
-    Facts launched(Map<String, Integer> missing, Collection<String> etcds, Instant now) {
+    Facts afterLaunch(Map<String, Integer> missing, Collection<String> etcds, Instant now) {
         Map<String, Instance> instances = new HashMap<>(facts.instances());
-        Map<String, Integer> left = new HashMap<>(missing);
+        Map<String, Integer> toLaunch = new HashMap<>(missing);
         for (Instance node : facts.nodes(cluster)) {
             if (missing.containsKey(node.zone()) && !node.isRunning()) {
                 instances.put(node.id(), node.started());
-                left.merge(node.zone(), -1, Integer::sum);
+                toLaunch.merge(node.zone(), -1, Integer::sum);
             }
         }
-        for (String zone : left.keySet()) {
-            for (int n = 0; n < left.get(zone); n++) {
-                String id = NEW + (n + 1) + " of " + zone;
+        for (String zone : toLaunch.keySet()) {
+            for (int n = 0; n < toLaunch.get(zone); n++) {
+                String id = NEW_NODE_PREFIX + (n + 1) + " of " + zone;
                 instances.put(id, new Instance(id, "running", zone, "/dev/xvda", "", tags(), now));
             }
         }
         Facts launched = facts.withInstances(instances);
         Nodes nodes = new Nodes(launched, cluster, generation);
-        return nodes.started(etcds, nodes.running(), now);
+        return nodes.afterStart(etcds, nodes.running(), now);
     }
 
     private Map<String, String> tags() {

@@ -34,82 +34,82 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The steps that were taken so far, and the cluster as they have left it. */
+/** The steps planned so far, and the predicted state of the cluster after them. */
 final class PlanBuilder {
     private final List<Step> steps = new ArrayList<>();
 
     private boolean hasEnded;
-    private PlanningState account;
-    private List<EtcdCluster> judged;
+    private PlanningState state;
+    private List<EtcdCluster> selected;
     private List<SnapshotSet> sets;
     private Proposals proposals;
     private QuorumJudgement judgement;
 
-    /** Why the commands were refused that were tried since the last step. */
+    /** The refusals of the commands that were simulated since the last step. */
     private final List<Problem> refusals = new ArrayList<>();
 
-    /** A newer set than any that could be restored. */
-    private String passedBy = "";
+    /** A snapshot set that cannot be restored, and is newer than any that can. */
+    private String skippedSet = "";
 
-    PlanBuilder(PlanningState account) {
-        standAt(account, account.judgement());
+    PlanBuilder(PlanningState state) {
+        advanceTo(state, state.judgement());
     }
 
-    /** Goes on from what comes about without a step. */
-    void standAt(Facts facts) {
-        PlanningState next = account.with(facts);
-        standAt(next, next.judgement());
+    /** Continues from a change that happens without a step. */
+    void advanceTo(Facts facts) {
+        PlanningState next = state.with(facts);
+        advanceTo(next, next.judgement());
     }
 
-    private void standAt(PlanningState next, QuorumJudgement judgement) {
-        account = next;
-        judged = judgement.judge(account.etcds());
-        sets = SnapshotSets.withOtherTools(account.cluster(), account.facts(), Optional.empty());
+    private void advanceTo(PlanningState next, QuorumJudgement judgement) {
+        state = next;
+        selected = judgement.judge(state.etcds());
+        sets = SnapshotSets.withOtherTools(state.cluster(), state.facts(), Optional.empty());
         Proposals.Options options =
                 new Proposals.Options(
-                        account.asked(), VolumeSpec.Wish.NONE, Set.of(), this::proofOf);
+                        state.generation(), VolumeSpec.Wish.NONE, Set.of(), this::inspectionOf);
         proposals = new Proposals(judgement, sets, options);
         this.judgement = judgement;
     }
 
-    /** No member starts from the snapshot of an empty volume. */
-    private SetProof proofOf(SnapshotSet set) {
-        Map<String, Problem> against = new HashMap<>();
+    /** Excludes the snapshots of blank volumes, because no member can start from them. */
+    private SetProof inspectionOf(SnapshotSet set) {
+        Map<String, Problem> problems = new HashMap<>();
         for (SnapshotSet.Part part : set.parts()) {
             if (facts().isBlank(part.sourceVolume())) {
                 String id = part.snapshot().id();
-                against.put(
+                problems.put(
                         id,
                         Problem.error(
                                 ProblemCode.NO_FILE_SYSTEM, id, "its source volume is empty"));
             }
         }
-        SetProof proof = account.proofs().apply(set);
+        SetProof proof = state.inspections().apply(set);
         if (!proof.isRead()) {
-            against.putAll(idleTwins(set));
+            problems.putAll(unattachedDuplicates(set));
         }
-        return proof.without(against);
+        return proof.without(problems);
     }
 
     /**
-     * The printed line reads the set, and takes the newer log of two volumes of a member. Until
-     * then the way goes on with the one that a node held.
+     * If a set has two volumes of a member, the suggested command inspects both and uses the newer
+     * WAL. Until then, the plan assumes that the attached volume is newer.
      */
-    private static Map<String, Problem> idleTwins(SnapshotSet set) {
-        Set<String> held = new HashSet<>();
-        List<SnapshotSet.Part> idle = new ArrayList<>();
+    private static Map<String, Problem> unattachedDuplicates(SnapshotSet set) {
+        Set<String> attached = new HashSet<>();
+        List<SnapshotSet.Part> unattached = new ArrayList<>();
         for (SnapshotSet.Part part : set.parts()) {
             if (part.snapshot().tags().containsKey(OwnTags.AT_REST)) {
-                idle.add(part);
+                unattached.add(part);
             } else if (!SnapshotRecord.isMaybeEmpty(part.snapshot())) {
-                held.add(part.member());
+                attached.add(part.member());
             }
         }
-        Map<String, Problem> twins = new HashMap<>();
-        for (SnapshotSet.Part part : idle) {
+        Map<String, Problem> duplicates = new HashMap<>();
+        for (SnapshotSet.Part part : unattached) {
             String id = part.snapshot().id();
-            if (held.contains(part.member())) {
-                twins.put(
+            if (attached.contains(part.member())) {
+                duplicates.put(
                         id,
                         Problem.error(
                                 Reason.Code.DUPLICATE_MEMBER,
@@ -117,26 +117,26 @@ final class PlanBuilder {
                                 "its source volume was not attached"));
             }
         }
-        return twins;
+        return duplicates;
     }
 
     List<Step> steps() {
         return steps;
     }
 
-    PlanningState account() {
-        return account;
+    PlanningState state() {
+        return state;
     }
 
     Facts facts() {
-        return account.facts();
+        return state.facts();
     }
 
-    List<EtcdCluster> judged() {
-        return judged;
+    List<EtcdCluster> selected() {
+        return selected;
     }
 
-    /** With the etcd clusters that no option has named. */
+    /** All etcd clusters, including those that {@code --etcd} did not select. */
     List<EtcdCluster> all() {
         return judgement.judge(Set.of());
     }
@@ -157,8 +157,8 @@ final class PlanBuilder {
         return ledger().holdings();
     }
 
-    RunningQuorum serving(EtcdCluster etcd) {
-        return account.serving(etcd);
+    RunningQuorum quorum(EtcdCluster etcd) {
+        return state.quorum(etcd);
     }
 
     Nodes nodes() {
@@ -166,77 +166,80 @@ final class PlanBuilder {
     }
 
     private Nodes nodes(Facts facts) {
-        return new Nodes(facts, account.cluster(), judged.get(0).generation());
+        return new Nodes(facts, state.cluster(), selected.get(0).generation());
     }
 
     List<Problem> refusals() {
         return refusals;
     }
 
-    boolean isHome() {
-        return account.distance(judged) == 0;
+    boolean isHealthy() {
+        return state.distance(selected) == 0;
     }
 
-    /** The facts, once it is known what these volumes hold. */
-    Facts knowing(Map<String, Content> more) {
+    /** The facts, assuming that these volumes have these contents. */
+    Facts withContents(Map<String, Content> more) {
         Map<String, Content> contents = new HashMap<>(facts().contents());
         contents.putAll(more);
         return facts().withContents(contents);
     }
 
-    /** Whether the step to these facts lets a quorum form that lacks acknowledged writes. */
-    boolean forgets(Facts after) {
+    /** Whether these facts would let a quorum form that lacks acknowledged writes. */
+    boolean losesWrites(Facts after) {
         if (after.contents().isEmpty()) {
             return false;
         }
-        // No step is to blame for a quorum that has formed already.
+        // A quorum that has already formed is not the result of this step.
         List<EtcdCluster> down = new ArrayList<>(all());
         down.removeIf(etcd -> holdings().hasFormed(etcd.etcd()));
         List<String> etcds = down.stream().map(EtcdCluster::etcd).toList();
         Nodes nodes = nodes(after);
-        Facts started = nodes.started(etcds, nodes.running(), account.now());
-        return etcds.stream().anyMatch(Ledger.of(started, account.cluster()).holdings()::mayForget);
+        Facts started = nodes.afterStart(etcds, nodes.running(), state.now());
+        return etcds.stream().anyMatch(Ledger.of(started, state.cluster()).holdings()::mayForget);
     }
 
-    void take(Step step, Facts after) {
-        PlanningState next = account.with(after);
-        take(step, next, next.judgement());
+    void add(Step step, Facts after) {
+        PlanningState next = state.with(after);
+        add(step, next, next.judgement());
     }
 
-    private void take(Step step, PlanningState next, QuorumJudgement judgement) {
+    private void add(Step step, PlanningState next, QuorumJudgement judgement) {
         steps.add(step);
         refusals.clear();
-        standAt(next, judgement);
+        advanceTo(next, judgement);
     }
 
-    /** Takes the step if the command would do it, and if it leads nearer. */
-    boolean take(Proposal proposal, String does, int seconds) {
+    /** Adds the step if the command would accept it, and if it makes progress. */
+    boolean add(Proposal proposal, String does, int seconds) {
         refusals.addAll(proposal.refusals());
-        if (!proposal.helps()) {
+        if (!proposal.wouldChange()) {
             return false;
         }
-        PlanningState after = account.with(proposal.after(account.now()));
+        PlanningState after = state.with(proposal.after(state.now()));
         QuorumJudgement judgement = after.judgement();
-        int left = after.distance(judgement.judge(after.etcds()));
-        // Right tags are nearer, also where they bring a worse verdict to light.
-        boolean isOfTags = proposal.kind() == Kind.FIX_TAGS || proposal.kind() == Kind.RETIRE;
-        if (!isOfTags && !clearsTheWay(proposal) && left >= account.distance(judged)) {
+        int remaining = after.distance(judgement.judge(after.etcds()));
+        // Correcting tags is progress even if it reveals a worse status.
+        boolean changesOnlyTags =
+                proposal.kind() == Kind.FIX_TAGS || proposal.kind() == Kind.RETIRE;
+        if (!changesOnlyTags
+                && !unblocksOtherCommands(proposal)
+                && remaining >= state.distance(selected)) {
             return false;
         }
-        if (proposal.kind() != Kind.RETIRE && forgets(after.facts())) {
+        if (proposal.kind() != Kind.RETIRE && losesWrites(after.facts())) {
             return false;
         }
-        // The data tells which members have the newest writes, and whose volume is whose.
-        boolean restsOnData = account.isRead() && !account.facts().contents().isEmpty();
-        boolean inspects = proposal.kind() == Kind.RESTORE || restsOnData;
+        // The data shows which members have the newest writes, and which volume is whose.
+        boolean dependsOnData = state.isInspected() && !state.facts().contents().isEmpty();
+        boolean inspects = proposal.kind() == Kind.RESTORE || dependsOnData;
         Step step = new CommandStep.Change(proposal, inspects, does, seconds);
-        take(step, after, judgement);
+        add(step, after, judgement);
         steps.addAll(RestartAfterRetag.steps(proposal.plan().changes(), ledger()));
         return true;
     }
 
-    /** Whether it rolls back a restore beside whose rest every other command is refused. */
-    private boolean clearsTheWay(Proposal proposal) {
+    /** Whether it rolls back an interrupted restore that makes every other command refuse. */
+    private boolean unblocksOtherCommands(Proposal proposal) {
         return proposal.kind() == Kind.ROLLBACK
                 && refusals.stream().anyMatch(refusal -> refusal.is(ProblemCode.DISCARD_BEGUN));
     }
@@ -244,36 +247,36 @@ final class PlanBuilder {
     /** A step of runbooks/commands.sh for these nodes. */
     Step onNodes(
             Operation operation, List<String> nodes, Set<String> etcds, String does, int seconds) {
-        return operation.on(nodes().typed(nodes), etcds, does, seconds);
+        return operation.on(nodes().asTargets(nodes), etcds, does, seconds);
     }
 
     void stop(Set<String> etcds, List<String> nodes, String does) {
-        take(onNodes(Operation.STOP_ETCD, nodes, etcds, does, 60), nodes().stopped(etcds, nodes));
+        add(onNodes(Operation.STOP_ETCD, nodes, etcds, does, 60), nodes().afterStop(etcds, nodes));
     }
 
-    /** Stops every node, because one that keeps running could take a volume that becomes free. */
+    /** Stops etcd on every node, because a running one could attach a volume that is detached. */
     void stopAll(Set<String> etcds) {
         List<String> nodes = nodes().running().stream().map(Instance::id).toList();
         stop(etcds, nodes, "stop etcd " + String.join(" and ", etcds) + ", detach the volumes");
     }
 
-    void passBy(String set) {
-        passedBy = set;
+    void skipSet(String set) {
+        skippedSet = set;
     }
 
-    /** What a person must decide, where no step helps. */
+    /** What the operator must decide if no step makes progress. */
     QuestionStep question() {
-        return passedBy.isEmpty()
+        return skippedSet.isEmpty()
                 ? Question.of(facts(), worst(), refusals)
-                : Question.goBack(worst(), passedBy);
+                : Question.olderSet(worst(), skippedSet);
     }
 
     EtcdCluster worst() {
-        return judged.stream().max(Comparator.comparing(EtcdCluster::verdict)).orElseThrow();
+        return selected.stream().max(Comparator.comparing(EtcdCluster::verdict)).orElseThrow();
     }
 
     /** Adds a step whose result is unknown, so that no further step can be planned. */
-    void end(Step last) {
+    void endWith(Step last) {
         steps.add(last);
         hasEnded = true;
     }

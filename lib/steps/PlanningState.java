@@ -21,25 +21,56 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A kops cluster at one point of the way: as EC2 shows it, or as the steps before have left it.
+ * A kops cluster during planning: as it was loaded, or as predicted after some steps.
  *
- * @param facts with all snapshots of the cluster
- * @param etcds the etcd clusters that are meant; empty: all
- * @param asked the generation whose readers must be satisfied; empty: the newest that shows
- * @param isRead whether the snapshots of the volumes were read, except for {@link Facts#unread}
- * @param proofs what is known of the data in sets
+ * @param facts including all snapshots of the cluster
+ * @param etcds the selected etcd clusters; empty for all
+ * @param generation the kops generation whose tags are required; empty to detect it
+ * @param isInspected whether the volumes' snapshots were read, except for {@link Facts#unread}
+ * @param inspections what is known about the data in each snapshot set
  */
 public record PlanningState(
         Facts facts,
         String cluster,
         Set<String> etcds,
-        Optional<Generation> asked,
-        boolean isRead,
-        Function<SnapshotSet, SetProof> proofs,
+        Optional<Generation> generation,
+        boolean isInspected,
+        Function<SnapshotSet, SetProof> inspections,
         Instant now) {
 
+    /**
+     * Per level of {@link cluster.Verdict}. It exceeds what one member can add, so a better status
+     * outweighs a worse member.
+     */
+    private static final int STATUS_WEIGHT = 10;
+
+    /**
+     * For an etcd cluster with no known member. It exceeds what seven members can add, so a restore
+     * that reveals missing members is still progress.
+     */
+    private static final int UNKNOWN_MEMBERS_WEIGHT = 50;
+
+    /**
+     * It exceeds the weights of a stopped member and of wrong tags together, because those are
+     * fixed without restoring data.
+     */
+    private static final int UNUSABLE_WEIGHT = 3;
+
+    /**
+     * Added to {@link #UNUSABLE_WEIGHT}, so that creating an empty volume is progress before it has
+     * resynced.
+     */
+    private static final int NO_VOLUME_WEIGHT = 2;
+
+    /**
+     * For a stopped member, wrong tags or a leftover volume. Any positive value keeps the planner
+     * going until they are fixed.
+     */
+    private static final int MINOR_WEIGHT = 1;
+
     PlanningState with(Facts changed) {
-        return new PlanningState(changed, cluster, etcds, asked, isRead, proofs, now);
+        return new PlanningState(
+                changed, cluster, etcds, generation, isInspected, inspections, now);
     }
 
     Collection<Snapshot> snapshots() {
@@ -47,7 +78,7 @@ public record PlanningState(
     }
 
     QuorumJudgement judgement() {
-        return new QuorumJudgement(new Clusters(facts), cluster, asked);
+        return new QuorumJudgement(new Clusters(facts), cluster, generation);
     }
 
     List<Member> running(EtcdCluster etcd) {
@@ -55,43 +86,40 @@ public record PlanningState(
     }
 
     /** Whether a quorum may have a leader now. */
-    boolean isServing(EtcdCluster etcd) {
-        return serving(etcd).isServing();
+    boolean isUp(EtcdCluster etcd) {
+        return quorum(etcd).isUp();
     }
 
-    /** Which members run, and whether they are a quorum. */
-    RunningQuorum serving(EtcdCluster etcd) {
+    RunningQuorum quorum(EtcdCluster etcd) {
         return etcd.serving(facts);
     }
 
-    /** How many volumes of removed members a node could still take. */
-    private int leftOver(EtcdCluster etcd) {
+    /** The number of removed members' volumes that a node could still attach. */
+    private int leftoverVolumes(EtcdCluster etcd) {
         int count = 0;
         Nodes nodes = new Nodes(facts, cluster, etcd.generation());
         for (EtcdCluster.Claim claim : etcd.nearMisses()) {
-            boolean isLeft = claim.volume().isFree() && claim.has(Reason.Code.LEFT_OVER);
-            if (isLeft && nodes.finds(claim.volume(), etcd.etcd())) {
+            boolean isLeftover = claim.volume().isFree() && claim.has(Reason.Code.LEFT_OVER);
+            if (isLeftover && nodes.discovers(claim.volume(), etcd.etcd())) {
                 count++;
             }
         }
         return count;
     }
 
-    /** Where nothing is left, nobody knows yet how many members there are. */
-    private static final int UNKNOWN = 50;
-
     /**
-     * How far it is from a cluster in which every member counts and runs. A step that brings
-     * nothing nearer is none.
+     * How far the cluster is from healthy; zero if every member runs on a usable volume. The
+     * planner accepts a restore only if it reduces the distance, which keeps it from replacing
+     * volumes in a loop. The distance does not rank candidates: their order is fixed.
      */
-    int distance(List<EtcdCluster> judged) {
+    int distance(List<EtcdCluster> statuses) {
         int distance = 0;
-        for (EtcdCluster etcd : judged) {
-            distance += etcd.verdict().ordinal() * 10;
+        for (EtcdCluster etcd : statuses) {
+            distance += etcd.verdict().ordinal() * STATUS_WEIGHT;
             if (etcd.members().isEmpty()) {
-                distance += UNKNOWN;
+                distance += UNKNOWN_MEMBERS_WEIGHT;
             }
-            distance += leftOver(etcd);
+            distance += leftoverVolumes(etcd) * MINOR_WEIGHT;
             for (Member member : etcd.members()) {
                 distance += distance(etcd, member);
             }
@@ -100,20 +128,20 @@ public record PlanningState(
     }
 
     private int distance(EtcdCluster etcd, Member member) {
-        int distance = running(etcd).contains(member) ? 0 : 1;
-        boolean isFilled = isServing(etcd) && !serving(etcd).runsOnAnother(member.name());
-        boolean isBeingFilled =
-                isFilled
+        int distance = running(etcd).contains(member) ? 0 : MINOR_WEIGHT;
+        boolean canResync = isUp(etcd) && !quorum(etcd).runsOnAnother(member.name());
+        boolean isResyncing =
+                canResync
                         && member.hasOnly(Reason.Code.BLANK_SUSPECT)
-                        && !serving(etcd).keptOut().contains(member);
-        if (!member.counted() && !isBeingFilled) {
-            distance += 3;
+                        && !quorum(etcd).blockedFromJoining().contains(member);
+        if (!member.counted() && !isResyncing) {
+            distance += UNUSABLE_WEIGHT;
         }
         if (member.claims().isEmpty()) {
-            distance += 2;
+            distance += NO_VOLUME_WEIGHT;
         }
         if (member.needsTags()) {
-            distance++;
+            distance += MINOR_WEIGHT;
         }
         return distance;
     }

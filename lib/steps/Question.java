@@ -19,14 +19,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What only a person can decide, and the page that helps to decide it. The list is short on
- * purpose: what can be looked up is looked up.
+ * A decision that only the operator can make, with the runbook section that helps. The list is
+ * deliberately short: anything that can be looked up is not a question.
  */
 public enum Question {
     WHICH_VOLUME("volumes-not-mounted.md", "Two volumes for one member"),
     WHOSE_VOLUME("volumes-not-mounted.md", "Untagged volume or removed member"),
     WHICH_MEMBERS("volumes-not-mounted.md", "Untagged volume or removed member"),
-    WHO_WORKS_WITH_IT("volumes-not-mounted.md", "A volume on another machine"),
+    FOREIGN_ATTACHMENT("volumes-not-mounted.md", "A volume on another machine"),
     WHICH_ZONE("volumes-not-mounted.md", "No node in the zone of a volume"),
     WHICH_TAGS("volumes-not-mounted.md", "Procedure"),
     WHAT_DATA("restore-troubleshooting.md", "Snapshots cannot be read"),
@@ -39,23 +39,23 @@ public enum Question {
     WHICH_SET("restore-troubleshooting.md", "Snapshots have the wrong member names"),
     AFTER_RESTORE("after-a-restore.md", "Procedure");
 
-    private final String page;
+    private final String file;
     private final String heading;
 
-    Question(String page, String heading) {
-        this.page = page;
+    Question(String file, String heading) {
+        this.file = file;
         this.heading = heading;
     }
 
     /**
-     * @param what is to be decided, in words that no shell reads as anything else
+     * @param what the decision, without characters that are special to a shell
      */
-    QuestionStep asked(String what) {
+    QuestionStep ask(String what) {
         return new QuestionStep(this, what);
     }
 
     public String runbook() {
-        return "runbooks/" + page;
+        return "runbooks/" + file;
     }
 
     public String heading() {
@@ -63,14 +63,14 @@ public enum Question {
     }
 
     /**
-     * What stands in the way of this etcd cluster, where no command helps.
+     * The question that blocks this etcd cluster when no command makes progress.
      *
-     * @param refusals why the commands that might have helped were refused
+     * @param refusals why the candidate commands were refused
      */
     static QuestionStep of(Facts facts, EtcdCluster etcd, List<Problem> refusals) {
         for (Claim claim : etcd.claims()) {
             if (isOnAnotherMachine(claim, refusals)) {
-                return WHO_WORKS_WITH_IT.asked(
+                return FOREIGN_ATTACHMENT.ask(
                         "whether "
                                 + claim.volume().id()
                                 + " can be detached from "
@@ -79,7 +79,7 @@ public enum Question {
         }
         for (Member member : etcd.members()) {
             if (member.claims().size() > 1) {
-                return WHICH_VOLUME.asked(
+                return WHICH_VOLUME.ask(
                         "which of "
                                 + ids(member.claims())
                                 + " has the newest data of "
@@ -90,32 +90,32 @@ public enum Question {
         }
         Optional<Claim> untagged = etcd.nearMisses().stream().filter(Claim::isUntold).findFirst();
         if (untagged.isPresent()) {
-            return WHOSE_VOLUME.asked(
+            return WHOSE_VOLUME.ask(
                     "which member of "
                             + etcd.etcd()
                             + " has its data on "
                             + untagged.get().volume().id());
         }
-        boolean areUnproven = !etcd.agreed() || has(refusals, ProblemCode.MEMBERS_UNPROVEN);
-        if (areUnproven && !etcd.claimsNotRetired().isEmpty()) {
-            return WHICH_MEMBERS.asked("which members " + etcd.etcd() + " currently has");
+        boolean areMembersUnknown = !etcd.agreed() || has(refusals, ProblemCode.MEMBERS_UNPROVEN);
+        if (areMembersUnknown && !etcd.claimsNotRetired().isEmpty()) {
+            return WHICH_MEMBERS.ask("which members " + etcd.etcd() + " currently has");
         }
         if (has(refusals, ProblemCode.SURVIVOR_UNCLEAR)) {
-            return WHICH_WRITES.asked(
+            return WHICH_WRITES.ask(
                     "whether the data on a surviving " + etcd.etcd() + " volume is still needed");
         }
-        // Sound volumes on stopped nodes are no case for a backup.
-        boolean isSound = has(refusals, ProblemCode.NOTHING_LOST, etcd.etcd());
-        if (etcd.verdict() == Verdict.LOST && !isSound) {
+        // Intact volumes on stopped nodes do not need a backup.
+        boolean isIntact = has(refusals, ProblemCode.NOTHING_LOST, etcd.etcd());
+        if (etcd.verdict() == Verdict.LOST && !isIntact) {
             return withoutSet(new RemainingData(facts, etcd), refusals);
         }
         if (has(refusals, ProblemCode.ZONE_UNKNOWN)) {
-            return WHICH_ZONE.asked(
+            return WHICH_ZONE.ask(
                     "which zone the node of the missing " + etcd.etcd() + " member will run in");
         }
         for (Claim claim : etcd.claimsNotRetired()) {
             if (claim.needsTags()) {
-                return WHICH_TAGS.asked(
+                return WHICH_TAGS.ask(
                         "which tags "
                                 + claim.volume().id()
                                 + " should have, because fix-tags refuses to set them");
@@ -124,27 +124,28 @@ public enum Question {
         for (Claim claim : etcd.claimsNotRetired()) {
             boolean hasFailed = claim.has(Code.IMPAIRED) || claim.volume().isInError();
             if (hasFailed && etcd.verdict() == Verdict.DEGRADED) {
-                return FAILED_VOLUME.asked(
+                return FAILED_VOLUME.ask(
                         "whether to replace the failed volume " + claim.volume().id());
             }
         }
-        return WHICH_NODES_FIRST.asked("which nodes of " + etcd.etcd() + " start first");
+        return WHICH_NODES_FIRST.ask("which nodes of " + etcd.etcd() + " start first");
     }
 
     /** The S3 backup is the last resort, because it loses every later write. */
-    private static QuestionStep withoutSet(RemainingData left, List<Problem> refusals) {
-        String etcd = left.etcd().etcd();
-        List<Claim> survivors = left.survivors();
+    private static QuestionStep withoutSet(RemainingData remaining, List<Problem> refusals) {
+        String etcd = remaining.etcd().etcd();
+        List<Claim> survivors = remaining.survivors();
         if (!survivors.isEmpty()) {
-            return EXPORT_SURVIVOR.asked(
+            return EXPORT_SURVIVOR.ask(
                     "no snapshot set can restore %s, but its data survives on %s."
                                     .formatted(etcd, ids(survivors))
                             + " Export it as a backup with inspect-snapshot --export."
                             + " The existing S3 backup lacks all later writes");
         }
-        List<String> snapshots = left.snapshotsOfOtherTools().stream().map(Snapshot::id).toList();
+        List<String> snapshots =
+                remaining.snapshotsOfOtherTools().stream().map(Snapshot::id).toList();
         if (snapshots.isEmpty()) {
-            return WHICH_BACKUP.asked(
+            return WHICH_BACKUP.ask(
                     "no snapshot set can restore " + etcd + ", only an S3 backup can");
         }
         String use =
@@ -153,7 +154,7 @@ public enum Question {
                                 .formatted(OwnTags.ZONE)
                         : "If the data is newer than the S3 backup, export it with"
                                 + " inspect-snapshot --export";
-        return WHICH_SNAPSHOTS.asked(
+        return WHICH_SNAPSHOTS.ask(
                 "another tool saved %s in %s. %s"
                         .formatted(etcd, String.join(", ", snapshots), use));
     }
@@ -162,9 +163,9 @@ public enum Question {
         return step instanceof QuestionStep asked && asked.question() == this;
     }
 
-    /** The newest set cannot be restored, and an older one lacks what was written since. */
-    static QuestionStep goBack(EtcdCluster etcd, String set) {
-        return WHICH_SET.asked(
+    /** The newest snapshot set cannot be restored, and an older one lacks the later writes. */
+    static QuestionStep olderSet(EtcdCluster etcd, String set) {
+        return WHICH_SET.ask(
                 "whether to restore "
                         + etcd.etcd()
                         + " from a snapshot set older than "
@@ -173,17 +174,17 @@ public enum Question {
     }
 
     /** The next step depends on the data of these volumes, and their snapshots were not read. */
-    static QuestionStep whatIsOn(Map<String, Unread> unread) {
-        return WHAT_DATA.asked(
+    static QuestionStep unknownData(Map<String, Unread> unread) {
+        return WHAT_DATA.ask(
                 "the data on "
                         + String.join(", ", unread.keySet())
                         + " is unknown. Do not stop etcd until you have checked it. "
                         + remedy(unread));
     }
 
-    /** Adds to a question why the data could not answer it. */
+    /** Adds the reason why inspecting the data could not answer the question. */
     static QuestionStep withCause(QuestionStep step, Map<String, Unread> unread) {
-        return step.question().asked(step.does() + ". " + remedy(unread));
+        return step.question().ask(step.does() + ". " + remedy(unread));
     }
 
     private static String remedy(Map<String, Unread> unread) {
@@ -194,7 +195,7 @@ public enum Question {
                         + " VOLUME_UNREADABLE";
     }
 
-    /** Of a volume without tags, only the refusal to tag it says so. */
+    /** For an untagged volume, this shows only in the refusal to tag it. */
     private static boolean isOnAnotherMachine(Claim claim, List<Problem> refusals) {
         Code code = Code.FOREIGN_ATTACHMENT;
         return claim.has(code) || has(refusals, code, claim.volume().id());

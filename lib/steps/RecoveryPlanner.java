@@ -16,49 +16,49 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * The way from what EC2 shows to a healthy cluster, found by trying: each command decides on the
- * facts as it would if somebody typed it, and the next step is the first that is not refused and
- * leads nearer. Then the facts are what this step makes of them, and the search goes on. Where a
- * command is refused, the step comes first that removes the reason.
+ * Plans the steps to a healthy cluster by simulation. Each candidate command decides on the facts
+ * as it would in a real run. The first one that is accepted and makes progress becomes the next
+ * step, and planning continues from its predicted result.
  */
 public final class RecoveryPlanner {
-    /** A way that is longer leads nowhere. */
-    public static final int MOST_STEPS = 20;
+    /** Ends the planning if the steps do not converge. */
+    public static final int MAX_STEPS = 20;
 
     /** A new node attaches its volumes within this time. */
-    private static final Duration ARRIVING = Duration.ofMinutes(5);
+    private static final Duration ATTACH_TIME = Duration.ofMinutes(5);
 
     private RecoveryPlanner() {}
 
     /**
-     * The steps, in their order. Empty for a cluster in which every member counts and runs.
+     * The steps in order. Empty if every member runs on a usable volume.
      *
      * @param done the changes that a command has just made
-     * @param most how many steps somebody wants to know, at most {@link #MOST_STEPS}
+     * @param maxSteps how many steps the caller needs, at most {@link #MAX_STEPS}
      */
-    public static List<Step> from(PlanningState account, List<PlannedChange> done, int most) {
-        return plan(account, done, most).steps();
+    public static List<Step> from(PlanningState state, List<PlannedChange> done, int maxSteps) {
+        return plan(state, done, maxSteps).steps();
     }
 
     /** The steps of {@link #from}, with the advice that is printed with them. */
-    public static Recovery plan(PlanningState account, List<PlannedChange> done, int most) {
-        PlanBuilder way = new PlanBuilder(account);
-        letArrive(way);
-        way.steps().addAll(RestartAfterRetag.steps(done, way.ledger()));
-        Optional<Step> look = new ReadingSteps(way).lookAgain(done);
-        while (!way.isHome() && !way.hasEnded() && way.steps().size() < most) {
-            if (!goOn(way)) {
-                boolean isTooNarrow = new NodeSteps(way).waitsForOthers();
-                way.end(isTooNarrow ? new ReadingSteps(way).lookAtAll() : way.question());
+    public static Recovery plan(PlanningState state, List<PlannedChange> done, int maxSteps) {
+        PlanBuilder plan = new PlanBuilder(state);
+        assumeNewNodesAttach(plan);
+        plan.steps().addAll(RestartAfterRetag.steps(done, plan.ledger()));
+        Optional<Step> wait = new InspectionSteps(plan).waitForAttachments(done);
+        while (!plan.isHealthy() && !plan.hasEnded() && plan.steps().size() < maxSteps) {
+            if (!addNextStep(plan)) {
+                boolean isTooNarrow = new NodeSteps(plan).waitsForUnselectedEtcd();
+                plan.endWith(isTooNarrow ? new InspectionSteps(plan).verifyAll() : plan.question());
             }
         }
-        if (look.isPresent() && !way.steps().isEmpty() && !onlyStarts(way.steps().get(0))) {
-            way.steps().add(0, look.get());
+        if (wait.isPresent() && !plan.steps().isEmpty() && !onlyStarts(plan.steps().get(0))) {
+            plan.steps().add(0, wait.get());
         }
-        ReadingSteps data = new ReadingSteps(way);
-        Optional<Step> followUp = new AfterRestore(account, way).followUp();
-        List<VolumeSummary> volumes = inQuestion(account, way.steps());
-        return new Recovery(way.steps(), data.recheck(), data.readOtherTools(), followUp, volumes);
+        InspectionSteps data = new InspectionSteps(plan);
+        Optional<Step> followUp = new AfterRestore(state, plan).followUp();
+        List<VolumeSummary> volumes = inQuestion(state, plan.steps());
+        return new Recovery(
+                plan.steps(), data.recheck(), data.inspectOtherToolsSnapshots(), followUp, volumes);
     }
 
     private static boolean onlyStarts(Step step) {
@@ -66,49 +66,49 @@ public final class RecoveryPlanner {
     }
 
     /** Empty if other steps change the volumes before the question is due. */
-    private static List<VolumeSummary> inQuestion(PlanningState account, List<Step> steps) {
+    private static List<VolumeSummary> inQuestion(PlanningState state, List<Step> steps) {
         Optional<Step> next =
                 steps.stream().filter(step -> !(step instanceof CommandStep.Save)).findFirst();
         if (next.filter(QuestionStep.class::isInstance).isEmpty()) {
             return List.of();
         }
-        QuorumJudgement judgement = account.judgement();
-        return judgement.judge(account.etcds()).stream()
-                .filter(etcd -> !etcd.isAtHome(account.facts()))
+        QuorumJudgement judgement = state.judgement();
+        return judgement.judge(state.etcds()).stream()
+                .filter(etcd -> !etcd.isAtHome(state.facts()))
                 .flatMap(etcd -> VolumeSummary.of(etcd, judgement.ledger()).stream())
                 .toList();
     }
 
     /**
-     * Takes the next step. Doubts are settled first, because every other step relies on the tags.
-     * Tags come next, since fixing them is quick. Volumes come before nodes, so that nodes which
-     * are gone need not be stopped again.
+     * Suspect volumes are inspected first, because every other step relies on the tags. Tags come
+     * next, because fixing them is quick. Volumes come before nodes, so that nodes are not launched
+     * only to be stopped again.
      */
-    private static boolean goOn(PlanBuilder way) {
-        ReadingSteps data = new ReadingSteps(way);
-        SpareSteps spares = new SpareSteps(way, false);
-        SpareSteps removed = new SpareSteps(way, true);
-        TagSteps tags = new TagSteps(way);
-        NodeSteps nodes = new NodeSteps(way);
-        List<BooleanSupplier> inOrder =
+    private static boolean addNextStep(PlanBuilder plan) {
+        InspectionSteps data = new InspectionSteps(plan);
+        SpareSteps spares = new SpareSteps(plan, false);
+        SpareSteps removed = new SpareSteps(plan, true);
+        TagSteps tags = new TagSteps(plan);
+        NodeSteps nodes = new NodeSteps(plan);
+        List<BooleanSupplier> rules =
                 List.of(
                         data::save,
-                        data::read,
+                        data::inspect,
                         spares::retire,
-                        spares::free,
+                        spares::detach,
                         tags::fixTags,
                         nodes::detachUnused,
                         tags::fixEach,
                         removed::retire,
-                        removed::free,
+                        removed::detach,
                         spares::askAboutMistagged,
                         nodes::joinInTurn,
-                        new RestoreSteps(way, false)::restore,
-                        new RestoreSteps(way, false)::rollBack,
+                        new RestoreSteps(plan, false)::restore,
+                        new RestoreSteps(plan, false)::rollBack,
                         nodes::start,
-                        new RestoreSteps(way, true)::restore,
-                        data::readBeforeAsking);
-        for (BooleanSupplier step : inOrder) {
+                        new RestoreSteps(plan, true)::restore,
+                        data::inspectBeforeAsking);
+        for (BooleanSupplier step : rules) {
             if (step.getAsBoolean()) {
                 return true;
             }
@@ -117,27 +117,27 @@ public final class RecoveryPlanner {
     }
 
     /**
-     * A node that was launched a moment ago takes its volumes by itself. Nobody has to start it,
-     * where nothing was restored.
+     * A node that has just been launched attaches its volumes by itself, so it needs no start step
+     * unless volumes were restored.
      */
-    private static void letArrive(PlanBuilder way) {
-        Instant now = way.account().now();
-        List<Instance> young = new ArrayList<>(way.nodes().running());
-        young.removeIf(node -> node.launchedAt().equals(Instant.MAX));
-        young.removeIf(node -> !node.launchedAt().isAfter(now.minus(ARRIVING)));
-        List<String> sound = new ArrayList<>();
-        for (EtcdCluster etcd : way.judged()) {
-            boolean isSound = etcd.verdict() == Verdict.HEALTHY;
+    private static void assumeNewNodesAttach(PlanBuilder plan) {
+        Instant now = plan.state().now();
+        List<Instance> booting = new ArrayList<>(plan.nodes().running());
+        booting.removeIf(node -> node.launchedAt().equals(Instant.MAX));
+        booting.removeIf(node -> !node.launchedAt().isAfter(now.minus(ATTACH_TIME)));
+        List<String> intact = new ArrayList<>();
+        for (EtcdCluster etcd : plan.selected()) {
+            boolean isIntact = etcd.verdict() == Verdict.HEALTHY;
             for (EtcdCluster.Claim claim : etcd.claims()) {
-                isSound &= claim.volume().snapshot().isEmpty();
+                isIntact &= claim.volume().snapshot().isEmpty();
             }
-            if (isSound) {
-                sound.add(etcd.etcd());
+            if (isIntact) {
+                intact.add(etcd.etcd());
             }
         }
-        Facts after = way.nodes().started(sound, young, now);
-        if (!way.facts().volumes().containsAll(after.volumes())) {
-            way.standAt(after);
+        Facts after = plan.nodes().afterStart(intact, booting, now);
+        if (!plan.facts().volumes().containsAll(after.volumes())) {
+            plan.advanceTo(after);
         }
     }
 }

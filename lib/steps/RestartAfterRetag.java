@@ -17,14 +17,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Nodes that have to be told of tags which a command has corrected, though they hold the volumes.
- * Nothing in EC2 shows what etcd-manager has read, or whether somebody has stopped it.
+ * Plans the restarts after the tags of attached volumes were corrected. EC2 does not show which
+ * tags etcd-manager has read, or whether it has been stopped.
  */
 final class RestartAfterRetag {
     private final Ledger ledger;
 
-    /** By volume and key, what a tag said before. It may be removed first, and set later. */
-    private final Map<List<String>, String> former = new HashMap<>();
+    /** The previous member, by volume and tag key. A tag may be removed first and set later. */
+    private final Map<List<String>, String> previous = new HashMap<>();
 
     private final SortedSet<String> renamed = new TreeSet<>();
     private final SortedSet<String> stopped = new TreeSet<>();
@@ -36,19 +36,19 @@ final class RestartAfterRetag {
 
     /**
      * @param done the changes that a command has just made
-     * @param ledger what EC2 shows since
+     * @param ledger the state after those changes
      */
     static List<Step> steps(List<PlannedChange> done, Ledger ledger) {
         RestartAfterRetag tags = new RestartAfterRetag(ledger);
-        done.forEach(tags::see);
+        done.forEach(tags::track);
         return tags.steps();
     }
 
-    private void see(PlannedChange change) {
+    private void track(PlannedChange change) {
         String key = EtcdTag.key(change.etcd());
         List<String> tag = List.of(change.resource(), key);
         if (change.before().containsKey(key)) {
-            former.putIfAbsent(tag, EtcdTag.identity(change.before().get(key)));
+            previous.putIfAbsent(tag, EtcdTag.identity(change.before().get(key)));
         }
         Optional<Volume> volume = ledger.facts().volume(change.resource());
         Optional<String> node = volume.filter(ledger::isHeldByNode).flatMap(Volume::attachedTo);
@@ -56,29 +56,29 @@ final class RestartAfterRetag {
             return;
         }
         String member = EtcdTag.identity(change.after().get(key));
-        boolean isRenamed = !former.getOrDefault(tag, member).equals(member);
+        boolean isRenamed = !previous.getOrDefault(tag, member).equals(member);
         if (isRenamed) {
             renamed.add(node.get());
             etcds.add(change.etcd());
-        } else if (wasAnyInTheWay(change.etcd()) || tookAnother(volume.get())) {
+        } else if (wasSpareRetired(change.etcd()) || hasAttachedAnother(volume.get())) {
             stopped.add(node.get());
             etcds.add(change.etcd());
         }
     }
 
     /**
-     * Whether a volume of the etcd cluster lost its tags since no member needs it. Its node had to
-     * let it go, so etcd may be stopped there.
+     * Whether a spare volume of the etcd cluster was retired. It had to be detached first, so etcd
+     * may be stopped on its node.
      */
-    private boolean wasAnyInTheWay(String etcd) {
+    private boolean wasSpareRetired(String etcd) {
         return ledger.restores().traces(etcd).stream().anyMatch(Trace::isSpare);
     }
 
     /**
-     * Whether the node has taken an empty volume since, which has lost its tags too. It runs that
-     * one, and looks for no other by itself.
+     * Whether the node has since attached an empty volume that also lost its tags. It runs on that
+     * one, and does not look for another by itself.
      */
-    private boolean tookAnother(Volume tagged) {
+    private boolean hasAttachedAnother(Volume tagged) {
         for (Volume other : ledger.facts().volumes()) {
             if (other.displaces(tagged)
                     && Clusters.isUntagged(other)
@@ -91,8 +91,8 @@ final class RestartAfterRetag {
     }
 
     /**
-     * One line for nodes at most, since nothing in EC2 would tell of a second one. A node that is
-     * stopped shows in EC2, and all nodes are started with it.
+     * At most one node step, because a later run could not tell from EC2 that a second one is due.
+     * A stop does show in EC2, and the start that follows covers all nodes.
      */
     private List<Step> steps() {
         String rereads = "make etcd-manager read the corrected tags";

@@ -37,18 +37,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The steps of restore-volume.
+ * Plans the steps that run restore-volume. Each rule returns whether it added a step.
  *
- * @param mayStop whether an etcd that stands in their way is stopped
+ * @param mayStop whether to stop an etcd that blocks the restore
  */
-record RestoreSteps(PlanBuilder way, boolean mayStop) {
-    /** Older sets are not tried: whoever wants to go back further decides so. */
-    private static final int MOST_SETS = 20;
+record RestoreSteps(PlanBuilder plan, boolean mayStop) {
+    /** Going back further than this is the operator's decision. */
+    private static final int MAX_SETS = 20;
 
-    /** A restore is finished within this time. */
-    private static final Duration ONE_RESTORE = Duration.ofHours(1);
+    /** A restore finishes within this time. */
+    private static final Duration RESTORE_DURATION = Duration.ofHours(1);
 
-    /** Whether it has taken one. */
     boolean restore() {
         if (restoreSets() || restoreRest() || restoreEmpty()) {
             return true;
@@ -57,18 +56,19 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
     }
 
     /**
-     * A restore may have stopped half-way, and cannot go on. What it retired has the newest writes.
-     * An etcd cluster for which it came to its end may have served since, and stays. A rollback is
-     * finished too, once no node finds a new volume.
+     * Rolls back an interrupted restore that cannot continue, because the volumes that it retired
+     * have the newest writes. An etcd cluster whose restore completed is left alone, because it may
+     * have accepted writes. An interrupted rollback is finished once no node can find a new volume.
      */
     boolean rollBack() {
-        for (Map.Entry<String, Set<String>> begun : unfinished().entrySet()) {
-            List<Set<String>> choices = new ArrayList<>(List.of(begun.getValue()));
-            begun.getValue().forEach(etcd -> choices.add(Set.of(etcd)));
+        for (Map.Entry<String, Set<String>> unfinished : unfinished().entrySet()) {
+            List<Set<String>> choices = new ArrayList<>(List.of(unfinished.getValue()));
+            unfinished.getValue().forEach(etcd -> choices.add(Set.of(etcd)));
             for (Set<String> etcds : new LinkedHashSet<>(choices)) {
-                Proposal proposal = way.proposals().ofRollback(begun.getKey(), etcds);
+                Proposal proposal = plan.proposals().ofRollback(unfinished.getKey(), etcds);
                 String does = "roll back the unfinished restore";
-                if (!mayHaveGoneOn(begun.getKey(), etcds) && way.take(proposal, does, 10)) {
+                if (!mayHaveAcceptedWrites(unfinished.getKey(), etcds)
+                        && plan.add(proposal, does, 10)) {
                     return true;
                 }
             }
@@ -77,18 +77,18 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
     }
 
     /**
-     * Whether nodes hold or find a quorum of the restore's volumes, which may have served. Where a
-     * rollback has begun, one is enough: it may be all that is left of such a quorum.
+     * Whether a quorum of the restore's volumes is attached or discoverable. Once a rollback has
+     * begun, one volume is enough, because it may be all that remains of such a quorum.
      */
-    private boolean mayHaveGoneOn(String restore, Set<String> etcds) {
-        for (EtcdCluster etcd : way.judged()) {
+    private boolean mayHaveAcceptedWrites(String restore, Set<String> etcds) {
+        for (EtcdCluster etcd : plan.selected()) {
             int usable = 0;
             int enough = etcd.quorum();
-            for (Trace made : way.ledger().restores().madeBy(restore, etcd.etcd())) {
-                if (EtcdTag.isOn(made.volume()) || made.volume().attachedTo().isPresent()) {
+            for (Trace created : plan.ledger().restores().madeBy(restore, etcd.etcd())) {
+                if (EtcdTag.isOn(created.volume()) || created.volume().attachedTo().isPresent()) {
                     usable++;
                 }
-                if (made.isRolledBack()) {
+                if (created.isRolledBack()) {
                     enough = 1;
                 }
             }
@@ -99,32 +99,32 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
         return false;
     }
 
-    /** By restore, the etcd clusters in which it or its rollback has not come to an end. */
+    /** The etcd clusters with an unfinished restore or rollback, by restore name. */
     private Map<String, Set<String>> unfinished() {
-        Map<String, Set<String>> begun = new TreeMap<>();
-        Restores restores = way.ledger().restores();
-        Set<String> meant = way.account().etcds();
+        Map<String, Set<String>> unfinished = new TreeMap<>();
+        Restores restores = plan.ledger().restores();
+        Set<String> selected = plan.state().etcds();
         for (Trace trace : restores.traces()) {
             String etcd = trace.of().etcd();
-            if (!meant.isEmpty() && !meant.contains(etcd)) {
+            if (!selected.isEmpty() && !selected.contains(etcd)) {
                 continue;
             }
-            boolean isHalfBack =
+            boolean isPartlyRolledBack =
                     trace.isRolledBack()
                             && restores.retiredBy(trace.madeBy()).stream()
                                     .anyMatch(old -> old.of().etcd().equals(etcd));
-            if (trace.isInert() || isHalfBack) {
-                begun.computeIfAbsent(trace.madeBy(), name -> new TreeSet<>()).add(etcd);
+            if (trace.isInert() || isPartlyRolledBack) {
+                unfinished.computeIfAbsent(trace.madeBy(), name -> new TreeSet<>()).add(etcd);
             }
         }
-        return begun;
+        return unfinished;
     }
 
-    /** Brings back each etcd cluster that is lost, from the newest set that can. */
+    /** Restores each etcd cluster that has lost quorum from the newest restorable set. */
     private boolean restoreSets() {
         Set<String> lost = new TreeSet<>();
-        for (EtcdCluster etcd : way.judged()) {
-            if (etcd.verdict() == Verdict.LOST && !way.serving(etcd).isServing()) {
+        for (EtcdCluster etcd : plan.selected()) {
+            if (etcd.verdict() == Verdict.LOST && !plan.quorum(etcd).isUp()) {
                 lost.add(etcd.etcd());
             }
         }
@@ -143,12 +143,12 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
     }
 
     /**
-     * No set has both a quorum and all that a survivor holds whose node has moved to another zone.
-     * A copy in that zone is a survivor, which an older set can join.
+     * Copies a survivor to the zone that its node has moved to, if no set has both a quorum and all
+     * of the survivor's data. The copy is then a survivor that an older set can join.
      */
     private boolean moveSurvivor() {
-        for (EtcdCluster etcd : way.judged()) {
-            boolean isDown = etcd.verdict() == Verdict.LOST && !way.serving(etcd).mayServe();
+        for (EtcdCluster etcd : plan.selected()) {
+            boolean isDown = etcd.verdict() == Verdict.LOST && !plan.quorum(etcd).mayBeUp();
             for (Member member : etcd.members()) {
                 if (isDown && move(etcd, member.name())) {
                     return true;
@@ -159,24 +159,26 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
     }
 
     private boolean move(EtcdCluster etcd, String member) {
-        List<Snapshot> whole = etcd.wholeOfStranded(member, way.facts());
-        if (whole.isEmpty()) {
+        List<Snapshot> complete = etcd.wholeOfStranded(member, plan.facts());
+        if (complete.isEmpty()) {
             return false;
         }
-        Proposal proposal = way.proposals().ofSnapshot(whole.get(0), etcd.etcd(), member);
+        Proposal proposal = plan.proposals().ofSnapshot(complete.get(0), etcd.etcd(), member);
         String does = "copy the volume of member " + member + " to the zone of its node";
-        if (!way.take(proposal, does, 30)) {
+        if (!plan.add(proposal, does, 30)) {
             return false;
         }
-        Nodes nodes = way.nodes();
-        way.standAt(nodes.started(Set.of(etcd.etcd()), nodes.running(), way.account().now()));
+        Nodes nodes = plan.nodes();
+        plan.advanceTo(nodes.afterStart(Set.of(etcd.etcd()), nodes.running(), plan.state().now()));
         return true;
     }
 
-    /** Whether one set is the newest of these etcd clusters, so that no writes are left behind. */
+    /**
+     * Whether the same set is the newest for all these etcd clusters, so that no writes are lost.
+     */
     private boolean isNewestOfEach(Set<String> etcds) {
         Set<String> newest = new HashSet<>();
-        for (SnapshotSet set : SnapshotSets.newest(way.sets())) {
+        for (SnapshotSet set : SnapshotSets.newest(plan.sets())) {
             if (etcds.contains(set.etcd())) {
                 newest.add(set.set());
             }
@@ -186,30 +188,32 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
 
     private boolean restoreFromNewest(Set<String> etcds) {
         List<String> names =
-                way.sets().stream().map(SnapshotSet::set).distinct().limit(MOST_SETS).toList();
+                plan.sets().stream().map(SnapshotSet::set).distinct().limit(MAX_SETS).toList();
         for (String set : names) {
-            Proposal proposal = way.proposals().ofSet(set, etcds, Stage.QUORUM);
+            Proposal proposal = plan.proposals().ofSet(set, etcds, Stage.QUORUM);
             String does = "restore a quorum from snapshot set " + set;
             boolean isTooSmall = isTooSmall(proposal, etcds);
-            if (isTooSmall ? way.take(proposal, does, 30) : takeOrStop(proposal, etcds, does, 30)) {
+            if (isTooSmall
+                    ? plan.add(proposal, does, 30)
+                    : addOrStopEtcd(proposal, etcds, does, 30)) {
                 return true;
             }
-            // The set has newer data than all others, and its tags do not tell whose it is.
+            // The set has the newest data, but its tags do not identify the members.
             boolean isMixed =
                     proposal.isRefusedFor(
                             ProblemCode.MEMBERS_MIXED, Code.RECORD_MISMATCH, Code.WRONG_ZONE);
             if (isMixed && isLastCopy(set, etcds)) {
-                way.passBy(set);
+                plan.skipSet(set);
                 return false;
             }
-            // Each etcd cluster has a newest set of its own, and an older one fixes no volume.
-            boolean holdsNone = proposal.isRefusedFor(ProblemCode.NO_SNAPSHOT);
-            boolean isOfVolumes =
+            // Each etcd cluster gets its own newest set, and no older set unblocks a volume.
+            boolean lacksSnapshots = proposal.isRefusedFor(ProblemCode.NO_SNAPSHOT);
+            boolean isBlockedByVolume =
                     proposal.isRefusedFor(ProblemCode.STILL_ATTACHED, Code.UNTAGGED) && !isTooSmall;
-            if (etcds.size() > 1 && !holdsNone || isOfVolumes) {
+            if (etcds.size() > 1 && !lacksSnapshots || isBlockedByVolume) {
                 return false;
             }
-            // An older set may hold all of an unclear volume, and lack what only this one has.
+            // An older set may cover the unclear volume, but lack data that only this set has.
             if (proposal.isRefusedFor(ProblemCode.SURVIVOR_UNCLEAR) && isLastCopy(set, etcds)) {
                 return false;
             }
@@ -218,28 +222,28 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
     }
 
     /**
-     * Whether the set brings no quorum, also once etcd is stopped. Volumes that their nodes have
-     * left behind are saved anew then.
+     * Whether the set cannot restore a quorum even after etcd is stopped. That is not yet known if
+     * a volume is in the wrong zone, because it is snapshotted again after the stop.
      */
     private boolean isTooSmall(Proposal proposal, Set<String> etcds) {
-        for (EtcdCluster etcd : way.judged()) {
-            boolean isAnyLeft =
+        for (EtcdCluster etcd : plan.selected()) {
+            boolean isAnyStranded =
                     etcd.members().stream().anyMatch(m -> m.has(Reason.Code.WRONG_ZONE));
-            if (etcds.contains(etcd.etcd()) && isAnyLeft) {
+            if (etcds.contains(etcd.etcd()) && isAnyStranded) {
                 return false;
             }
         }
         return proposal.isRefusedFor(ProblemCode.FEWER_THAN_QUORUM);
     }
 
-    /** Whether the set holds a volume that is gone. */
+    /** Whether the set has a snapshot of a volume that is gone. */
     private boolean isLastCopy(String name, Set<String> etcds) {
-        for (SnapshotSet set : way.sets()) {
+        for (SnapshotSet set : plan.sets()) {
             if (!set.set().equals(name) || !etcds.contains(set.etcd())) {
                 continue;
             }
             for (SnapshotSet.Part part : set.parts()) {
-                if (way.facts().isGone(part.sourceVolume())) {
+                if (plan.facts().isGone(part.sourceVolume())) {
                     return true;
                 }
             }
@@ -247,11 +251,11 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
         return false;
     }
 
-    /** The other members of a set, once the quorum of a restore from it has a leader. */
+    /** Restores the remaining members once the restored quorum has a leader. */
     private boolean restoreRest() {
-        for (EtcdCluster etcd : way.judged()) {
-            boolean isWhole = etcd.members().stream().allMatch(Member::counted);
-            if (!isWhole && restoreRest(etcd)) {
+        for (EtcdCluster etcd : plan.selected()) {
+            boolean isComplete = etcd.members().stream().allMatch(Member::counted);
+            if (!isComplete && restoreRest(etcd)) {
                 return true;
             }
         }
@@ -260,9 +264,9 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
 
     private boolean restoreRest(EtcdCluster etcd) {
         Map<String, Proposal> bySet = new LinkedHashMap<>();
-        boolean isSetTooOld = mayHaveServed(etcd) || hasRejoined(etcd);
-        for (String set : restored(etcd)) {
-            Proposal proposal = way.proposals().ofSet(set, Set.of(etcd.etcd()), Stage.REST);
+        boolean isSetTooOld = mayHaveRunSinceRestore(etcd) || hasRejoined(etcd);
+        for (String set : sourceSets(etcd)) {
+            Proposal proposal = plan.proposals().ofSet(set, Set.of(etcd.etcd()), Stage.REST);
             isSetTooOld |= proposal.isRefusedFor(ProblemCode.MEMBER_REPLACED);
             bySet.put(set, proposal);
         }
@@ -271,18 +275,16 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
         }
         for (Map.Entry<String, Proposal> each : bySet.entrySet()) {
             String does = "restore the other members from snapshot set " + each.getKey();
-            if (takeOrStop(each.getValue(), Set.of(etcd.etcd()), does, 30)) {
+            if (addOrStopEtcd(each.getValue(), Set.of(etcd.etcd()), does, 30)) {
                 return true;
             }
         }
         return false;
     }
 
-    /**
-     * Whether a missing member once got an empty volume, and so another id than older sets have.
-     */
+    /** Whether a missing member once rejoined on an empty volume, which changed its member id. */
     private boolean hasRejoined(EtcdCluster etcd) {
-        for (Trace trace : way.ledger().restores().traces(etcd.etcd())) {
+        for (Trace trace : plan.ledger().restores().traces(etcd.etcd())) {
             if (!etcd.hasData(trace.of().member()) && trace.retiredBy().startsWith("empty")) {
                 return true;
             }
@@ -290,11 +292,11 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
         return false;
     }
 
-    /** The sets that volumes of the etcd cluster came from. */
-    private Set<String> restored(EtcdCluster etcd) {
+    /** The snapshot sets from which the etcd cluster's volumes were created. */
+    private Set<String> sourceSets(EtcdCluster etcd) {
         List<String> origins = etcd.volumes().stream().map(Volume::snapshot).toList();
         Set<String> restored = new LinkedHashSet<>();
-        for (SnapshotSet set : way.sets()) {
+        for (SnapshotSet set : plan.sets()) {
             if (set.snapshots().stream().anyMatch(snapshot -> origins.contains(snapshot.id()))) {
                 restored.add(set.set());
             }
@@ -302,9 +304,9 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
         return restored;
     }
 
-    /** A living quorum fills the empty volume of a member that has lost its own. */
+    /** Gives a member that lost its volume an empty one, which resyncs from a healthy quorum. */
     private boolean restoreEmpty() {
-        for (EtcdCluster etcd : way.judged()) {
+        for (EtcdCluster etcd : plan.selected()) {
             if (restoreEmpty(etcd)) {
                 return true;
             }
@@ -314,10 +316,10 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
 
     private boolean restoreEmpty(EtcdCluster etcd) {
         for (Member member : etcd.members()) {
-            if (isLost(etcd, member) && isItsTurn(etcd, member)) {
-                Proposal proposal = way.proposals().ofNothing(etcd.etcd(), member.name());
+            if (isLost(etcd, member) && mayBeReplacedNow(etcd, member)) {
+                Proposal proposal = plan.proposals().ofNothing(etcd.etcd(), member.name());
                 String does = "create an empty volume for " + etcd.etcd() + "/" + member.name();
-                if (takeOrStop(proposal, Set.of(etcd.etcd()), does, 30)) {
+                if (addOrStopEtcd(proposal, Set.of(etcd.etcd()), does, 30)) {
                     return true;
                 }
             }
@@ -326,17 +328,18 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
     }
 
     /**
-     * One after the other: of two empty members, etcd-manager lets none in (replacement.go). But a
-     * node that is started for an empty volume could take an outdated one of the same zone.
+     * Members are replaced one at a time, because etcd-manager adds neither of two empty members
+     * (replacement.go). The exception is an outdated volume in the same zone, which the node could
+     * attach instead of the empty one.
      */
-    private static boolean isItsTurn(EtcdCluster etcd, Member member) {
+    private static boolean mayBeReplacedNow(EtcdCluster etcd, Member member) {
         for (Member other : etcd.members()) {
             Optional<Volume> empty = other.volume().filter(OwnTags::isMadeEmpty);
-            boolean isFree = empty.filter(v -> v.state().equals("available")).isPresent();
-            boolean isInItsWay =
+            boolean isUnattached = empty.filter(v -> v.state().equals("available")).isPresent();
+            boolean couldBeAttachedInstead =
                     member.has(Reason.Code.BEHIND_QUORUM) && member.zone().equals(other.zone());
-            // The node that it was made for may be in another zone by now.
-            if (isFree && !other.has(Reason.Code.WRONG_ZONE) && !isInItsWay) {
+            // The node that it was created for may have moved to another zone.
+            if (isUnattached && !other.has(Reason.Code.WRONG_ZONE) && !couldBeAttachedInstead) {
                 return false;
             }
         }
@@ -344,88 +347,86 @@ record RestoreSteps(PlanBuilder way, boolean mayStop) {
     }
 
     /**
-     * Whether a missing member may have served since the restore, and lost its volume again. Its
-     * old data never joins those that remember more. Then its node came later than those of the
-     * others, or much time has passed. Protokube lets no empty member in.
+     * Whether a missing member may have run since the restore and then lost its volume again. Its
+     * old data cannot join members that remember its later progress. The signs are a node that was
+     * launched after the others started, or a restore long ago. This does not apply to protokube,
+     * which cannot add an empty member.
      */
-    private boolean mayHaveServed(EtcdCluster etcd) {
-        if (!way.serving(etcd).isServing() || etcd.generation() == Generation.PROTOKUBE) {
+    private boolean mayHaveRunSinceRestore(EtcdCluster etcd) {
+        if (!plan.quorum(etcd).isUp() || etcd.generation() == Generation.PROTOKUBE) {
             return false;
         }
         Instant restored = Instant.MIN;
-        for (Member member : way.account().running(etcd)) {
+        for (Member member : plan.state().running(etcd)) {
             for (Volume.Attachment attachment : member.volume().orElseThrow().attachments()) {
                 boolean isLater = attachment.since().isAfter(restored);
                 restored = isLater ? attachment.since() : restored;
             }
         }
-        for (Instance node : way.nodes().waiting(etcd.etcd())) {
+        for (Instance node : plan.nodes().waiting(etcd.etcd())) {
             if (node.launchedAt().isAfter(restored)) {
                 return true;
             }
         }
-        return restored.isBefore(way.account().now().minus(ONE_RESTORE));
+        return restored.isBefore(plan.state().now().minus(RESTORE_DURATION));
     }
 
     /**
-     * Whether a serving quorum has to do without the member. One of several volumes may be sound,
-     * one on a stopped node is, and so is one that a node runs though it has lost its tags.
+     * Whether a running quorum has lost this member's data. The data may be intact if the member
+     * has several volumes, its node is stopped, or it runs on a volume that lost its tags.
      */
     private boolean isLost(EtcdCluster etcd, Member member) {
-        Optional<Instance> holder = member.volume().flatMap(way.facts()::holderOf);
+        Optional<Instance> holder = member.volume().flatMap(plan.facts()::holderOf);
         boolean isStopped = holder.filter(node -> node.state().equals("stopped")).isPresent();
-        boolean isDoubtful = member.claims().size() > 1 || isStopped;
-        boolean runs = way.serving(etcd).runsOnAnother(member.name());
-        return way.serving(etcd).isServing() && !member.counted() && !isDoubtful && !runs;
+        boolean mayBeIntact = member.claims().size() > 1 || isStopped;
+        boolean runs = plan.quorum(etcd).runsOnAnother(member.name());
+        return plan.quorum(etcd).isUp() && !member.counted() && !mayBeIntact && !runs;
     }
 
-    /**
-     * Takes the step. If only an etcd that still runs stands in the way, that etcd is stopped
-     * first.
-     */
-    private boolean takeOrStop(Proposal proposal, Set<String> etcds, String does, int seconds) {
-        if (way.take(proposal, does, seconds)) {
+    /** Adds the step, or first stops etcd if a running etcd blocks it. */
+    private boolean addOrStopEtcd(Proposal proposal, Set<String> etcds, String does, int seconds) {
+        if (plan.add(proposal, does, seconds)) {
             return true;
         }
-        if (!mayStop || !isHeldByNodes(proposal) || wereStopped(etcds)) {
+        if (!mayStop || !wouldStoppingHelp(proposal) || wereStopped(etcds)) {
             return false;
         }
-        if (mayServe(etcds)) {
+        if (mayBeUp(etcds)) {
             return false;
         }
-        List<String> nodes = way.nodes().running().stream().map(Instance::id).toList();
-        Facts free = way.nodes().stopped(etcds, nodes);
-        if (free.volumes().equals(way.facts().volumes())) {
+        List<String> nodes = plan.nodes().running().stream().map(Instance::id).toList();
+        Facts detached = plan.nodes().afterStop(etcds, nodes);
+        if (detached.volumes().equals(plan.facts().volumes())) {
             return false;
         }
-        way.stopAll(etcds);
+        plan.stopAll(etcds);
         return true;
     }
 
     /**
-     * Whether to stop etcd would help. It frees nothing on another machine, and ends a member that
-     * serves alone.
+     * Stopping etcd detaches nothing from other machines, and would take down a member that serves
+     * requests on its own.
      */
-    private boolean isHeldByNodes(Proposal refused) {
-        List<Volume> held = new ArrayList<>();
+    private boolean wouldStoppingHelp(Proposal refused) {
+        List<Volume> attached = new ArrayList<>();
         for (Problem refusal : refused.refusals()) {
             if (refusal.is(ProblemCode.STILL_ATTACHED)) {
-                way.facts().volume(refusal.resource()).ifPresent(held::add);
+                plan.facts().volume(refusal.resource()).ifPresent(attached::add);
             }
         }
-        return !held.isEmpty()
-                && held.stream().allMatch(way.ledger()::isHeldByNode)
-                && held.stream().noneMatch(way.facts()::servesAlone);
+        return !attached.isEmpty()
+                && attached.stream().allMatch(plan.ledger()::isHeldByNode)
+                && attached.stream().noneMatch(plan.facts()::servesAlone);
     }
 
     private boolean wereStopped(Set<String> etcds) {
-        return way.steps().stream()
+        return plan.steps().stream()
                 .filter(Step::leavesEtcdStopped)
                 .anyMatch(step -> etcds.stream().noneMatch(etcd -> step.stops(etcd).isEmpty()));
     }
 
-    private boolean mayServe(Set<String> etcds) {
-        return way.judged().stream()
-                .anyMatch(etcd -> etcds.contains(etcd.etcd()) && way.serving(etcd).mayServe());
+    private boolean mayBeUp(Set<String> etcds) {
+        return plan.selected().stream()
+                .anyMatch(etcd -> etcds.contains(etcd.etcd()) && plan.quorum(etcd).mayBeUp());
     }
 }

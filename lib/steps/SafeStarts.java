@@ -20,23 +20,23 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Which nodes may start etcd now, so that no acknowledged write is lost. Where no quorum serves,
- * the members with the newest data need a leader before any other starts.
+ * Decides which nodes can start etcd without losing an acknowledged write. If no quorum is up, the
+ * members with the newest data must elect a leader before any other member starts.
  */
 record SafeStarts(
-        PlanningState account, List<EtcdCluster> judged, List<EtcdCluster> all, Nodes nodes) {
-    /** A step, and what EC2 shows after it. */
+        PlanningState state, List<EtcdCluster> selected, List<EtcdCluster> all, Nodes nodes) {
+    /** A step, and the predicted facts after it. */
     record Start(Step step, Facts after) {}
 
-    SafeStarts(PlanBuilder way) {
-        this(way.account(), way.judged(), way.all(), way.nodes());
+    SafeStarts(PlanBuilder plan) {
+        this(plan.state(), plan.selected(), plan.all(), plan.nodes());
     }
 
-    /** By etcd cluster, the members that wait and may start together. */
+    /** The waiting members that can start together, by etcd cluster. */
     private Map<String, Set<Member>> waiting() {
         Map<String, Set<Member>> waiting = new TreeMap<>();
-        for (EtcdCluster etcd : judged) {
-            Set<Member> members = mayStart(etcd);
+        for (EtcdCluster etcd : selected) {
+            Set<Member> members = startableMembers(etcd);
             if (!members.isEmpty()) {
                 waiting.put(etcd.etcd(), members);
             }
@@ -44,21 +44,21 @@ record SafeStarts(
         return waiting;
     }
 
-    /** Starts etcd on nodes that run, for all etcd clusters in one step. */
+    /** Starts etcd on running nodes, for all etcd clusters in one step. */
     Optional<Start> onRunningNodes() {
         Map<String, Set<Member>> waiting = waiting();
-        Map<String, Set<Member>> able =
-                missing(waiting).isEmpty() ? waiting : quorumsWithNodes(waiting);
-        return able.isEmpty() ? Optional.empty() : Optional.of(startEtcd(able));
+        Map<String, Set<Member>> ready =
+                missingNodes(waiting).isEmpty() ? waiting : quorumsWithNodes(waiting);
+        return ready.isEmpty() ? Optional.empty() : Optional.of(startEtcd(ready));
     }
 
-    /** Brings back the nodes that members wait for, in as few steps as possible. */
-    Optional<Start> ofMissingNodes() {
+    /** Launches the nodes that members are waiting for, in as few steps as possible. */
+    Optional<Start> onMissingNodes() {
         Map<String, Set<Member>> waiting = waiting();
-        List<Map<String, Integer>> choices = new ArrayList<>(List.of(missing(waiting)));
-        waiting.forEach((etcd, members) -> choices.add(missing(Map.of(etcd, members))));
+        List<Map<String, Integer>> choices = new ArrayList<>(List.of(missingNodes(waiting)));
+        waiting.forEach((etcd, members) -> choices.add(missingNodes(Map.of(etcd, members))));
         for (Map<String, Integer> missing : choices) {
-            if (!missing.isEmpty() && !bringsHarm(missing.keySet())) {
+            if (!missing.isEmpty() && !isUnsafeToLaunch(missing.keySet())) {
                 return Optional.of(launch(missing));
             }
         }
@@ -66,17 +66,17 @@ record SafeStarts(
     }
 
     /**
-     * The members that have their nodes, where they bring a quorum back by themselves. They wait
-     * for no other node, which never comes if its zone is lost.
+     * The members that have nodes, if they are enough for a quorum. They do not wait for the other
+     * nodes, which never launch if their zone is down.
      */
     private Map<String, Set<Member>> quorumsWithNodes(Map<String, Set<Member>> waiting) {
         Map<String, Set<Member>> quorums = new TreeMap<>();
-        for (EtcdCluster etcd : judged) {
+        for (EtcdCluster etcd : selected) {
             Set<Member> members = new HashSet<>(waiting.getOrDefault(etcd.etcd(), Set.of()));
-            Set<String> lacking = missing(Map.of(etcd.etcd(), members)).keySet();
+            Set<String> lacking = missingNodes(Map.of(etcd.etcd(), members)).keySet();
             members.removeIf(member -> lacking.contains(member.zone()));
-            boolean areEnough = account.serving(etcd).voters() + members.size() >= etcd.quorum();
-            if (!account.isServing(etcd) && !members.isEmpty() && areEnough) {
+            boolean areEnough = state.quorum(etcd).voters() + members.size() >= etcd.quorum();
+            if (!state.isUp(etcd) && !members.isEmpty() && areEnough) {
                 quorums.put(etcd.etcd(), members);
             }
         }
@@ -88,58 +88,59 @@ record SafeStarts(
     }
 
     /**
-     * A node that is launched takes a volume of every etcd cluster, also of those that no option
-     * has named. None of them may be one that must not start.
+     * A launched node attaches a volume of every etcd cluster, including unselected ones. All of
+     * these volumes must be safe to start.
      */
-    private boolean bringsHarm(Set<String> zones) {
+    private boolean isUnsafeToLaunch(Set<String> zones) {
         for (EtcdCluster etcd : all) {
             Set<Volume> own = new HashSet<>();
-            mayStart(etcd).forEach(member -> own.add(member.volume().orElseThrow()));
-            // Nobody has read what an etcd cluster holds that was not named.
-            boolean isInDoubt =
-                    !judged.contains(etcd) && etcd.nearMisses().stream().anyMatch(Claim::isUntold);
-            if (isInDoubt || isAnotherFree(etcd, zones, own)) {
+            startableMembers(etcd).forEach(member -> own.add(member.volume().orElseThrow()));
+            // The volumes of an unselected etcd cluster have not been inspected.
+            boolean isSuspect =
+                    !selected.contains(etcd)
+                            && etcd.nearMisses().stream().anyMatch(Claim::isUntold);
+            if (isSuspect || isAnotherAvailable(etcd, zones, own)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** The members that wait and may start together; none where this could cost a write. */
-    private Set<Member> mayStart(EtcdCluster etcd) {
+    /** The waiting members that can start together; none if that could lose a write. */
+    private Set<Member> startableMembers(EtcdCluster etcd) {
         if (!etcd.agreed()) {
-            return Set.of(); // a removed member may be among them
+            return Set.of(); // One of them may be a removed member.
         }
-        boolean isServing = account.isServing(etcd);
-        List<Member> running = account.running(etcd);
+        boolean isUp = state.isUp(etcd);
+        List<Member> running = state.running(etcd);
         Set<Member> waiting = new HashSet<>(etcd.members());
         running.forEach(waiting::remove);
-        waiting.removeIf(member -> !canStart(etcd, member, isServing));
-        waiting.removeIf(member -> account.serving(etcd).runsOnAnother(member.name()));
-        if (isServing) {
+        waiting.removeIf(member -> !canStart(etcd, member, isUp));
+        waiting.removeIf(member -> state.quorum(etcd).runsOnAnother(member.name()));
+        if (isUp) {
             return waiting;
         }
-        List<String> first = etcd.startFirst(account.facts());
+        List<String> first = etcd.startFirst(state.facts());
         waiting.removeIf(member -> !first.isEmpty() && !first.contains(member.name()));
-        boolean areEnough = account.serving(etcd).voters() + waiting.size() >= etcd.quorum();
-        return areEnough && !mayTakeAnother(etcd, waiting) ? waiting : Set.of();
+        boolean areEnough = state.quorum(etcd).voters() + waiting.size() >= etcd.quorum();
+        return areEnough && !mayAttachAnother(etcd, waiting) ? waiting : Set.of();
     }
 
-    /** A volume that may be empty starts only beside a quorum, which fills it. */
-    private boolean canStart(EtcdCluster etcd, Member member, boolean isServing) {
+    /** A possibly empty volume starts only alongside a quorum from which it can resync. */
+    private boolean canStart(EtcdCluster etcd, Member member, boolean isUp) {
         if (member.volume().isEmpty() || member.has(Reason.Code.WRONG_ZONE)) {
             return false;
         }
         if (member.has(Reason.Code.BLANK_SUSPECT)) {
-            return isServing && nodes.finds(member.volume().get(), etcd.etcd());
+            return isUp && nodes.discovers(member.volume().get(), etcd.etcd());
         }
-        boolean isOnNode = account.facts().holderOf(member.volume().get()).isPresent();
+        boolean isOnNode = state.facts().holderOf(member.volume().get()).isPresent();
         boolean isNodeStopped = isOnNode && member.hasOnly(Reason.Code.NOT_READY);
         return member.counted() || isNodeStopped;
     }
 
-    /** A node takes any free volume of its zone. So no other may be free where these start. */
-    private boolean mayTakeAnother(EtcdCluster etcd, Set<Member> starting) {
+    /** A node attaches any available volume in its zone, not necessarily the intended one. */
+    private boolean mayAttachAnother(EtcdCluster etcd, Set<Member> starting) {
         Set<String> zones = new HashSet<>();
         Set<Volume> own = new HashSet<>();
         for (Member member : starting) {
@@ -149,15 +150,16 @@ record SafeStarts(
                 zones.add(member.zone());
             }
         }
-        return isAnotherFree(etcd, zones, own);
+        return isAnotherAvailable(etcd, zones, own);
     }
 
-    private boolean isAnotherFree(EtcdCluster etcd, Set<String> zones, Set<Volume> own) {
+    private boolean isAnotherAvailable(EtcdCluster etcd, Set<String> zones, Set<Volume> own) {
         for (Claim claim : etcd.claims()) {
             Volume volume = claim.volume();
-            boolean isFree = volume.isFree() && nodes.finds(volume, etcd.etcd());
-            boolean isAnother = isFree && zones.contains(volume.zone()) && !own.contains(volume);
-            if (isAnother && !isAsGood(etcd, claim)) {
+            boolean isUnattached = volume.isFree() && nodes.discovers(volume, etcd.etcd());
+            boolean isAnother =
+                    isUnattached && zones.contains(volume.zone()) && !own.contains(volume);
+            if (isAnother && !isSafeSubstitute(etcd, claim)) {
                 return true;
             }
         }
@@ -165,62 +167,63 @@ record SafeStarts(
     }
 
     /**
-     * Whether a quorum may as well form with this volume. It is blank, or its member's node is in
-     * another zone. And no volume was restored, so that any quorum has all acknowledged writes.
+     * Whether a quorum can safely form with this volume instead. It must be blank, or its member's
+     * node must be in another zone. The start order must not matter either, so that any quorum has
+     * all acknowledged writes.
      */
-    private boolean isAsGood(EtcdCluster etcd, Claim claim) {
-        boolean isSound = claim.hasOnly(Reason.Code.WRONG_ZONE);
-        boolean isBlank = account.facts().isBlank(claim.volume().id());
+    private boolean isSafeSubstitute(EtcdCluster etcd, Claim claim) {
+        boolean isIntact = claim.hasOnly(Reason.Code.WRONG_ZONE);
+        boolean isBlank = state.facts().isBlank(claim.volume().id());
         boolean isHarmless =
-                isSound || isBlank && etcd.nearMisses().stream().noneMatch(Claim::isUntold);
-        return isHarmless && !etcd.hasSeveral(claim) && etcd.startFirst(account.facts()).isEmpty();
+                isIntact || isBlank && etcd.nearMisses().stream().noneMatch(Claim::isUntold);
+        return isHarmless && !etcd.hasSeveral(claim) && etcd.startFirst(state.facts()).isEmpty();
     }
 
     /**
-     * By zone, how many nodes are missing for the members that wait there. A volume on a stopped
-     * node waits for that node.
+     * The number of nodes that the waiting members lack, by zone. A volume that is attached to a
+     * stopped node needs that node.
      */
-    private Map<String, Integer> missing(Map<String, Set<Member>> waiting) {
+    private Map<String, Integer> missingNodes(Map<String, Set<Member>> waiting) {
         Map<String, Integer> missing = new TreeMap<>();
         for (String etcd : waiting.keySet()) {
-            Map<String, Integer> free = new TreeMap<>();
-            Map<String, Integer> lacks = new TreeMap<>();
+            Map<String, Integer> unattached = new TreeMap<>();
+            Map<String, Integer> needed = new TreeMap<>();
             for (Member member : waiting.get(etcd)) {
-                boolean isFree = member.volume().orElseThrow().isFree();
-                (isFree ? free : lacks).merge(member.zone(), 1, Integer::sum);
+                boolean isUnattached = member.volume().orElseThrow().isFree();
+                (isUnattached ? unattached : needed).merge(member.zone(), 1, Integer::sum);
             }
-            for (String zone : free.keySet()) {
-                int able = nodes.withoutVolume(etcd, zone).size();
-                lacks.merge(zone, Math.max(0, free.get(zone) - able), Integer::sum);
+            for (String zone : unattached.keySet()) {
+                int ready = nodes.withoutVolume(etcd, zone).size();
+                needed.merge(zone, Math.max(0, unattached.get(zone) - ready), Integer::sum);
             }
-            lacks.forEach((zone, count) -> missing.merge(zone, count, Math::max));
+            needed.forEach((zone, count) -> missing.merge(zone, count, Math::max));
         }
         missing.values().removeIf(count -> count <= 0);
         return missing;
     }
 
     private Start launch(Map<String, Integer> missing) {
-        List<String> etcds = judged.stream().map(EtcdCluster::etcd).toList();
+        List<String> etcds = selected.stream().map(EtcdCluster::etcd).toList();
         String does = "start the nodes in " + String.join(", ", missing.keySet());
         Step step = Operation.START_NODES.on(missing.keySet(), List.of(), does, 180);
-        return new Start(step, nodes.launched(missing, etcds, account.now()));
+        return new Start(step, nodes.afterLaunch(missing, etcds, state.now()));
     }
 
     private Start startEtcd(Map<String, Set<Member>> waiting) {
         Set<Instance> starting = new HashSet<>();
         boolean isLast = true;
-        for (EtcdCluster etcd : judged) {
+        for (EtcdCluster etcd : selected) {
             Set<Member> members = waiting.getOrDefault(etcd.etcd(), Set.of());
-            isLast &= account.running(etcd).size() + members.size() == etcd.members().size();
+            isLast &= state.running(etcd).size() + members.size() == etcd.members().size();
             for (Member member : members) {
                 starting.addAll(nodes.withoutVolume(etcd.etcd(), member.zone()));
             }
         }
         List<String> etcds = List.copyOf(waiting.keySet());
-        Facts after = nodes.started(etcds, starting, account.now());
+        Facts after = nodes.afterStart(etcds, starting, state.now());
         Operation operation = isLast ? Operation.START_ALL : Operation.START_QUORUM;
-        Collection<Instance> named = isLast ? nodes.running() : starting;
-        List<String> ids = nodes.typed(named.stream().map(Instance::id).toList());
+        Collection<Instance> targets = isLast ? nodes.running() : starting;
+        List<String> ids = nodes.asTargets(targets.stream().map(Instance::id).toList());
         String does =
                 isLast
                         ? "start all members, compare their data, start the API servers"
@@ -236,6 +239,6 @@ record SafeStarts(
 
     private boolean mayBeEmpty(Member member) {
         Volume volume = member.volume().orElseThrow();
-        return member.has(Reason.Code.BLANK_SUSPECT) || account.facts().isBlank(volume.id());
+        return member.has(Reason.Code.BLANK_SUSPECT) || state.facts().isBlank(volume.id());
     }
 }

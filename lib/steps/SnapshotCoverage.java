@@ -24,56 +24,53 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Whether snapshots hold what the volumes do. */
-record SnapshotCoverage(PlanningState account, List<EtcdCluster> judged) {
-    /**
-     * What stands on a volume that nobody writes to stays as it is, and a new set would be the
-     * same.
-     */
+/** Decides whether the existing snapshots cover the volumes' current data. */
+record SnapshotCoverage(PlanningState state, List<EtcdCluster> selected) {
+    /** An idle volume does not change, so another snapshot within this time would add nothing. */
     private static final Duration RECENT = Duration.ofHours(6);
 
     /**
-     * Whether a recent snapshot holds each volume that may have data of a member. What its node has
-     * left behind in another zone goes on from the snapshot, which must hold all of it.
+     * Whether every volume that may have a member's data has a recent snapshot. A volume whose node
+     * moved to another zone is restored from its snapshot, which must therefore have all its data.
      */
-    boolean isAll() {
-        Set<Volume> leftBehind = new HashSet<>();
-        for (EtcdCluster etcd : judged) {
+    boolean isComplete() {
+        Set<Volume> stranded = new HashSet<>();
+        for (EtcdCluster etcd : selected) {
             for (EtcdCluster.Claim claim : etcd.claims()) {
                 Volume volume = claim.volume();
                 boolean isStranded = volume.isFree() && claim.has(Reason.Code.WRONG_ZONE);
-                if (isStranded && !account.facts().hasNodeIn(etcd.cluster(), volume.zone())) {
-                    leftBehind.add(volume);
+                if (isStranded && !state.facts().hasNodeIn(etcd.cluster(), volume.zone())) {
+                    stranded.add(volume);
                 }
             }
         }
         List<SnapshotPlan.Source> sources = sources();
         for (SnapshotPlan.Source source : sources) {
             if (source.member().isEmpty()) {
-                leftBehind.remove(source.volume()); // a further set would record no member either
+                stranded.remove(source.volume()); // Another set would not name a member either.
             }
         }
         Set<String> saved = new HashSet<>();
-        for (Snapshot snapshot : account.snapshots()) {
-            boolean isRecent = snapshot.startAt().isAfter(account.now().minus(RECENT));
-            boolean isPart = false;
-            for (Volume volume : leftBehind) {
-                boolean isOf = volume.id().equals(snapshot.volume());
-                // It is in no set if it was taken while the volume had no tags.
-                boolean isWhole =
+        for (Snapshot snapshot : state.snapshots()) {
+            boolean isRecent = snapshot.startAt().isAfter(state.now().minus(RECENT));
+            boolean isPartial = false;
+            for (Volume volume : stranded) {
+                boolean isSource = volume.id().equals(snapshot.volume());
+                // A snapshot of a volume that had no tags belongs to no set.
+                boolean hasAllData =
                         SnapshotRecord.of(snapshot).member().isPresent()
                                 && Clusters.holdsAll(
-                                        account.facts(), account.cluster(), snapshot, volume);
-                isPart |= isOf && !isWhole;
+                                        state.facts(), state.cluster(), snapshot, volume);
+                isPartial |= isSource && !hasAllData;
             }
             boolean isUpToDate = isRecent && !isBeforeLoss(snapshot);
-            if (isUpToDate && !isPart && !snapshot.isFailed()) {
+            if (isUpToDate && !isPartial && !snapshot.isFailed()) {
                 saved.add(snapshot.volume());
             }
         }
         for (SnapshotPlan.Source source : sources) {
             Volume volume = source.volume();
-            boolean isNeeded = leftBehind.contains(volume) || !isNew(volume);
+            boolean isNeeded = stranded.contains(volume) || !isRecentlyRestored(volume);
             if (volume.isReadable() && isNeeded && !saved.contains(volume.id())) {
                 return false;
             }
@@ -82,40 +79,42 @@ record SnapshotCoverage(PlanningState account, List<EtcdCluster> judged) {
     }
 
     /**
-     * Whether it was taken together with a volume whose loss has ended the quorum. Members may have
-     * changed since, which only the data of a survivor tells.
+     * Whether its set includes a volume whose loss ended the quorum. The membership may have
+     * changed since then, which only a survivor's current data shows.
      */
     private boolean isBeforeLoss(Snapshot snapshot) {
         SnapshotRecord record = SnapshotRecord.of(snapshot);
         boolean isLost = false;
-        for (EtcdCluster etcd : judged) {
-            // Nothing is recorded of a volume that had no tags then.
-            boolean mayBeOf = record.etcd().orElse(etcd.etcd()).equals(etcd.etcd());
-            isLost |= etcd.verdict() == Verdict.LOST && mayBeOf;
+        for (EtcdCluster etcd : selected) {
+            // The snapshot of an untagged volume does not name its etcd cluster.
+            boolean mayBelong = record.etcd().orElse(etcd.etcd()).equals(etcd.etcd());
+            isLost |= etcd.verdict() == Verdict.LOST && mayBelong;
         }
         if (!isLost || record.set().isEmpty()) {
             return false;
         }
-        for (Snapshot other : account.snapshots()) {
-            SnapshotRecord its = SnapshotRecord.of(other);
-            boolean isBeside = its.set().equals(record.set()) && its.etcd().equals(record.etcd());
-            if (isBeside && account.facts().isGone(other.volume())) {
+        for (Snapshot other : state.snapshots()) {
+            SnapshotRecord otherRecord = SnapshotRecord.of(other);
+            boolean isInSameSet =
+                    otherRecord.set().equals(record.set())
+                            && otherRecord.etcd().equals(record.etcd());
+            if (isInSameSet && state.facts().isGone(other.volume())) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Whether a restore made it from a snapshot, and little or nothing was written since. */
-    private boolean isNew(Volume volume) {
-        Optional<String> set = account.facts().recordOf(volume).flatMap(SnapshotRecord::set);
-        boolean isMade = set.isPresent() || volume.hasTag(OwnTags.STATE, OwnTags.LIVE);
-        return isMade && volume.createdAt().isAfter(account.now().minus(RECENT));
+    /** Little or nothing has been written to such a volume since its source snapshot. */
+    private boolean isRecentlyRestored(Volume volume) {
+        Optional<String> set = state.facts().recordOf(volume).flatMap(SnapshotRecord::set);
+        boolean isRestored = set.isPresent() || volume.hasTag(OwnTags.STATE, OwnTags.LIVE);
+        return isRestored && volume.createdAt().isAfter(state.now().minus(RECENT));
     }
 
     /**
-     * Whether snapshot-all has to come before these volumes can be read. They are read in their
-     * snapshots. Once these are old, nodes may have filled the volumes.
+     * Whether these volumes need new snapshots before they can be inspected. Nodes may have written
+     * to them since the last ones.
      */
     boolean isOutdated(Set<String> volumes) {
         if (volumes.isEmpty()) {
@@ -123,8 +122,8 @@ record SnapshotCoverage(PlanningState account, List<EtcdCluster> judged) {
         }
         for (SnapshotPlan.Source source : sources()) {
             Volume volume = source.volume();
-            boolean isMeant = volumes.contains(volume.id()) && volume.isReadable();
-            if (isMeant && account.snapshots().stream().noneMatch(s -> isCurrent(s, volume))) {
+            boolean isRequested = volumes.contains(volume.id()) && volume.isReadable();
+            if (isRequested && state.snapshots().stream().noneMatch(s -> isCurrent(s, volume))) {
                 return true;
             }
         }
@@ -134,16 +133,16 @@ record SnapshotCoverage(PlanningState account, List<EtcdCluster> judged) {
     /** When a new snapshot of these volumes would be conclusive. */
     Instant conclusiveAt(List<Volume> tooEarly) {
         return tooEarly.stream()
-                .flatMap(volume -> account.facts().joiningSince(volume).stream())
+                .flatMap(volume -> state.facts().joiningSince(volume).stream())
                 .max(Comparator.naturalOrder())
-                .orElse(account.now())
+                .orElse(state.now())
                 .plus(Content.JOINING);
     }
 
-    /** Whether its reading was inconclusive, because a node had only just attached it. */
+    /** Whether its inspection was inconclusive, because a node had only just attached it. */
     boolean isTooEarly(Volume volume) {
-        Facts facts = account.facts();
-        List<Snapshot> own = new ArrayList<>(account.snapshots());
+        Facts facts = state.facts();
+        List<Snapshot> own = new ArrayList<>(state.snapshots());
         own.removeIf(snapshot -> !snapshot.volume().equals(volume.id()));
         return !facts.contents().containsKey(volume.id())
                 && !own.isEmpty()
@@ -155,31 +154,32 @@ record SnapshotCoverage(PlanningState account, List<EtcdCluster> judged) {
     }
 
     /**
-     * Whether the snapshot is recent, and no node has taken the volume or let it go since. {@code
-     * --inspect} skips snapshots that are not completed.
+     * Whether the snapshot is recent, and the volume has not been attached or detached since.
+     * {@code --inspect} skips snapshots that are not completed.
      */
     private boolean isCurrent(Snapshot snapshot, Volume volume) {
-        boolean isRecent = snapshot.startAt().plus(Content.HOLDS).isAfter(account.now());
-        boolean wasSkipped = account.isRead() && !snapshot.isCompleted();
+        boolean isRecent = snapshot.startAt().plus(Content.HOLDS).isAfter(state.now());
+        boolean wasSkipped = state.isInspected() && !snapshot.isCompleted();
         if (!isRecent || wasSkipped || !snapshot.volume().equals(volume.id())) {
             return false;
         }
         if (volume.state().equals("available")) {
             return SnapshotRecord.isOfVolumeAtRest(snapshot, volume);
         }
-        return account.facts()
+        return state.facts()
                 .joiningSince(volume)
                 .filter(at -> at.isAfter(snapshot.startAt()))
                 .isEmpty();
     }
 
     /**
-     * What snapshot-all takes snapshots of. It reads no data, and may see fewer volumes for that.
+     * The volumes that snapshot-all would snapshot. It does not inspect data, so it may find fewer
+     * volumes than the planner.
      */
     private List<SnapshotPlan.Source> sources() {
-        QuorumJudgement unread = account.with(account.facts().withContents(Map.of())).judgement();
-        boolean isRead = !account.facts().contents().isEmpty();
+        QuorumJudgement uninspected = state.with(state.facts().withContents(Map.of())).judgement();
+        boolean isInspected = !state.facts().contents().isEmpty();
         return SnapshotPlan.sources(
-                unread.clusters(), isRead ? unread.judge(account.etcds()) : judged);
+                uninspected.clusters(), isInspected ? uninspected.judge(state.etcds()) : selected);
     }
 }

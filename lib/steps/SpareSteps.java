@@ -17,19 +17,19 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The steps that keep nodes away from volumes that no member needs. Each method returns whether it
- * took a step.
+ * Plans the steps that keep nodes from attaching volumes that no member needs. Each rule returns
+ * whether it added a step.
  *
  * @param withRemoved whether to include the volumes of removed members. They are the evidence for
  *     correcting the member list, so they come after the tag fixes
  */
-record SpareSteps(PlanBuilder way, boolean withRemoved) {
-    /** A node takes any volume that it finds in its zone, so a spare volume loses its tags. */
+record SpareSteps(PlanBuilder plan, boolean withRemoved) {
+    /** A node attaches any volume that it discovers in its zone, so spare volumes are retired. */
     boolean retire() {
         String does = "retire a volume that no member needs";
-        for (EtcdCluster etcd : way.judged()) {
+        for (EtcdCluster etcd : plan.selected()) {
             for (Volume volume : spares(etcd)) {
-                if (way.take(way.proposals().ofSpare(volume.id()), does, 10)) {
+                if (plan.add(plan.proposals().ofSpare(volume.id()), does, 10)) {
                     return true;
                 }
             }
@@ -37,35 +37,36 @@ record SpareSteps(PlanBuilder way, boolean withRemoved) {
         return false;
     }
 
-    /** Stops etcd on the nodes that hold spare volumes, unless a serving quorum needs them. */
-    boolean free() {
+    /** Stops etcd on the nodes with spare volumes, unless a running quorum needs them. */
+    boolean detach() {
         Map<List<String>, Set<String>> etcdsByNodes = new LinkedHashMap<>();
-        for (EtcdCluster etcd : way.judged()) {
-            List<Volume> held = spares(etcd);
+        for (EtcdCluster etcd : plan.selected()) {
+            List<Volume> attached = spares(etcd);
             // stop_etcd finds the volumes by their etcd tag.
-            held.removeIf(volume -> !way.ledger().isHeldByNode(volume) || !EtcdTag.isOn(volume));
-            held.removeIf(volume -> way.serving(etcd).mayServe() && mayRunAnother(etcd, volume));
-            if (!held.isEmpty() && !way.holdings().doesQuorumNeed(held)) {
+            attached.removeIf(
+                    volume -> !plan.ledger().isHeldByNode(volume) || !EtcdTag.isOn(volume));
+            attached.removeIf(volume -> plan.quorum(etcd).mayBeUp() && mayRunAnother(etcd, volume));
+            if (!attached.isEmpty() && !plan.holdings().doesQuorumNeed(attached)) {
                 List<String> nodes =
-                        held.stream().flatMap(v -> v.attachedTo().stream()).sorted().toList();
+                        attached.stream().flatMap(v -> v.attachedTo().stream()).sorted().toList();
                 etcdsByNodes.computeIfAbsent(nodes, any -> new TreeSet<>()).add(etcd.etcd());
             }
         }
         Optional<List<String>> first = etcdsByNodes.keySet().stream().findFirst();
         String does = "stop etcd and detach blank or outdated volumes";
-        first.ifPresent(nodes -> way.stop(etcdsByNodes.get(nodes), nodes, does));
+        first.ifPresent(nodes -> plan.stop(etcdsByNodes.get(nodes), nodes, does));
         return first.isPresent();
     }
 
     /** Nothing is started or restored while a member's newest data has another member's tag. */
     boolean askAboutMistagged() {
-        for (EtcdCluster etcd : way.judged()) {
+        for (EtcdCluster etcd : plan.selected()) {
             for (Claim claim : etcd.claimsNotRetired()) {
-                boolean isNewest = way.holdings().of(claim.volume()) == Standing.NEWEST;
+                boolean isNewest = plan.holdings().of(claim.volume()) == Standing.NEWEST;
                 Optional<String> tagged = Membership.claimed(claim.volume(), etcd.etcd());
                 boolean isMistagged = tagged.isPresent() && !tagged.get().equals(claim.member());
-                if (isNewest && isMistagged && !way.serving(etcd).isServing()) {
-                    way.end(way.question());
+                if (isNewest && isMistagged && !plan.quorum(etcd).isUp()) {
+                    plan.endWith(plan.question());
                     return true;
                 }
             }
@@ -77,28 +78,29 @@ record SpareSteps(PlanBuilder way, boolean withRemoved) {
         List<Volume> spares = new ArrayList<>();
         for (Claim claim : etcd.claimsNotRetired()) {
             boolean isLeftOver = claim.has(Reason.Code.LEFT_OVER);
-            if (!withRemoved && (isLeftOver || way.holdings().isRemoved(claim.volume()))) {
+            if (!withRemoved && (isLeftOver || plan.holdings().isRemoved(claim.volume()))) {
                 continue;
             }
-            boolean isNeedless = isLeftOver && !way.account().running(etcd).isEmpty();
-            if (isNeedless || isReplaced(etcd, claim) || way.holdings().isSpare(claim.volume())) {
+            boolean isUnneeded = isLeftOver && !plan.state().running(etcd).isEmpty();
+            if (isUnneeded || isReplaced(etcd, claim) || plan.holdings().isSpare(claim.volume())) {
                 spares.add(claim.volume());
             }
         }
         return spares;
     }
 
-    /** Whether the volume is free, and its member runs on another one alongside a quorum. */
+    /** Whether the volume is unattached, and its member runs on another one alongside a quorum. */
     private boolean isReplaced(EtcdCluster etcd, Claim claim) {
-        return claim.volume().isFree() && way.serving(etcd).isFilled(claim.member());
+        return claim.volume().isFree() && plan.quorum(etcd).isResyncing(claim.member());
     }
 
     /** A node attaches a volume only while it runs none, so it runs the one it attached last. */
-    private static boolean mayRunAnother(EtcdCluster etcd, Volume held) {
+    private static boolean mayRunAnother(EtcdCluster etcd, Volume attached) {
         for (Claim claim : etcd.claimsNotRetired()) {
             Volume other = claim.volume();
-            boolean isOnNode = !other.equals(held) && other.attachedTo().equals(held.attachedTo());
-            if (isOnNode && !held.isAttachedAfter(other)) {
+            boolean isOnNode =
+                    !other.equals(attached) && other.attachedTo().equals(attached.attachedTo());
+            if (isOnNode && !attached.isAttachedAfter(other)) {
                 return true;
             }
         }

@@ -9,16 +9,16 @@ import restore.TagFixes.ByHand;
 import java.util.Optional;
 import java.util.Set;
 
-/** The steps that change only tags. Each method says whether it has taken one. */
-record TagSteps(PlanBuilder way) {
-    private static final String SETS_TAGS = "repair the discovery tags";
+/** Plans the steps that only change tags. Each rule returns whether it added a step. */
+record TagSteps(PlanBuilder plan) {
+    private static final String DESCRIPTION = "repair the discovery tags";
 
     boolean fixTags() {
-        if (fixTags(way.account().etcds())) {
+        if (fixTags(plan.state().etcds())) {
             return true;
         }
-        for (EtcdCluster etcd : way.judged()) {
-            if (way.judged().size() > 1 && fixTags(Set.of(etcd.etcd()))) {
+        for (EtcdCluster etcd : plan.selected()) {
+            if (plan.selected().size() > 1 && fixTags(Set.of(etcd.etcd()))) {
                 return true;
             }
         }
@@ -26,16 +26,16 @@ record TagSteps(PlanBuilder way) {
     }
 
     private boolean fixTags(Set<String> etcds) {
-        return way.take(way.proposals().ofTags(etcds, Optional.empty()), SETS_TAGS, 10);
+        return plan.add(plan.proposals().ofTags(etcds, Optional.empty()), DESCRIPTION, 10);
     }
 
-    /** One volume after the other, where something speaks against others. */
+    /** Repairs one volume at a time if the repair of others is refused. */
     boolean fixEach() {
-        for (TagFixes.Fix sound :
-                way.proposals().fixes(way.account().etcds(), Optional.empty()).sound()) {
-            ByHand named = new ByHand(sound.volume().id(), sound.etcd(), sound.member());
-            Proposal alone = way.proposals().ofTags(Set.of(sound.etcd()), Optional.of(named));
-            if (way.take(alone, SETS_TAGS, 10)) {
+        for (TagFixes.Fix fix :
+                plan.proposals().fixes(plan.state().etcds(), Optional.empty()).sound()) {
+            ByHand named = new ByHand(fix.volume().id(), fix.etcd(), fix.member());
+            Proposal alone = plan.proposals().ofTags(Set.of(fix.etcd()), Optional.of(named));
+            if (plan.add(alone, DESCRIPTION, 10)) {
                 return true;
             }
         }

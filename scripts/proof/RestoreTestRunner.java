@@ -43,34 +43,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Starts a real etcd from the data of each member of an etcd cluster, in the order in which a
- * restore brings them: a quorum first, and the others once it has a leader. Then all must hold the
- * same, and every key is read.
+ * Runs a restore test: starts a real etcd from each member's data, in the order of a restore. A
+ * quorum starts first, and the others once it has a leader. All members must then have the same
+ * data, and every key is read.
  */
 public final class RestoreTestRunner {
-    /** An election takes a second, and reading a database from a slow disk takes the rest. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    /** An election takes a second. The rest allows for reading the database from a slow disk. */
+    private static final Duration BASE_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final long BYTES_A_SECOND = 10 << 20;
+    private static final long BYTES_PER_SECOND = 10 << 20;
 
-    /** A log that is begun anew, and what the database may grow by. */
-    private static final long BESIDE_DATABASE = 200 << 20;
+    /** Room for a new WAL segment, and for the database to grow. */
+    private static final long EXTRA_BYTES = 200 << 20;
 
     private final Judged etcd;
-    private final Workplace here;
-    private final List<Brought> members = new ArrayList<>();
-    private final Map<Brought, String> silent = new HashMap<>();
-    private final long begin = System.nanoTime();
+    private final Workplace workplace;
+    private final List<LocalMember> members = new ArrayList<>();
+    private final Map<LocalMember, String> unresponsive = new HashMap<>();
+    private final long startedAt = System.nanoTime();
     private long bytes;
 
     /**
-     * A member whose data is on this machine.
+     * A member whose data was copied to this machine.
      *
-     * @param folder the data folder of etcd
+     * @param folder etcd's data directory
      */
-    private record Brought(Inspected of, EtcdProgram program, Path folder) {
+    private record LocalMember(Inspected inspected, EtcdProgram program, Path folder) {
         private Peer self() {
-            return of.data().self().orElseThrow();
+            return inspected.data().self().orElseThrow();
         }
 
         private URI url() {
@@ -78,53 +78,54 @@ public final class RestoreTestRunner {
         }
     }
 
-    private RestoreTestRunner(Judged etcd, Workplace here) {
+    private RestoreTestRunner(Judged etcd, Workplace workplace) {
         this.etcd = etcd;
-        this.here = here;
+        this.workplace = workplace;
     }
 
     /**
-     * @throws MissingEtcd where this machine lacks an etcd
-     * @throws IOException where this machine, and not the data, is why nothing is known
+     * @throws MissingEtcd if the required etcd version is not installed
+     * @throws IOException if the test fails because of this machine, and not because of the data
      */
-    public static Proof of(Judged etcd, Workplace here) throws IOException {
-        RestoreTestRunner trial = new RestoreTestRunner(etcd, here);
+    public static Proof run(Judged etcd, Workplace workplace) throws IOException {
+        RestoreTestRunner runner = new RestoreTestRunner(etcd, workplace);
         if (etcd.isMixed() || etcd.able() < etcd.order().quorum()) {
-            return trial.notProved(InspectionReport.able(etcd) + ": " + etcd.order().because());
+            return runner.failed(InspectionReport.able(etcd) + ": " + etcd.order().because());
         }
-        List<Inspected> able = trial.able();
-        Optional<String> near = trial.near(able);
-        if (near.isPresent()) {
-            return trial.notProved("a test member could reach the live cluster at " + near.get());
+        List<Inspected> startable = runner.startable();
+        Optional<String> reachablePeer = runner.reachablePeer(startable);
+        if (reachablePeer.isPresent()) {
+            return runner.failed(
+                    "a test member could reach the live cluster at " + reachablePeer.get());
         }
-        trial.mustFit(able);
-        try (PrivateFolder folder = PrivateFolder.in(here.folder())) {
-            for (Inspected member : able) {
-                trial.members.add(trial.bring(member, folder.path()));
+        runner.checkDiskSpace(startable);
+        try (PrivateFolder folder = PrivateFolder.in(workplace.folder())) {
+            for (Inspected member : startable) {
+                runner.members.add(runner.copyData(member, folder.path()));
             }
-            return trial.start(folder.path());
+            return runner.start(folder.path());
         }
     }
 
-    /** Those whose data can start: voters first, with the newest log in front. */
-    private List<Inspected> able() throws MissingEtcd {
+    /** The members whose data can start: voters first, ordered by newest WAL. */
+    private List<Inspected> startable() throws MissingEtcd {
         List<String> newestFirst = etcd.proof().newestFirst();
-        List<Inspected> able = new ArrayList<>();
+        List<Inspected> startable = new ArrayList<>();
         for (Inspected member : etcd.snapshots()) {
             if (member.data().canStart()) {
                 program(member);
-                able.add(member);
+                startable.add(member);
             }
         }
-        able.sort(
+        startable.sort(
                 Comparator.comparing((Inspected member) -> etcd.learners().contains(member))
                         .thenComparing(member -> newestFirst.indexOf(member.resource())));
-        return able;
+        return startable;
     }
 
-    /** Where another member may run on this very machine. */
-    private Optional<String> near(List<Inspected> able) {
-        return able.stream()
+    /** A peer URL at which a real member may be running on this machine. */
+    private Optional<String> reachablePeer(List<Inspected> startable) {
+        return startable.stream()
                 .flatMap(
                         member ->
                                 member.data().peers().stream()
@@ -135,32 +136,32 @@ public final class RestoreTestRunner {
     }
 
     private EtcdProgram program(Inspected member) throws MissingEtcd {
-        return here.programs().of(new EtcdVersion(member.data().version()));
+        return workplace.programs().of(new EtcdVersion(member.data().version()));
     }
 
-    private void mustFit(List<Inspected> able) throws IOException {
-        for (Inspected member : able) {
-            bytes += member.data().databaseBytes() + BESIDE_DATABASE;
+    private void checkDiskSpace(List<Inspected> startable) throws IOException {
+        for (Inspected member : startable) {
+            bytes += member.data().databaseBytes() + EXTRA_BYTES;
         }
-        long free = Files.getFileStore(here.folder()).getUsableSpace();
+        long free = Files.getFileStore(workplace.folder()).getUsableSpace();
         if (free < bytes) {
             String sizes = (free >> 20) + " MiB free, but " + (bytes >> 20) + " MiB are needed";
-            throw new IOException(here.folder() + " has " + sizes);
+            throw new IOException(workplace.folder() + " has " + sizes);
         }
     }
 
-    private Brought bring(Inspected member, Path parent) throws IOException {
+    private LocalMember copyData(Inspected member, Path parent) throws IOException {
         Path folder = Files.createDirectory(parent.resolve(member.data().id()));
         MemberFiles.of(
-                here.volumes(),
+                workplace.volumes(),
                 member,
-                volume -> MemberFiles.writeAll(volume, live(member), folder));
-        here.say().accept("Read the data of " + etcd.etcd() + " " + member.label());
-        return new Brought(member, program(member), folder);
+                volume -> MemberFiles.writeAll(volume, activeCopy(member), folder));
+        workplace.say().accept("Read the data of " + etcd.etcd() + " " + member.label());
+        return new LocalMember(member, program(member), folder);
     }
 
     /** The copy that etcd-manager would start. */
-    private static Copy live(Inspected member) {
+    private static Copy activeCopy(Inspected member) {
         return member.copies().stream()
                 .filter(copy -> !copy.isTrashed())
                 .filter(copy -> copy.token().equals(member.data().token()))
@@ -169,101 +170,107 @@ public final class RestoreTestRunner {
     }
 
     private Proof start(Path folder) throws IOException {
-        List<Brought> quorum = members.subList(0, etcd.order().quorum());
+        List<LocalMember> quorum = members.subList(0, etcd.order().quorum());
         try (StartedMembers started = new StartedMembers(folder)) {
             long start = System.nanoTime();
-            for (Brought member : quorum) {
+            for (LocalMember member : quorum) {
                 started.start(member);
             }
             Optional<Long> revision = started.revision(quorum.get(0));
             if (revision.isEmpty()) {
-                return notProved(whyNoLeader(started, quorum));
+                return failed(whyNoLeader(started, quorum));
             }
             Duration after = Duration.ofNanos(System.nanoTime() - start);
-            here.say()
+            workplace
+                    .say()
                     .accept(
                             names(quorum)
                                     + ": "
                                     + etcd.etcd()
                                     + " is up at revision "
                                     + revision.get());
-            for (Brought member : members.subList(quorum.size(), members.size())) {
+            for (LocalMember member : members.subList(quorum.size(), members.size())) {
                 started.start(member);
             }
             Set<Long> hashes = hashes(started, revision.get());
             if (hashes.size() > 1) {
-                return notProved("the members have different data at revision " + revision.get());
+                return failed("the members have different data at revision " + revision.get());
             }
-            for (Brought member : quorum) {
-                if (silent.containsKey(member)) {
-                    return notProved(silent.get(member));
+            for (LocalMember member : quorum) {
+                if (unresponsive.containsKey(member)) {
+                    return failed(unresponsive.get(member));
                 }
             }
             ServedKeys keys = started.read(quorum.get(0), revision.get());
-            here.say().accept("Read " + Plural.of(keys.count(), "key") + " from " + etcd.etcd());
-            return proved(new Served(revision.get(), hashes.iterator().next(), keys, after));
+            workplace
+                    .say()
+                    .accept("Read " + Plural.of(keys.count(), "key") + " from " + etcd.etcd());
+            return passed(new Served(revision.get(), hashes.iterator().next(), keys, after));
         }
     }
 
-    private String whyNoLeader(StartedMembers started, List<Brought> quorum) throws IOException {
-        for (Brought member : quorum) {
+    private String whyNoLeader(StartedMembers started, List<LocalMember> quorum)
+            throws IOException {
+        for (LocalMember member : quorum) {
             if (!started.isRunning(member)) {
-                return label(member) + ": " + started.why(member);
+                return label(member) + ": " + started.whyUnresponsive(member);
             }
         }
-        return "no leader was elected: " + names(quorum) + " " + started.why(quorum.get(0));
+        return "no leader was elected: "
+                + names(quorum)
+                + " "
+                + started.whyUnresponsive(quorum.get(0));
     }
 
-    /** One where all members hold the same. Who gives no answer is remembered. */
+    /** The distinct hashes of the members' data. Records the members that do not respond. */
     private Set<Long> hashes(StartedMembers started, long revision) throws IOException {
         Set<Long> hashes = new HashSet<>();
-        for (Brought member : members) {
+        for (LocalMember member : members) {
             Optional<Long> hash = started.hash(member, revision);
             hash.ifPresent(hashes::add);
             if (hash.isEmpty()) {
-                silent.put(member, label(member) + ": " + started.why(member));
+                unresponsive.put(member, label(member) + ": " + started.whyUnresponsive(member));
             }
         }
         return hashes;
     }
 
-    private static String label(Brought member) {
-        return member.of().label();
+    private static String label(LocalMember member) {
+        return member.inspected().label();
     }
 
-    private static String names(List<Brought> members) {
+    private static String names(List<LocalMember> members) {
         return members.stream().map(RestoreTestRunner::label).collect(Collectors.joining(" and "));
     }
 
-    private Proof notProved(String because) {
-        return proof(because, Optional.empty());
+    private Proof failed(String reason) {
+        return result(reason, Optional.empty());
     }
 
-    private Proof proved(Served served) {
-        int serving = members.size() - silent.size();
+    private Proof passed(Served served) {
+        int serving = members.size() - unresponsive.size();
         String all = serving == 1 ? "1 member serves its" : serving + " members serve the same";
-        return proof(all + " data", Optional.of(served));
+        return result(all + " data", Optional.of(served));
     }
 
-    private Proof proof(String because, Optional<Served> served) {
+    private Proof result(String reason, Optional<Served> served) {
         List<Proof.Member> started = new ArrayList<>();
-        for (Brought member : members) {
-            String why = silent.getOrDefault(member, served.isEmpty() ? because : "");
-            started.add(new Proof.Member(member.of(), member.program().version(), why));
+        for (LocalMember member : members) {
+            String why = unresponsive.getOrDefault(member, served.isEmpty() ? reason : "");
+            started.add(new Proof.Member(member.inspected(), member.program().version(), why));
         }
-        Duration took = Duration.ofNanos(System.nanoTime() - begin);
-        return new Proof(etcd, because, started, served, took);
+        Duration took = Duration.ofNanos(System.nanoTime() - startedAt);
+        return new Proof(etcd, reason, started, served, took);
     }
 
     /**
-     * The members of an etcd cluster as processes of this machine. Each listens on loopback, and
-     * answers only whoever has the certificate of this run. They know each other by the names that
-     * they have on AWS.
+     * The members as local processes. Each listens on loopback, and accepts only this run's
+     * certificate. They address each other by the host names that they have on AWS.
      */
     private final class StartedMembers implements AutoCloseable {
         private static final int PAUSE_MS = 50;
 
-        private record Started(Brought brought, RunningEtcd etcd, MemberClient client) {}
+        private record Started(LocalMember local, RunningEtcd etcd, MemberClient client) {}
 
         private final Path folder;
         private final Map<String, Integer> ports = new TreeMap<>();
@@ -272,13 +279,13 @@ public final class RestoreTestRunner {
         private final PeerNames names;
 
         /**
-         * @param folder only its owner may enter it
+         * @param folder accessible only to its owner
          */
         StartedMembers(Path folder) throws IOException {
             this.folder = folder;
             List<String> hosts = new ArrayList<>();
-            for (Brought member : members) {
-                ports.put(member.url().getAuthority(), free());
+            for (LocalMember member : members) {
+                ports.put(member.url().getAuthority(), freePort());
                 hosts.add(member.url().getHost());
             }
             certificate = RunCertificate.make(folder, hosts);
@@ -286,15 +293,15 @@ public final class RestoreTestRunner {
         }
 
         /** How long a step may take. */
-        private Duration patience() {
-            return PATIENCE.plusSeconds(bytes / BYTES_A_SECOND);
+        private Duration timeout() {
+            return BASE_TIMEOUT.plusSeconds(bytes / BYTES_PER_SECOND);
         }
 
         /**
-         * A port below the range that the kernel uses for outgoing connections (ip(7),
-         * ip_local_port_range): one of that range may be taken before etcd opens it.
+         * A port below the kernel's range for outgoing connections (ip(7), ip_local_port_range). A
+         * port in that range could be taken before etcd opens it.
          */
-        private int free() throws IOException {
+        private int freePort() throws IOException {
             while (true) {
                 int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
                 try (ServerSocket socket = new ServerSocket(port, 1, PeerNames.loopback())) {
@@ -307,10 +314,10 @@ public final class RestoreTestRunner {
             }
         }
 
-        void start(Brought member) throws IOException {
+        void start(LocalMember member) throws IOException {
             int peerPort = ports.get(member.url().getAuthority());
             String peers = "https://127.0.0.1:" + peerPort;
-            int port = free();
+            int port = freePort();
             String clients = "https://127.0.0.1:" + port;
             List<String> options =
                     new ArrayList<>(
@@ -332,33 +339,33 @@ public final class RestoreTestRunner {
             RunningEtcd etcd =
                     RunningEtcd.start(member.program, folder, log, options, names.environment());
             MemberClient client = new MemberClient(certificate.context(), port, peerPort);
-            started.put(member.of, new Started(member, etcd, client));
+            started.put(member.inspected, new Started(member, etcd, client));
         }
 
-        /** The revision that a quorum with a leader serves; empty where there is none. */
-        Optional<Long> revision(Brought of) throws IOException {
-            Started member = started.get(of.of);
-            return answer(member, member.client::revision);
+        /** The quorum's revision; empty if it elects no leader. */
+        Optional<Long> revision(LocalMember local) throws IOException {
+            Started member = started.get(local.inspected);
+            return awaitResponse(member, member.client::revision);
         }
 
         /** The hash of all data up to a revision, once the member has it. */
-        Optional<Long> hash(Brought of, long revision) throws IOException {
-            Started member = started.get(of.of);
-            return answer(member, () -> member.client.hash(revision));
+        Optional<Long> hash(LocalMember local, long revision) throws IOException {
+            Started member = started.get(local.inspected);
+            return awaitResponse(member, () -> member.client.hash(revision));
         }
 
-        private interface Question {
-            long ask() throws IOException;
+        private interface Request {
+            long send() throws IOException;
         }
 
-        private Optional<Long> answer(Started member, Question question) throws IOException {
-            long end = System.nanoTime() + patience().toNanos();
+        private Optional<Long> awaitResponse(Started member, Request request) throws IOException {
+            long end = System.nanoTime() + timeout().toNanos();
             while (System.nanoTime() < end && member.etcd.isRunning()) {
-                if (here.isStopped().getAsBoolean()) {
+                if (workplace.isStopped().getAsBoolean()) {
                     throw new InterruptedIOException("interrupted");
                 }
                 try {
-                    return Optional.of(question.ask());
+                    return Optional.of(request.send());
                 } catch (InterruptedIOException interrupted) {
                     throw interrupted;
                 } catch (IOException notYet) {
@@ -377,21 +384,20 @@ public final class RestoreTestRunner {
             }
         }
 
-        boolean isRunning(Brought of) throws IOException {
-            return started.get(of.of).etcd.isRunning();
+        boolean isRunning(LocalMember local) throws IOException {
+            return started.get(local.inspected).etcd.isRunning();
         }
 
-        /** Why the member gives no answer. */
-        String why(Brought of) throws IOException {
-            RunningEtcd etcd = started.get(of.of).etcd;
+        String whyUnresponsive(LocalMember local) throws IOException {
+            RunningEtcd etcd = started.get(local.inspected).etcd;
             return etcd.isRunning()
-                    ? "did not respond within " + patience().toSeconds() + " s"
+                    ? "did not respond within " + timeout().toSeconds() + " s"
                     : etcd.why();
         }
 
-        /** What all members hold up to a revision. */
-        ServedKeys read(Brought from, long revision) throws IOException {
-            MemberClient client = started.get(from.of).client;
+        /** Reads every key at this revision. */
+        ServedKeys read(LocalMember from, long revision) throws IOException {
+            MemberClient client = started.get(from.inspected).client;
             Map<String, Long> objects = new TreeMap<>();
             long[] keys = new long[1];
             String[] lease = {""};

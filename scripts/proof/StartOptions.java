@@ -75,7 +75,7 @@ public final class StartOptions {
                 "starting "
                         + (asked.data.etcd() + " of " + asked.cluster).replaceFirst(" of $", "");
         try {
-            Proof proof = RestoreTestRunner.of(asked.data, here);
+            Proof proof = RestoreTestRunner.run(asked.data, here);
             proofs.put(asked, proof);
             if (!proof.isProved()) {
                 report.add(

@@ -60,10 +60,10 @@ public final class Examiner {
     private Optional<String> stateStore;
 
     public Examiner(
-            ClusterStateLoader survey, BackupStores stores, NodeQueries queries, Console console) {
-        this.cluster = survey.scope().cluster().orElseThrow();
-        this.template = survey;
-        this.session = survey.session();
+            ClusterStateLoader loader, BackupStores stores, NodeQueries queries, Console console) {
+        this.cluster = loader.scope().cluster().orElseThrow();
+        this.template = loader;
+        this.session = loader.session();
         this.queries = queries;
         this.console = console;
         this.stateStore = Optional.of(stores.named(console.env())).filter(url -> !url.isEmpty());
@@ -80,8 +80,8 @@ public final class Examiner {
      */
     Diagnosis examine(List<PlannedChange> done, List<Retag> retags) {
         Report findings = new Report("recover", console.time());
-        ClusterStateLoader survey = template.reportingTo(findings);
-        ClusterState state = read(survey);
+        ClusterStateLoader loader = template.reportingTo(findings);
+        ClusterState state = read(loader);
         Facts facts = state.facts();
         Collection<String> etcds = QuorumJudgement.etcds(state.index(), cluster);
         List<Node> nodes =
@@ -93,27 +93,27 @@ public final class Examiner {
                         .map(instance -> queries.describe(instance, List.of()))
                         .toList();
         stateStore = stateStore.or(() -> stateStoreOf(nodes));
-        state = survey.withStore(state, stateStore.orElse(""));
+        state = loader.withStore(state, stateStore.orElse(""));
         state.store().problems().forEach(findings::add);
         List<BackupStore> backups = state.store().backups();
         for (BackupStore store : backups) {
             BackupFindings.dangers(store, Problem.Severity.ERROR).forEach(findings::add);
         }
         facts = state.facts();
-        List<EtcdCluster> judged = survey.judge(facts, cluster);
-        survey.checkRecycleBin(judged, cluster);
-        PlanningState account =
+        List<EtcdCluster> judged = loader.judge(facts, cluster);
+        loader.checkRecycleBin(judged, cluster);
+        PlanningState planning =
                 new PlanningState(
                         facts,
                         cluster,
                         Set.of(),
-                        survey.scope().generation(),
+                        loader.scope().generation(),
                         true,
                         inspection::proof,
                         console.time().instant());
         List<PlannedChange> changes = new ArrayList<>(Retag.unread(retags, facts, nodes));
         changes.addAll(done);
-        Recovery recovery = RecoveryPlanner.plan(account, changes, RecoveryPlanner.MOST_STEPS);
+        Recovery recovery = RecoveryPlanner.plan(planning, changes, RecoveryPlanner.MAX_STEPS);
         List<Problem> problems = findings.problems();
         List<Problem> risks = risks(recovery.steps(), backups, problems);
         return new Diagnosis(
@@ -130,11 +130,11 @@ public final class Examiner {
     }
 
     /** Leaves out the state store, whose URL may have to come from the nodes. */
-    private ClusterState read(ClusterStateLoader survey) {
+    private ClusterState read(ClusterStateLoader loader) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Console silent = new Console(nowhere, nowhere, false, false, Map.of(), console.time());
-        inspection.begin(session.connection(), silent, survey.report(), true);
-        return survey.load(session.queries().facts(), cluster, "", inspection::withContents);
+        inspection.begin(session.connection(), silent, loader.report(), true);
+        return loader.load(session.queries().facts(), cluster, "", inspection::withContents);
     }
 
     /** By default, kops puts etcd-manager's backup store below the state store. */

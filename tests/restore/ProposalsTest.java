@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What commands would do, tried one after the other on facts alone. */
+/** Simulates sequences of commands on the facts, without AWS. */
 class ProposalsTest {
     private static final String C = Worlds.CLUSTER;
     private static final Instant LATER = Instant.parse("2027-01-01T00:00:00Z");
@@ -42,27 +42,27 @@ class ProposalsTest {
     }
 
     @Test
-    void a_restore_and_its_rest_can_be_tried_in_memory() {
+    void a_restore_and_its_rollback_can_be_simulated() {
         Facts lost = DecisionsTest.facts(RestoreGuardsTest.LOST);
         assertEquals(Verdict.LOST, main(lost).verdict());
         Proposal quorum = of(lost).ofSet("s1", Set.of("main"), Stage.QUORUM);
-        assertTrue(quorum.helps(), quorum.refusals().toString());
+        assertTrue(quorum.wouldChange(), quorum.refusals().toString());
         assertEquals(
                 "restore-volume --cluster " + C + " --etcd main --set s1",
                 String.join(" ", quorum.words()));
 
         Facts restored = quorum.after(LATER);
         assertEquals(Verdict.DEGRADED, main(restored).verdict());
-        assertFalse(of(restored).ofSet("s1", Set.of("main"), Stage.QUORUM).helps());
+        assertFalse(of(restored).ofSet("s1", Set.of("main"), Stage.QUORUM).wouldChange());
         Proposal back = of(restored).ofRollback("s1.1", Set.of());
         assertEquals(Verdict.LOST, main(back.after(LATER)).verdict());
     }
 
     @Test
-    void an_empty_volume_can_be_tried_in_memory() {
+    void an_empty_volume_can_be_simulated() {
         World oneLost = RestoreGuardsTest.SNAPSHOTTED.without(TruthTable.vol("main", "c"));
         Proposal empty = of(DecisionsTest.facts(oneLost)).ofNothing("main", "c");
-        assertTrue(empty.helps(), empty.refusals().toString());
+        assertTrue(empty.wouldChange(), empty.refusals().toString());
         assertEquals(Optional.empty(), missing(empty.after(LATER)));
     }
 
@@ -74,10 +74,10 @@ class ProposalsTest {
     }
 
     @Test
-    void fixed_tags_can_be_tried_in_memory() {
+    void a_tag_repair_can_be_simulated() {
         Facts wrong = DecisionsTest.facts(Worlds.named("tags-wrong"));
         Proposal fixes = of(wrong).ofTags(Set.of(), Optional.empty());
-        assertTrue(fixes.helps(), fixes.refusals().toString());
+        assertTrue(fixes.wouldChange(), fixes.refusals().toString());
         assertEquals(Verdict.HEALTHY, main(fixes.after(LATER)).verdict());
     }
 }

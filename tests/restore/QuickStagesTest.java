@@ -33,13 +33,13 @@ import java.util.Set;
 class QuickStagesTest {
     private static final Instant NOW = Instant.now();
     private static final String SURVIVOR = TruthTable.vol("main", "a");
-    private static final Map<String, Content> SOUND =
+    private static final Map<String, Content> INTACT =
             Map.of(SURVIVOR, new Content(Content.Kind.SOUND, "1"));
 
     private static Facts afterKopsUpdate() {
         World world = Worlds.named("three-masters");
         world = world.plus(Worlds.set("s1", world, NOW.minusSeconds(3600)));
-        Map<String, Content> contents = new HashMap<>(SOUND);
+        Map<String, Content> contents = new HashMap<>(INTACT);
         for (String member : List.of("b", "c")) {
             World.Volume lost = world.volume(TruthTable.vol("main", member));
             String blank = Worlds.id("vol", "blank " + member);
@@ -92,7 +92,7 @@ class QuickStagesTest {
         Facts serving =
                 restored.withVolumes(
                                 restored.volumes().stream().map(QuickStagesTest::started).toList())
-                        .withContents(inspects ? SOUND : Map.of());
+                        .withContents(inspects ? INTACT : Map.of());
 
         Restore rest = accepted(serving, Stage.REST);
         Restore.NewVolume last = rest.newVolumes().values().iterator().next();

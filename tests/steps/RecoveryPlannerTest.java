@@ -40,7 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Rules of the next step that keep writes, and that few random lives come near. */
+/** Planning rules that prevent data loss, and that randomised testing rarely reaches. */
 class RecoveryPlannerTest {
     private static final String CLUSTER = "k8s.mycompany.tld";
     private static final Instant NOW = Instant.parse("2026-03-01T00:00:00Z");
@@ -58,54 +58,57 @@ class RecoveryPlannerTest {
     void the_member_with_the_oldest_data_starts_last() {
         restoreAll();
         MEMBERS.forEach(this::node);
-        assertEquals(List.of("start_quorum i-b i-c", "start_all i-a i-b i-c"), way());
+        assertEquals(List.of("start_quorum i-b i-c", "start_all i-a i-b i-c"), steps());
     }
 
     @Test
-    void a_quorum_that_has_its_nodes_waits_for_no_other_node() {
+    void a_quorum_with_nodes_does_not_wait_for_other_nodes() {
         MEMBERS.forEach(member -> add(volume("main", member, "", 900)));
         node("a");
         node("b");
-        assertEquals(List.of("start_quorum i-a i-b", "start_nodes zone-c"), way());
+        assertEquals(List.of("start_quorum i-a i-b", "start_nodes zone-c"), steps());
     }
 
     @Test
-    void a_restore_names_the_other_volume_that_was_saved_together_with_its_own() {
+    void a_restore_warns_about_a_duplicate_volume_snapshotted_at_the_same_time() {
         MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
-        String twin = save(volume("main", "a", "", 700), "a", "other", 600);
+        String duplicate = save(volume("main", "a", "", 700), "a", "other", 600);
         Facts facts = new Facts(List.of(), nodes, snapshots);
         List<SnapshotSet> sets = SnapshotSets.withOtherTools(CLUSTER, facts, Optional.empty());
-        List<Problem> said = new Proposals(facts, CLUSTER, sets).givenUp("daily");
-        assertEquals(List.of(twin), said.stream().map(Problem::resource).toList());
+        List<Problem> problems = new Proposals(facts, CLUSTER, sets).givenUp("daily");
+        assertEquals(List.of(duplicate), problems.stream().map(Problem::resource).toList());
     }
 
     @Test
-    void a_restore_names_both_snapshots_that_its_set_has_of_one_member() {
+    void a_restore_warns_about_two_snapshots_of_one_member_in_its_set() {
         save(volume("main", "b", "", 900), "b", "daily", 600);
         save(volume("main", "c", "", 900), "c", "daily", 600);
         String one = save(volume("main", "a", "", 900), "a", "daily", 600);
         String other = save(volume("main", "a", "", 700), "a", "daily", 600);
         Facts facts = new Facts(List.of(), nodes, snapshots);
         List<SnapshotSet> sets = SnapshotSets.withOtherTools(CLUSTER, facts, Optional.empty());
-        List<Problem> said = new Proposals(facts, CLUSTER, sets).givenUp("daily");
-        assertEquals(Set.of(one, other), Set.copyOf(said.stream().map(Problem::resource).toList()));
+        List<Problem> problems = new Proposals(facts, CLUSTER, sets).givenUp("daily");
+        assertEquals(
+                Set.of(one, other), Set.copyOf(problems.stream().map(Problem::resource).toList()));
     }
 
     @Test
-    void a_restore_names_the_newer_volume_of_a_member_that_was_removed() {
+    void a_restore_warns_about_the_newer_volume_of_a_removed_member() {
         MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
-        Volume left = add(volume("main", "a", "", 300));
-        Optional<Membership> its = Optional.of(new Membership("main", "a"));
-        contents.put(left.id(), new Content(Content.Kind.SOUND, "1", its, List.of("b", "c"), 2, 9));
+        Volume survivor = add(volume("main", "a", "", 300));
+        Optional<Membership> membership = Optional.of(new Membership("main", "a"));
+        contents.put(
+                survivor.id(),
+                new Content(Content.Kind.SOUND, "1", membership, List.of("b", "c"), 2, 9));
         MEMBERS.forEach(this::node);
-        Facts facts = new Facts(List.of(left), nodes, snapshots).withContents(contents);
+        Facts facts = new Facts(List.of(survivor), nodes, snapshots).withContents(contents);
         List<SnapshotSet> sets = SnapshotSets.withOtherTools(CLUSTER, facts, Optional.empty());
-        List<Problem> said = new Proposals(facts, CLUSTER, sets).givenUp("daily");
-        assertEquals(List.of(left.id()), said.stream().map(Problem::resource).toList());
+        List<Problem> problems = new Proposals(facts, CLUSTER, sets).givenUp("daily");
+        assertEquals(List.of(survivor.id()), problems.stream().map(Problem::resource).toList());
     }
 
     @Test
-    void a_snapshot_without_tags_is_named_that_has_the_data_of_a_volume_in_error() {
+    void an_untagged_snapshot_of_a_failed_volume_is_reported() {
         MEMBERS.forEach(member -> add(volume("main", member, "", 900)));
         Volume broken =
                 new Volume(
@@ -138,18 +141,18 @@ class RecoveryPlannerTest {
                         "1",
                         Map.of()));
         Facts facts = new Facts(List.copyOf(volumes.values()), nodes, snapshots);
-        List<Problem> said =
+        List<Problem> problems =
                 Findings.of(
                         QuorumJudgement.judge(facts, CLUSTER, Optional.empty(), Set.of()),
                         Set.of(),
                         facts);
         assertTrue(
-                said.stream().anyMatch(problem -> problem.resource().equals("snap-x")),
-                said::toString);
+                problems.stream().anyMatch(problem -> problem.resource().equals("snap-x")),
+                problems::toString);
     }
 
     @Test
-    void no_node_starts_that_could_take_the_oldest_data() {
+    void a_node_is_not_started_if_it_could_attach_the_oldest_volume() {
         isOneZone = true;
         restoreAll();
         MEMBERS.forEach(this::node);
@@ -157,111 +160,112 @@ class RecoveryPlannerTest {
                 List.of(
                         "snapshot-all --cluster " + CLUSTER,
                         "verify-quorum-volumes --cluster " + CLUSTER + " --inspect"),
-                way());
+                steps());
     }
 
     @ParameterizedTest
     @CsvSource({"10,20,20,0,true", "10,19,20,0,false", "10,20,20,61,false"})
-    void all_start_together_where_current_logs_show_that_every_quorum_has_every_write(
+    void all_start_together_if_current_wals_show_that_every_quorum_has_every_write(
             long a, long b, long c, int minutesOld, boolean startTogether) {
         restoreAll();
         MEMBERS.forEach(this::node);
-        Map<String, Long> logs = Map.of("a", a, "b", b, "c", c);
+        Map<String, Long> wals = Map.of("a", a, "b", b, "c", c);
         for (Volume volume : volumes.values()) {
             String member = Membership.claimed(volume, "main").orElseThrow();
             Snapshot read = snapshots.get(save(volume, member, "now", minutesOld));
             Facts none = new Facts(List.of(), Map.of(), Map.of());
             contents.put(
                     volume.id(),
-                    log(member, logs.get(member)).of(volume, read, none, NOW).orElseThrow());
+                    wal(member, wals.get(member)).of(volume, read, none, NOW).orElseThrow());
         }
-        assertEquals(startTogether, way().get(0).equals("start_all i-a i-b i-c"), way()::toString);
+        assertEquals(
+                startTogether, steps().get(0).equals("start_all i-a i-b i-c"), steps()::toString);
     }
 
     @Test
-    void no_node_is_launched_for_events_that_would_start_main_too_early() {
+    void a_node_is_not_launched_for_events_if_it_would_start_main_too_early() {
         restoreAll();
         MEMBERS.forEach(member -> add(volume("events", member, "", 900)));
-        assertEquals(List.of("start_nodes zone-b zone-c", "start_nodes zone-a"), way());
+        assertEquals(List.of("start_nodes zone-b zone-c", "start_nodes zone-a"), steps());
     }
 
     @Test
-    void a_blank_member_is_not_stopped_beside_a_quorum_that_may_fill_it() {
+    void a_blank_member_is_not_stopped_while_it_may_be_resyncing() {
         for (String member : List.of("a", "b")) {
-            add(held(volume("main", member, "", 900), member));
+            add(attached(volume("main", member, "", 900), member));
             add(volume("main", member, "snap-unknown", 800));
         }
         add(volume("main", "c", "", 900));
-        contents.put(add(held(volume("main", "c", "", 50), "c")).id(), BLANK);
-        assertFalse(way().toString().contains("stop_etcd"), way()::toString);
+        contents.put(add(attached(volume("main", "c", "", 50), "c")).id(), BLANK);
+        assertFalse(steps().toString().contains("stop_etcd"), steps()::toString);
     }
 
-    /** A restore from S3 may have filled them between their snapshots and the stop of etcd. */
+    /** An S3 restore may have written to them after their snapshots and before etcd stopped. */
     @Test
-    void blank_volumes_are_given_up_only_after_a_snapshot_at_rest() {
+    void blank_volumes_are_replaced_only_after_a_snapshot_while_detached() {
         for (String member : MEMBERS) {
             save(volume("main", member, "", 900), member, "daily", 600);
             Volume blank = add(volume("main", member, "", 50));
-            save(held(blank, member), member, "before-stop", 10);
+            save(attached(blank, member), member, "before-stop", 10);
             contents.put(blank.id(), BLANK);
         }
-        assertEquals("snapshot-all --cluster " + CLUSTER, way().get(0));
+        assertEquals("snapshot-all --cluster " + CLUSTER, steps().get(0));
         MEMBERS.forEach(member -> save(volume("main", member, "", 50), member, "after-stop", 1));
-        assertTrue(way().get(0).contains("--set daily"), way()::toString);
+        assertTrue(steps().get(0).contains("--set daily"), steps()::toString);
     }
 
     @Test
-    void no_tag_gives_an_old_copy_its_quorum() {
+    void tags_are_not_repaired_if_an_old_copy_would_gain_a_quorum() {
         Volume original = volume("main", "a", "", 900);
         add(without(original, LiveTags.NAME, LiveTags.ROLE_CONTROL_PLANE));
-        add(held(volume("main", "a", original.id(), 800), "a"));
+        add(attached(volume("main", "a", original.id(), 800), "a"));
         add(without(volume("main", "b", "", 900), LiveTags.ROLE_CONTROL_PLANE));
-        assertFalse(way().contains("fix-tags --cluster " + CLUSTER), way()::toString);
+        assertFalse(steps().contains("fix-tags --cluster " + CLUSTER), steps()::toString);
     }
 
     @Test
-    void a_copy_that_went_on_keeps_the_tags_that_its_original_has_lost() {
+    void a_copy_with_later_writes_than_its_original_is_not_retired() {
         Volume original = volume("main", "a", "", 900);
         add(without(original, LiveTags.NAME, LiveTags.ROLE_CONTROL_PLANE));
         Volume copy = add(volume("main", "a", original.id(), 800));
-        contents.put(original.id(), log("a", 20));
-        contents.put(copy.id(), log("a", 10));
-        assertTrue(way().toString().contains(copy.id() + " --retire"), way()::toString);
-        contents.put(copy.id(), log("a", 30));
-        assertFalse(way().toString().contains(copy.id() + " --retire"), way()::toString);
+        contents.put(original.id(), wal("a", 20));
+        contents.put(copy.id(), wal("a", 10));
+        assertTrue(steps().toString().contains(copy.id() + " --retire"), steps()::toString);
+        contents.put(copy.id(), wal("a", 30));
+        assertFalse(steps().toString().contains(copy.id() + " --retire"), steps()::toString);
     }
 
     @Test
-    void a_new_set_follows_once_members_have_their_own_names_again() {
-        add(held(volume("main", "c", "", 900), "c"));
+    void a_new_snapshot_set_follows_the_repair_of_swapped_member_names() {
+        add(attached(volume("main", "c", "", 900), "c"));
         for (Map.Entry<String, String> swap : Map.of("a", "b", "b", "a").entrySet()) {
-            Volume own = held(volume("main", swap.getKey(), "", 900), swap.getKey());
+            Volume own = attached(volume("main", swap.getKey(), "", 900), swap.getKey());
             add(own.withTags(tags("main", swap.getValue())));
-            contents.put(own.id(), log(swap.getKey(), 20));
+            contents.put(own.id(), wal(swap.getKey(), 20));
         }
-        List<String> way = way();
+        List<String> steps = steps();
         assertEquals(
                 List.of("restart_etcd i-a i-b", "snapshot-all --cluster " + CLUSTER),
-                way.subList(way.size() - 2, way.size()));
+                steps.subList(steps.size() - 2, steps.size()));
     }
 
     @ParameterizedTest
     @CsvSource({"'a,b,c', true", "a, false"})
-    void a_survivor_is_stopped_unless_its_data_says_that_it_serves_alone(
+    void a_survivor_is_stopped_unless_its_data_shows_that_it_is_the_only_member(
             String listed, boolean isStopped) {
         MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
-        Volume left = add(held(volume("main", "a", "", 900), "a"));
+        Volume survivor = add(attached(volume("main", "a", "", 900), "a"));
         MEMBERS.forEach(this::node);
-        Optional<Membership> its = Optional.of(new Membership("main", "a"));
+        Optional<Membership> membership = Optional.of(new Membership("main", "a"));
         contents.put(
-                left.id(),
-                new Content(Content.Kind.SOUND, "1", its, List.of(listed.split(",")), 2, 9));
-        assertEquals(isStopped, way().toString().contains("stop_etcd"), way()::toString);
+                survivor.id(),
+                new Content(Content.Kind.SOUND, "1", membership, List.of(listed.split(",")), 2, 9));
+        assertEquals(isStopped, steps().toString().contains("stop_etcd"), steps()::toString);
     }
 
     @Test
-    void beside_a_quorum_the_question_is_about_the_tags_that_cannot_be_fixed() {
-        MEMBERS.forEach(member -> add(held(volume("main", member, "", 900), member)));
+    void with_a_quorum_the_question_is_about_the_tags_that_cannot_be_fixed() {
+        MEMBERS.forEach(member -> add(attached(volume("main", member, "", 900), member)));
         Volume full = without(volumes.get("vol-main-a-900"), LiveTags.NAME);
         Map<String, String> tags = new HashMap<>(full.tags());
         while (tags.size() < 50) {
@@ -271,10 +275,10 @@ class RecoveryPlannerTest {
         assertEquals(
                 "runbooks/volumes-not-mounted.md Procedure which tags vol-main-a-900 should have,"
                         + " because fix-tags refuses to set them",
-                way().get(way().size() - 1));
+                steps().get(steps().size() - 1));
     }
 
-    /** A member on a blank volume cannot vote, although its node holds the volume. */
+    /** A member on a blank volume cannot vote, although the volume is attached. */
     @ParameterizedTest
     @ValueSource(strings = {"b", "b c"})
     void a_survivor_is_not_started_next_to_blank_volumes(String attached) {
@@ -282,17 +286,21 @@ class RecoveryPlannerTest {
         MEMBERS.forEach(this::node);
         Volume survivor = add(volume("main", "a", "", 900));
         save(survivor, "a", "now", 1);
-        contents.put(survivor.id(), log("a", 20));
+        contents.put(survivor.id(), wal("a", 20));
         for (String member : List.of("b", "c")) {
             Volume blank = volume("main", member, "", 50);
-            save(add(attached.contains(member) ? held(blank, member) : blank), member, "now", 1);
+            save(
+                    add(attached.contains(member) ? attached(blank, member) : blank),
+                    member,
+                    "now",
+                    1);
             contents.put(blank.id(), BLANK);
         }
-        assertEquals("stop_etcd i-a i-b i-c", way().get(0), way()::toString);
+        assertEquals("stop_etcd i-a i-b i-c", steps().get(0), steps()::toString);
     }
 
     @Test
-    void a_clone_is_read_before_it_helps_to_form_a_quorum() {
+    void a_clone_is_inspected_before_it_helps_to_form_a_quorum() {
         MEMBERS.forEach(this::node);
         add(volume("main", "a", save(volume("main", "a", "", 900), "a", "daily", 600), 500));
         add(volume("main", "b", "", 900));
@@ -301,29 +309,29 @@ class RecoveryPlannerTest {
                 List.of(
                         "snapshot-all --cluster " + CLUSTER,
                         "verify-quorum-volumes --cluster " + CLUSTER + " --inspect"),
-                way());
+                steps());
     }
 
     /** The nodes attached the volumes 40 minutes ago, and the snapshots followed a minute later. */
     @Test
     void etcd_without_a_quorum_is_stopped_instead_of_waiting_for_a_later_snapshot() {
         MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
-        Volume survivor = add(held(volume("main", "a", "", 900), "a"));
+        Volume survivor = add(attached(volume("main", "a", "", 900), "a"));
         save(survivor, "a", "early", 39);
-        contents.put(survivor.id(), log("a", 20));
+        contents.put(survivor.id(), wal("a", 20));
         for (String member : List.of("b", "c")) {
-            save(add(held(volume("main", member, "", 41), member)), member, "early", 39);
+            save(add(attached(volume("main", member, "", 41), member)), member, "early", 39);
         }
-        List<String> way = way();
-        assertEquals("stop_etcd i-a i-b i-c", way.get(0), way::toString);
-        assertTrue(way.get(2).startsWith("verify-quorum-volumes"), way::toString);
-        assertFalse(way.toString().contains("--wait"), way::toString);
-        assertEquals("start_all i-a i-b i-c", way.get(way.size() - 1), way::toString);
+        List<String> steps = steps();
+        assertEquals("stop_etcd i-a i-b i-c", steps.get(0), steps::toString);
+        assertTrue(steps.get(2).startsWith("verify-quorum-volumes"), steps::toString);
+        assertFalse(steps.toString().contains("--wait"), steps::toString);
+        assertEquals("start_all i-a i-b i-c", steps.get(steps.size() - 1), steps::toString);
     }
 
-    private static Content log(String member, long index) {
-        Optional<Membership> its = Optional.of(new Membership("main", member));
-        return new Content(Content.Kind.SOUND, "1", its, MEMBERS, 2, index);
+    private static Content wal(String member, long index) {
+        Optional<Membership> membership = Optional.of(new Membership("main", member));
+        return new Content(Content.Kind.SOUND, "1", membership, MEMBERS, 2, index);
     }
 
     /** The snapshot of a is the oldest. */
@@ -371,7 +379,7 @@ class RecoveryPlannerTest {
         return volume;
     }
 
-    private Volume held(Volume volume, String member) {
+    private Volume attached(Volume volume, String member) {
         return volume.heldBy(node(member), "/dev/xvdu", ago(40));
     }
 
@@ -413,9 +421,9 @@ class RecoveryPlannerTest {
         return NOW.minusSeconds(60L * minutes);
     }
 
-    private List<String> way() {
+    private List<String> steps() {
         Facts facts = new Facts(List.copyOf(volumes.values()), nodes, snapshots);
-        PlanningState account =
+        PlanningState state =
                 new PlanningState(
                         facts.withContents(contents),
                         CLUSTER,
@@ -425,7 +433,7 @@ class RecoveryPlannerTest {
                         set -> SetProof.UNREAD,
                         NOW);
         List<String> lines = new ArrayList<>();
-        for (Step step : RecoveryPlanner.from(account, List.of(), RecoveryPlanner.MOST_STEPS)) {
+        for (Step step : RecoveryPlanner.from(state, List.of(), RecoveryPlanner.MAX_STEPS)) {
             if (step instanceof CommandStep command) {
                 lines.add(String.join(" ", command.words()));
             } else if (step instanceof NodeStep onNodes) {
