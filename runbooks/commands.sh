@@ -44,62 +44,244 @@ addresses() { # node...
     aws ec2 describe-instances --output text --instance-ids "$@" --query "Reservations[].Instances[].[${ADDRESS:-PrivateIpAddress}]"
 }
 
-# Prints INSTANCE=HOST for each node. The host is the instance id if ssh has a ProxyCommand for it, and otherwise the address. The
-# ProxyCommand may be meant for other instances, so it is tried first. ADDRESS overrides the choice.
-ssh_targets() ( # node...
-    for node; do
-        [ "${ADDRESS:-}" != InstanceId ] || { echo "$node=$node" && continue; }
-        if [ -z "${ADDRESS:-}" ] && ssh -G "$node" </dev/null 2>/dev/null | grep -q '^proxycommand '; then
-            if ssh "$node" true </dev/null >&2; then echo "$node=$node" && continue; fi
-            echo "$node: login by instance ID failed. Trying the private address" >&2
-        fi
-        address=$(addresses "$node") || exit
-        echo "$node=$address"
+# Prints PrivateIpAddress, PublicIpAddress or ImageId of a node, or None. `recover` passes what it has read in KNOWN_NODES.
+node_field() ( # node, field
+    for known in ${KNOWN_NODES:-}; do
+        case $known in "$1.$2="*) echo "${known#*=}" && exit ;; esac
     done
+    ADDRESS=$2 && addresses "$1"
+)
+
+# Prints the hosts to try with your own ssh configuration: the instance id if ssh has a ProxyCommand for it, then the private address.
+own_hosts() { # node
+    [ "${ADDRESS:-}" != InstanceId ] || { echo "$1" && return; }
+    if [ -z "${ADDRESS:-}" ] && ssh -G "$1" </dev/null 2>/dev/null | grep -q '^proxycommand '; then echo "$1"; fi
+    node_field "$1" "${ADDRESS:-PrivateIpAddress}"
+}
+
+# Prints the login user of a node's image, or all usual ones (kops v1.36.2, util/pkg/distributions/distributions.go).
+image_users() ( # node
+    [ -z "${INSTANCE_CONNECT_USER:-}" ] || { echo "$INSTANCE_CONNECT_USER" && exit; }
+    image=$(node_field "$1" ImageId) && image=$(aws ec2 describe-images --output text --image-ids "$image" --query 'Images[].[Name]')
+    case $(echo "$image" | tr '[:upper:]' '[:lower:]') in
+        *ubuntu*) echo ubuntu ;;
+        *debian*) echo admin ;;
+        *flatcar*) echo core ;;
+        *rocky*) echo rocky ;;
+        al20* | amzn* | rhel*) echo ec2-user ;;
+        *) echo ubuntu ec2-user admin core rocky centos ;;
+    esac
+)
+
+# $ETCD_OPS_SSH is a private folder with each node's connection. It is in /tmp, because the path of a socket must be short.
+open_ssh_session() {
+    [ -d "${ETCD_OPS_SSH:-}" ] || ETCD_OPS_SSH=$(mktemp -d /tmp/etcd-ops-ssh.XXXXXX) || return
+    export ETCD_OPS_SSH
+}
+
+# Closes all connections. Otherwise they close after ten idle minutes.
+close_ssh_session() (
+    case ${ETCD_OPS_SSH:-} in /tmp/etcd-ops-ssh.?*) ;; *) exit 0 ;; esac
+    for socket in "$ETCD_OPS_SSH"/*.socket; do close_socket "$socket"; done
+    rm -rf "$ETCD_OPS_SSH"
+)
+
+close_socket() { # path
+    [ ! -S "$1" ] || ssh any -oControlPath="$1" -O exit </dev/null 2>/dev/null
+    rm -f "$1"
+}
+
+# Sets $link, with which the names of a node's files begin. $link.route has the host, and the user if it needs a temporary key.
+select_link() { # node
+    link=$ETCD_OPS_SSH/$1${ADDRESS:+-$ADDRESS}
+}
+
+# Ensures that there is a connection to a node. Otherwise it lists what was tried, and exits 255 like ssh.
+connect() ( # node
+    node=$1 && select_link "$1" && (umask 077 && mkdir -p "$ETCD_OPS_SSH") || exit 255
+    if [ -s "$link.route" ] && read -r host user <"$link.route"; then
+        [ ! -e "$link.unshared" ] || exit 0
+        ! ssh "$host" -oControlPath="$link.socket" -O check </dev/null 2>/dev/null || exit 0
+        for delay in 0 2 10; do
+            sleep $delay
+            if [ -n "$user" ]; then log_in_with_new_key "$host" "$user"; else log_in_as_configured "$host"; fi >/dev/null && exit
+        done
+        rm -f "$link.route" # the address may have changed
+    fi
+    tried=$(find_route) || { printf '%s\n' "$tried" >&2 && exit 255; }
+    read -r host user <"$link.route"
+    if [ -n "$user" ]; then
+        echo "$node: logged in as $user@$host with a temporary key (EC2 Instance Connect)" >&2
+    elif [ -n "$tried" ]; then
+        printf '%s\n' "$tried" "$node: using the private address instead" >&2
+    fi
+)
+
+# The functions from here to log_in act on $node, and print why an attempt failed.
+find_route() (
+    hosts=$(own_hosts "$node") || [ -n "$hosts" ] || { echo "$node: cannot look up its address" && exit 1; }
+    [ "$hosts" != None ] || { echo "$node has no address. It may be terminated. List the nodes again" && exit 1; }
+    for host in $hosts; do [ "$host" = None ] || ! log_in_as_configured "$host" || exit 0; done
+    case ${INSTANCE_CONNECT:-yes} in yes) ;; *) echo "$node: EC2 Instance Connect is turned off" && exit 1 ;; esac
+    [ -n "${ADDRESS:-}" ] || hosts="$(node_field "$node" PublicIpAddress) $hosts"
+    users=$(image_users "$node" 2>/dev/null)
+    for host in $hosts; do
+        [ "$host" != None ] || continue
+        for user in $users; do
+            log_in_with_new_key "$host" "$user"
+            case $? in 0) exit 0 ;; 1) break ;; 3) exit 1 ;; esac
+        done
+    done
+    exit 1
+)
+
+# Nodes are connected in parallel, so ssh may ask for a passphrase only in a second attempt, for one node at a time.
+log_in_as_configured() ( # host
+    failure=$(log_in "$1" '' -oBatchMode=yes) && exit
+    [ $? = 2 ] && (: </dev/tty) 2>/dev/null || { printf '%s\n' "$failure" && exit 1; }
+    left=120
+    until mkdir "$ETCD_OPS_SSH/prompt" 2>/dev/null || [ $((left -= 1)) = 0 ]; do sleep 1; done
+    trap 'rmdir "$ETCD_OPS_SSH/prompt" 2>/dev/null' EXIT
+    trap 'exit 130' INT TERM HUP
+    log_in "$1" ''
+)
+
+# AWS accepts the key for 60 s. It is deleted as soon as the connection is open. Exits 3 if the key cannot be sent.
+log_in_with_new_key() ( # host, user
+    keys=$(mktemp -d "$link.key.XXXXXX") || exit 3
+    trap 'rm -rf "$keys"' EXIT
+    trap 'exit 130' INT TERM HUP
+    error=$({ ssh-keygen -q -t ed25519 -N '' -C etcd-ops -f "$keys/key" && aws ec2-instance-connect send-ssh-public-key \
+        --instance-id "$node" --instance-os-user "$2" --ssh-public-key "file://$keys/key.pub"; } </dev/null 2>&1 >/dev/null) ||
+        { echo "$node: EC2 Instance Connect failed: $(one_line "$error")" && exit 3; }
+    log_in "$1" "$2" -oBatchMode=yes -oUser="$2" -oIdentityFile="$keys/key" -oIdentitiesOnly=yes -oAddKeysToAgent=no
+)
+
+# Opens the connection, and checks sudo and the node's identity. Exits 2 if the server rejects the user or the key.
+log_in() ( # host, user of a temporary key or '', ssh option...
+    host=$1 user=$2 && shift 2
+    config=$(ssh -G "$host" </dev/null 2>/dev/null)
+    case $config in *proxycommand\ * | *proxyjump\ *) seconds=30 ;; *) seconds=10 ;; esac
+    # A new host key is accepted once, and stored outside ~/.ssh. The keys in your own files are checked as well.
+    case ${user:+temporary}:$config in
+        *'stricthostkeychecking true'*) ;;
+        temporary:* | *'stricthostkeychecking ask'*)
+            store=${XDG_STATE_HOME:-$HOME/.local/state}/etcd-ops/known-hosts
+            mkdir -p "$store" 2>/dev/null || store=$ETCD_OPS_SSH
+            files=$(printf '%s\n' "$config" | sed -n 's/^userknownhostsfile //p' | grep -vx none)
+            set -- "$@" -oStrictHostKeyChecking=accept-new -oUserKnownHostsFile="\"$store/$node\" $files ~/.ssh/known_hosts"
+            ;;
+    esac
+    close_socket "$link.socket"
+    # The connection outlives this function, so it must not inherit a pipe that somebody reads to its end.
+    node_script "$node" echo logged-in | ssh "$host" "$@" -oConnectTimeout=$seconds -oServerAliveInterval=10 -oServerAliveCountMax=3 \
+        -oUpdateHostKeys=no -oControlMaster=auto -oControlPersist=10m -oControlPath="$link.socket" sudo sh >"$link.log" 2>&1
+    code=$?
+    if [ $code = 0 ] && grep -q logged-in "$link.log"; then
+        [ -S "$link.socket" ] || : >"$link.unshared" # this ssh cannot share a connection
+        echo "$host $user" >"$link.route"
+        exit
+    fi
+    close_socket "$link.socket"
+    said=$(one_line "$(grep -v '^Warning: Permanently added' "$link.log")") attempt="ssh ${user:+$user@}$host${user:+, temporary key}"
+    case $code in
+        254 | 255) echo "$node: cannot log in ($attempt): $said" ;;
+        *) echo "$node: logged in, but sudo sh failed ($attempt): $said" ;;
+    esac
+    case $said in *'Permission denied'*) exit 2 ;; *) exit 1 ;; esac
+)
+
+one_line() { # text
+    printf %s "$1" | tr -s '\r\n' '  ' | sed 's/^ //; s/ $//'
+}
+
+node_script() ( # instance, command...
+    case $1 in i-*) echo "EXPECTED_INSTANCE=$1" ;; esac
+    echo "INSTANCE=$1 KEEP_OTHER_ETCDS=${keep_other_etcds:-}" && shift
+    cat runbooks/on-a-node.sh && echo 'refuse_other_instance || exit 254' && printf '%s\n' "ETCD=${ETCD:-main}; $*"
 )
 
 # Runs a command of on-a-node.sh, or any other command, as root on a node.
-on_node() { # node, command...
-    target=$(ssh_targets "$1") || return
-    shift
-    at_address "$target" "$@"
+on_node() ( # node, command...
+    connect "$1" && select_link "$1" && read -r host user <"$link.route" || exit
+    node_script "$@" | ssh "$host" -oControlMaster=no -oControlPath="$link.socket" -oBatchMode=yes -oConnectTimeout=30 sudo sh
+)
+
+# Like on_node, but repeats the command if the connection drops. Only for commands that are safe to run twice.
+repeatably_on_node() ( # node, command...
+    connect "$1" || exit
+    on_node "$@"
+    code=$?
+    [ $code = 255 ] || exit $code
+    echo "$1: the connection dropped. Reconnecting" >&2 && sleep 2 && on_node "$@"
+)
+
+# Runs a repeatable command on all these nodes at once, and prints their output in the order of the nodes. Sets $failures to a
+# NODE:STATUS for each node on which it failed.
+on_nodes() { # command, node...
+    job=$1 failures= && shift
+    outputs=$(mktemp -d) || return
+    run_jobs "$@"
+    while [ $# -gt 0 ]; do
+        cat "$outputs/$#"
+        code=$(cat "$outputs/$#.status")
+        [ "$code" = 0 ] || failures="$failures $1:$code"
+        shift
+    done
+    rm -r "$outputs" && [ -z "$failures" ]
 }
+
+# The jobs form a pipeline, because background jobs would ignore Ctrl-C.
+run_jobs() { # node...
+    [ $# = 0 ] || run_job "$1" "$outputs/$#" | (shift && run_jobs "$@")
+}
+
+run_job() { # node, file
+    if repeatably_on_node "$1" "$job" </dev/null >"$2"; then echo 0; else echo $?; fi >"$2.status"
+}
+
+# Prints INSTANCE=HOST for each node, for at_address.
+ssh_targets() ( # node...
+    for node; do
+        if connect "$node"; then select_link "$node" && read -r host user <"$link.route"; else host=$(addresses "$node") || exit; fi
+        echo "$node=$host"
+    done
+)
 
 at_address() ( # [instance=]address, command...
     instance=${1%%=*} address=${1#*=} && shift
-    [ "$address" != None ] || { echo "$instance has no address. It may be terminated. List the nodes again" >&2 && exit 255; }
-    { echo "INSTANCE=$instance" && cat runbooks/on-a-node.sh && echo "ETCD=${ETCD:-main}; $*"; } |
-        ssh "$address" ${connect_seconds:+-oConnectTimeout=$connect_seconds} sudo sh
+    select_link "$instance"
+    if [ "$address" = None ] || grep -qsF "$address " "$link.route"; then
+        on_node "$instance" "$@"
+    else
+        node_script "$instance" "$@" | ssh "$address" -oConnectTimeout=30 sudo sh
+    fi
 )
 
 # Prints what the first node answers that can. etcd answers a read only when it has a leader.
 on_any_node() { # command...
-    all=$(nodes) && found=$(ssh_targets $all) || return
-    for target in $found; do ! at_address "$target" "$@" || return 0; done
+    all=$(nodes) || return
+    for target in $all; do ! on_node "$target" "$@" || return 0; done
     return 1
 }
 
 # Checks that ssh and sudo work on all these nodes. It changes nothing.
 check_access() ( # node...
-    are_named "$@" && targets=$(ssh_targets "$@") || exit
-    failed=0
-    for target in $targets; do
-        # Without a limit, ssh waits for minutes for an address that it cannot reach.
-        answer=$(connect_seconds=30 at_address "$target" echo logged-in)
-        case $?:$answer in
-            0:*logged-in) echo "${target%%=*}: ssh and sudo work" ;;
-            255:*) echo "${target%%=*}: cannot log in with: ssh ${target#*=}" >&2 && failed=1 ;;
-            *) echo "${target%%=*}: logged in, but sudo sh failed.${answer:+ Output: $answer}" >&2 && failed=1 ;;
-        esac
+    are_named "$@" || exit
+    on_nodes 'echo logged-in' "$@" >/dev/null || [ -n "$failures" ] || exit
+    for node; do
+        case $failures in *" $node:"*) ;; *) echo "$node: ssh and sudo work" ;; esac
     done
-    [ $failed = 0 ] || echo "Nothing was changed. A failed login does not mean that the node is broken. See runbooks/node-access.md" >&2
-    exit $failed
+    [ -n "$failures" ] || exit 0
+    echo "Nothing was changed. A failed login does not mean that the node is broken. See runbooks/node-access.md" >&2
+    exit 1
 )
 
-# Prints the state of a node for `recover`, and fails within a minute if the node cannot be reached.
-describe_node() ( # node, etcd cluster...
-    target=$(ssh_targets "$1") && shift || exit
-    connect_seconds=30 at_address "$target" describe_here "$@"
+# Prints the state of a node for `recover`, and how it was reached.
+describe_node() ( # node, [--no-wait], etcd cluster...
+    node=$1 && shift
+    repeatably_on_node "$node" describe_here "$@" && select_link "$node" && read -r host user <"$link.route" || exit
+    echo "temporary_key_user=$user"
 )
 
 # Fails if this machine lacks a program that these commands need.
@@ -117,7 +299,7 @@ can_detach() ( # volume
 # Succeeds when every running node accepts a login and has its etcd manifests.
 nodes_have_booted() (
     all=$(runs_node '*') || exit
-    for node in $all; do on_node "$node" check_manifest etcd-main || exit; done
+    on_nodes 'check_manifest etcd-main' $all
 )
 
 # A folder that exists keeps its mode: it may be one that others use.
@@ -281,40 +463,67 @@ is_restored() { # backup store, cluster ids before, node...
 
 # Repeats a command until it succeeds, and shows why it failed. After the time, shows all of the last failure.
 wait_until() { # seconds, command...
-    begin=$(date +%s) limit=$1 && shift
+    begin=$(date +%s) limit=$1 shown='' shown_at=0 && shift
     until said=$("$@" 2>&1); do
         waited=$(($(date +%s) - begin))
         [ $waited -lt "$limit" ] || { printf '%s\n' "$said" "Timed out after $limit s: $*" >&2 && return 1; }
-        echo "$waited s of $limit s: $(printf '%s' "$said" | tail -n 1)" >&2
-        sleep 5
+        reason=$(printf '%s' "$said" | tail -n 1)
+        if [ "$reason" != "$shown" ] || [ $((waited - shown_at)) -ge 15 ]; then
+            echo "$waited s of $limit s: $reason" >&2 && shown=$reason shown_at=$waited
+        fi
+        # Most waits are short. In a long one, the command should not keep AWS or a node busy.
+        sleep $((waited < 60 ? 1 : 5))
     done
     printf '%s\n' "$said"
 }
+
+# Like wait_until, but goes on while a member is still reading its data. A restored volume fetches each block when it is first read.
+wait_for_etcd() ( # seconds, check, node...
+    seconds=$1 check=$2 && shift 2
+    until wait_until "$seconds" $check "$@"; do
+        progress=$(on_nodes report_loading "$@")
+        case $progress in *'still loading'*) printf '%s\n' "$progress" >&2 ;; *) exit 1 ;; esac
+    done
+)
 
 # Stops etcd and the API server on these nodes, and detaches the volumes of etcd. It stops no node unless it can log in to all of
 # them, and detaches no volume unless all of them are stopped.
 stop_etcd() { # node...
     are_named "$@" && volumes=$(attached_volumes "$@") && dedicated=$(dedicated_api_nodes "$@") || return
     check_access "$@" $dedicated >/dev/null || return
-    for node in $dedicated; do on_node "$node" stop_api_server || { echo "$node was NOT stopped" >&2 && return 1; }; done
+    on_nodes stop_api_server $dedicated || report_failures 'was NOT stopped' || return
     # etcd-manager attaches a free volume at any time until it is stopped, so the list is read again afterwards.
     for _round in 1 2 3; do
-        failed=0
-        for node; do
-            on_node "$node" stop_here $volumes && continue
-            [ $? != 3 ] || { echo "Do not stop another node until main is serving on $node" >&2 && return 1; }
-            echo "$node was NOT stopped" >&2 && failed=1
-        done
-        [ $failed = 0 ] || return
+        stop_nodes "$(one_line "stop_here $volumes")" "$@" || return
         for volume in $volumes; do
             # EC2 refuses to detach a volume that an earlier run has detached already.
             aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' || is_free "$volume" || return
-            wait_until 300 is_free "$volume" || return
         done
+        for volume in $volumes; do wait_until 300 is_free "$volume" || return; done
         volumes=$(attached_volumes "$@") || return
         [ -n "$volumes" ] || return 0
     done
     echo "Volumes of ${ETCD:-main} keep being attached to the stopped nodes:" $volumes >&2
+    return 1
+}
+
+# Stops all nodes at once. Those on which another etcd cluster must be restarted, to release the volume, then follow one at a time.
+stop_nodes() ( # command, node...
+    keep_other_etcds=yes
+    on_nodes "$@" || [ -n "$failures" ] || exit
+    keep_other_etcds='' left=$failures failures=
+    for failure in $left; do
+        if [ "${failure#*:}" = 4 ]; then
+            repeatably_on_node "${failure%:*}" "$1" && continue
+            [ $? != 3 ] || { echo "Do not stop another node until main is serving on ${failure%:*}" >&2 && exit 1; }
+        fi
+        failures="$failures $failure"
+    done
+    [ -z "$failures" ] || report_failures 'was NOT stopped'
+)
+
+report_failures() { # what happened to the nodes in $failures
+    for failure in $failures; do echo "${failure%:*} $1" >&2; done
     return 1
 }
 
@@ -341,10 +550,7 @@ start_api_servers() { # node...
 
 # Succeeds if the API server of each of these nodes reports ready. Otherwise it names the checks that fail.
 api_servers_ready() ( # node...
-    are_named "$@" && targets=$(ssh_targets "$@") || exit
-    failed=0
-    for target in $targets; do at_address "$target" api_ready || failed=1; done
-    [ $failed = 0 ] && echo "$#/$# API servers are ready"
+    are_named "$@" && on_nodes api_ready "$@" && echo "$#/$# API servers are ready"
 )
 
 # Restarts the API servers of these nodes, one after the other.
@@ -359,7 +565,7 @@ start_quorum() { # node...
 
 start_and_join() { # node...
     start_etcd "$@" || return
-    wait_until 300 check_or_replace has_leader "$@" || report_no_leader "$@"
+    wait_for_etcd 300 'check_or_replace has_leader' "$@" || report_no_leader "$@"
 }
 
 # Fails if these nodes cannot form a quorum, even together with the other nodes that hold a volume. The members are listed in the tags.
@@ -382,7 +588,7 @@ check_quorum() ( # node...
 )
 
 wait_for_leader() { # node...
-    wait_until 300 has_leader "$@" || report_no_leader "$@"
+    wait_for_etcd 300 has_leader "$@" || report_no_leader "$@"
 }
 
 report_no_leader() { # node...
@@ -393,10 +599,10 @@ report_no_leader() { # node...
 
 # Succeeds when one of these nodes answers a read. etcd does so only when it has a leader.
 has_leader() ( # node...
-    are_named "$@" && targets=$(ssh_targets "$@") || exit
+    are_named "$@" || exit
     errors=
-    for target in $targets; do
-        if answer=$(at_address "$target" answers_read 2>&1); then
+    for node; do
+        if answer=$(on_node "$node" answers_read 2>&1); then
             echo "${ETCD:-main} has a leader: $(printf '%s\n' "$answer" | tail -n 1) is serving reads" && exit
         fi
         errors=$(printf '%s\n' ${errors:+"$errors"} "$answer")
@@ -439,13 +645,15 @@ for_each_etcd() ( # command...
 
 # Waits until the members on these nodes have the same data, and replaces those whose volume is empty.
 wait_for_members() { # node...
-    are_named "$@" && wait_until 600 check_or_replace same_data "$@"
+    are_named "$@" && wait_for_etcd 600 'check_or_replace same_data' "$@"
 }
 
 check_or_replace() ( # check, node...
     "$@" && exit
     shift
+    [ -n "$(on_nodes empty_volumes "$@" 2>/dev/null)" ] || exit 1
     for node; do remove_lost_member "$node"; done
+    sleep 5 # etcd-manager acts only every 10 s
     exit 1
 )
 
@@ -495,10 +703,8 @@ empty_member() ( # node
 
 # Prints "INSTANCE (member NAME)" for each node on which etcd answers a read.
 serving_members() (
-    all=$(runs_node '*') && targets=$(ssh_targets $all) || exit
-    for target in $targets; do
-        if answer=$(connect_seconds=30 at_address "$target" answers_read 2>/dev/null); then printf '%s\n' "$answer" | tail -n 1; fi
-    done
+    all=$(runs_node '*') || exit
+    on_nodes answers_read $all 2>/dev/null | sed -n '/^i-/p'
 )
 
 # etcd-manager reads the tags of its volume when it starts, and keeps a wrong member name until then. So it starts anew on these nodes.
@@ -571,10 +777,9 @@ detach_unused() { # node
 
 # A node that fails, or is gone, keeps no other node from its turn.
 start_there() { # etcd or kube-apiserver, node...
-    program=$1 failed=0 && shift
+    program=$1 && shift
     are_named "$@" || return
-    for node; do on_node "$node" start_here "$program" || { echo "$node did NOT start $program" >&2 && failed=1; }; done
-    return $failed
+    on_nodes "start_here $program" "$@" || report_failures "did NOT start $program"
 }
 
 # It ends at the first failure, so that the other nodes keep running.
@@ -586,7 +791,7 @@ restart_there() { # etcd or kube-apiserver, node...
 
 # Prints what the members on these nodes say of themselves, as a list in JSON. Those that do not answer are missing.
 statuses() { # node...
-    found=$(ssh_targets "$@") && statuses_at $found
+    on_nodes 'etcdctl endpoint status --write-out json' "$@" | jq -s 'map(.[].Status)'
 }
 
 statuses_at() { # address...
@@ -597,14 +802,11 @@ statuses_at() { # address...
 # the lowest of their revisions. Hashes of members that have compacted up to different revisions cannot be compared.
 same_data() { # node...
     are_named "$@" || return
-    found=$(ssh_targets "$@") || return
-    members=$(statuses_at $found) && revision=$(printf '%s\n' "$members" | jq 'map(.header.revision) | min // 0') || return
+    members=$(statuses "$@") && revision=$(printf '%s\n' "$members" | jq 'map(.header.revision) | min // 0') || return
     hashes=
     # A member that does not report its status would keep hash_data waiting for minutes.
     if [ "$(printf '%s\n' "$members" | jq length)" -ge $# ]; then
-        for address in $found; do
-            if hashed=$(at_address "$address" hash_data "$revision"); then hashes=$hashes$hashed; fi
-        done
+        hashes=$(on_nodes "hash_data $revision" "$@") || :
     fi
     printf '%s\n' "$hashes" | jq -rs --argjson status "$members" \
         --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'map(.[].HashKV | select(.hash))
@@ -617,7 +819,7 @@ same_data() { # node...
         elif different(.hash) then "the members have DIFFERENT DATA at revision \($revision)" | fail
         elif length == 1 then "\($etcd): the member has a leader and is at revision \($revision)"
         else "\($etcd): \(length) members have the same data at revision \($revision)" end' || return
-    for address in $found; do echo "  $(at_address "$address" node_name)"; done
+    on_nodes node_name "$@" | sed 's/^/  /'
 }
 
 # Runs a command on nodes. A zone stands for its nodes, which may not have been there when the line was printed.
@@ -643,9 +845,14 @@ use_profile() { # profile
 
 # `sh runbooks/commands.sh COMMAND...` runs one command, whatever shell the line is pasted into and wherever. ETCD may name several.
 case $#:$0 in
-    0:*) make_evidence_folder ;;
+    0:*) open_ssh_session && make_evidence_folder ;;
     *commands.sh)
         cd "$(dirname "$0")/.." || exit
+        if [ ! -d "${ETCD_OPS_SSH:-}" ]; then
+            open_ssh_session || exit
+            trap close_ssh_session EXIT
+            trap 'exit 130' INT TERM HUP
+        fi
         [ -z "${ETCD_OPS_PROFILE:-}" ] || use_profile "$ETCD_OPS_PROFILE"
         case $1 in
             start_all | join_in_turn) run_on "$@" ;;
@@ -653,4 +860,5 @@ case $#:$0 in
             *) for_each_etcd "$@" ;;
         esac
         ;;
+    *) open_ssh_session ;;
 esac

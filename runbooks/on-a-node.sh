@@ -14,6 +14,29 @@ fail() { # reason
     return 1
 }
 
+# Prints the instance id of this machine, as cloud-init or the Nitro system reports it. On Xen without cloud-init, only the metadata
+# service knows it (EC2 User Guide, "Detect whether a host is an EC2 instance").
+own_instance() (
+    for file in /var/lib/cloud/data/instance-id /sys/devices/virtual/dmi/id/board_asset_tag; do
+        ! grep -sx 'i-[0-9a-z]*' $file || exit 0
+    done
+    grep -qsi '^ec2' /sys/hypervisor/uuid /sys/devices/virtual/dmi/id/product_uuid || exit
+    metadata() { curl --silent --fail --max-time 2 --noproxy '*' "$@"; }
+    token=$(metadata -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 10' http://169.254.169.254/latest/api/token)
+    metadata -H "X-aws-ec2-metadata-token: $token" http://169.254.169.254/latest/meta-data/instance-id
+)
+
+# Runs before every command. kops gives all its VPCs the same addresses by default, so the wrong VPN leads to another cluster.
+refuse_other_instance() (
+    [ -n "${EXPECTED_INSTANCE:-}" ] && actual=$(own_instance) || exit 0
+    [ "$actual" = "$EXPECTED_INSTANCE" ] || fail "its address leads to another instance, $actual. Check your VPN and ssh configuration"
+)
+
+# A machine that cannot name its instance may be queried, but its pods are not touched.
+check_identity() {
+    [ -z "${EXPECTED_INSTANCE:-}" ] || own_instance >/dev/null || fail "the machine at its address does not report an instance id"
+}
+
 # Repeats a command once a second until it succeeds.
 within() ( # seconds, command...
     left=$1 && shift
@@ -242,7 +265,7 @@ have_ended() { # prefix, containers, processes
 
 # Ends the pods whose names begin with these prefixes. The kubelet restarts a pod if its manifest is in place.
 end_pods() ( # prefix...
-    find_runtime || exit
+    check_identity && find_runtime || exit
     for pod; do
         pids=$(pod_processes "$pod") && containers=$(pod_containers "$pod") || fail "cannot list pod $pod" || exit
         [ -n "$pids$containers" ] || { echo "$INSTANCE: pod $pod is not running" && continue; }
@@ -264,6 +287,7 @@ has_booted() {
 # nodeup writes the manifests and starts the kubelet at every boot (kops v1.34.3, nodeup/pkg/model/manifests.go). Until it has
 # finished, it can start etcd on a node that was reported as stopped.
 check_manifest() { # name
+    check_identity || return
     has_booted || echo "$INSTANCE: the node is still booting. Waiting up to 5 minutes for kops-configuration.service" >&2
     within 300 has_booted || fail "the node is still booting. Check: journalctl -u kops-configuration" || return
     has_manifest $MANIFESTS "$1" || has_manifest $ASIDE "$1" ||
@@ -294,6 +318,7 @@ start_kubelet() {
 }
 
 # Stops etcd and the API server of this node, and unmounts these volumes. Exits 3 if main had to be restarted and did not come back.
+# With KEEP_OTHER_ETCDS, it exits 4 instead of restarting another etcd cluster.
 stop_here() ( # volume...
     check_manifest "etcd-$ETCD" && find_runtime || exit
     name=$(node_name)
@@ -334,6 +359,7 @@ release_volume() { # volume
 
 # If main was serving, it must serve again before it is restarted on the next node. Otherwise it would lose its quorum.
 restart_other_etcd() ( # etcd cluster
+    [ -z "${KEEP_OTHER_ETCDS:-}" ] || exit 4
     ETCD=$1 must_serve=
     if [ "$ETCD" = main ] && answers_read >/dev/null 2>&1; then must_serve=yes; fi
     end_pods "etcd-manager-$ETCD" >/dev/null || exit
@@ -401,14 +427,24 @@ keeps_running() { # command that prints processes
 }
 
 # Prints the state of this node for `recover`, one NAME=VALUE per line. A value is empty if there is no answer. It changes nothing.
-describe_here() ( # etcd cluster...
+# With --no-wait, a member that reports no leader is not given time to elect one.
+describe_here() ( # [--no-wait], etcd cluster...
+    waits=yes
+    [ "${1:-}" != --no-wait ] || { waits=no && shift; }
+    echo "identified=$(check_identity 2>/dev/null && echo yes)"
     echo "booted=$(has_booted && echo yes)"
     echo "runtime=$(find_runtime 2>/dev/null && echo "$RUNTIME")"
     echo "empty_volumes=$(empty_volumes | xargs)"
     servers=$(pod_processes kube-apiserver) || exit
     echo "api_server=$(echo "$servers" | head -n 1)"
-    [ -z "$servers" ] || echo "api_ready=$(api_ready 2>/dev/null && echo yes)"
-    for ETCD; do describe_member || exit; done
+    # Without a quorum, each of these questions takes seconds to time out, so they are asked at the same time.
+    [ -z "$servers" ] || echo "api_ready=$(api_ready 2>/dev/null && echo yes)" &
+    asking=$!
+    for ETCD; do
+        describe_member &
+        asking="$asking $!"
+    done
+    for pid in $asking; do wait "$pid" || exit; done
 )
 
 describe_member() (
@@ -417,7 +453,9 @@ describe_member() (
         sed -n '1s/^[^=]*=//p')"
     echo "$ETCD.manager=$(echo "$managers" | head -n 1)"
     echo "$ETCD.process=$(echo "$process" | head -n 1)"
-    echo "$ETCD.status=$(etcdctl endpoint status --write-out json 2>/dev/null)"
+    reported=$(etcdctl endpoint status --write-out json 2>/dev/null)
+    echo "$ETCD.status=$reported"
+    case $waits:$reported in no:*'"etcdserver: no leader"'*) echo "$ETCD.read_skipped=yes" && exit ;; esac
     error=$(answers_read 2>&1) && echo "$ETCD.serves=yes" && exit
     echo "$ETCD.serves="
     # If etcd has started or exited in the meantime, that explains the error.
@@ -425,6 +463,17 @@ describe_member() (
         printf '%s.error=%s\n' "$ETCD" "$(printf %s "${error:-etcdctl failed without a message}" | tr '\n' ' ')"
     fi
 )
+
+# Prints a line if etcd is not serving yet and has read at least 1 MiB from disk within ten seconds.
+report_loading() (
+    ! answers_read >/dev/null 2>&1 && pid=$(etcd_process) && [ -n "$pid" ] || exit 0
+    before=$(mib_read "$pid") && sleep 10 && after=$(mib_read "$pid") || exit
+    [ "$after" -le "$before" ] || echo "$INSTANCE: etcd $ETCD is still loading its data, $after MiB so far"
+)
+
+mib_read() { # process
+    awk '$1 == "read_bytes:" { print int($2 / 1048576) }' "/proc/$1/io"
+}
 
 log_here() { # lines
     case $ETCD in main) log=etcd ;; *) log=etcd-$ETCD ;; esac

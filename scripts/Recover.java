@@ -31,6 +31,7 @@ import ec2.Ec2Writer;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 import report.Console;
 import report.Foreseen;
@@ -43,6 +44,7 @@ import report.Rows;
 import report.TerminalText;
 
 import scripts.recovery.ClusterLock;
+import scripts.recovery.ClusterShell;
 import scripts.recovery.CommandsFile;
 import scripts.recovery.Diagnosis;
 import scripts.recovery.Examiner;
@@ -51,8 +53,10 @@ import scripts.recovery.Incident;
 import scripts.recovery.NodeCommands;
 import scripts.recovery.NodeQueries;
 import scripts.recovery.Preflight;
+import scripts.recovery.Progress;
 import scripts.recovery.RecoverView;
 import scripts.recovery.StepRunner;
+import scripts.recovery.VolumeActions;
 
 import steps.CommandStep;
 import steps.Step;
@@ -70,6 +74,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Checks that a recovery can finish, asks for confirmation, and carries out its steps. */
 @Command(
@@ -97,6 +102,20 @@ public final class Recover extends OpsCommand {
     @Mixin private ClusterOptions.WholeCluster clusterOptions;
     @Mixin private BackupStores stores;
     @Mixin private PlanOptions plan;
+
+    @Option(
+            names = "--init-rate",
+            paramLabel = "MIBPS",
+            converter = RestoreVolume.Rate.class,
+            description =
+                    "initialize restored volumes at this rate, 100 to 300 MiB/s; costs extra (default: load blocks on first read)")
+    private Optional<Integer> initRate = Optional.empty();
+
+    @Option(
+            names = "--no-instance-connect",
+            description =
+                    "do not send a temporary ssh key if your own ssh configuration fails (or set INSTANCE_CONNECT=no)")
+    private boolean avoidsInstanceConnect;
 
     private final Optional<NodeCommands> givenNodes;
     private NodeQueries nodes;
@@ -128,18 +147,39 @@ public final class Recover extends OpsCommand {
 
     @Override
     protected Outcome work() {
-        String cluster = resolveCluster();
-        NodeCommands shell = inAccount(cluster);
-        nodes = new NodeQueries(shell);
+        try (CommandsFile file = new CommandsFile(console().env(), stop())) {
+            prepare(resolveCluster(), givenNodes.orElse(file));
+            return recoverOrExplain();
+        }
+    }
+
+    private void prepare(String cluster, NodeCommands functions) {
+        ClusterShell shell =
+                new ClusterShell(functions, awsVariables(), report().region(), cluster);
+        if (avoidsInstanceConnect) {
+            shell.turnOffInstanceConnect();
+        }
+        nodes = new NodeQueries(shell, session().queries());
         incident = Incident.of(subject(cluster), console().env(), report().startedAt());
         Examiner examiner = new Examiner(survey(), stores, nodes, console());
         Diagnosis first = examiner.examine(incident);
         if (incident.isOfEarlierOutage(first)) {
             incident = Incident.fresh(subject(cluster), console().env(), report().startedAt());
         }
-        runner =
-                new StepRunner(
-                        examiner, first, incident, shell, this::runCommand, this::say, stop());
+        Consumer<String> stderr = this::say;
+        Progress progress = new Progress(stderr.andThen(incident::log), stop());
+        VolumeActions volumes =
+                new VolumeActions(
+                        this::runCommand,
+                        session().queries(),
+                        incident,
+                        progress,
+                        stop(),
+                        initRate);
+        runner = new StepRunner(examiner, first, incident, shell, volumes, progress);
+    }
+
+    private Outcome recoverOrExplain() {
         try {
             return recover();
         } catch (Halt halt) {
@@ -198,21 +238,6 @@ public final class Recover extends OpsCommand {
         List<String> clusters = names().clusters(seen);
         names().mustHaveTrace(survey().withRecords(seen, clusters), clusters.get(0));
         return clusters.get(0);
-    }
-
-    /** The AWS CLI must use this run's region. Version 1 reads only AWS_DEFAULT_REGION. */
-    private NodeCommands inAccount(String cluster) {
-        NodeCommands shell = givenNodes.orElseGet(() -> new CommandsFile(console().env(), stop()));
-        Map<String, String> account = awsVariables();
-        account.put("AWS_REGION", report().region());
-        account.put("AWS_DEFAULT_REGION", report().region());
-        account.put("AWS_PAGER", "");
-        account.put("KOPS_CLUSTER_NAME", cluster);
-        return (variables, call, output) -> {
-            Map<String, String> all = new HashMap<>(account);
-            all.putAll(variables);
-            return shell.run(all, call, output);
-        };
     }
 
     private Outcome recover() throws Halt, IOException {
@@ -297,6 +322,7 @@ public final class Recover extends OpsCommand {
                 incident.confirm(runner.now(), console().time().instant());
             }
             isApplying = true;
+            view().access().ifPresent(method -> say("Access: " + method));
             say("Evidence: " + incident.folder());
             runner.run();
         }

@@ -172,6 +172,9 @@ public final class Permissions {
             row("DetachVolumes", t -> t.is(RECOVER), t -> List.of(t.arn("ec2", "*:volume/*")), List.of(), "ec2:DetachVolume"),
             row("ControlNodes", t -> t.is(RECOVER), t -> List.of(t.arn("ec2", "*:instance/*")), List.of(OF_NODE),
                     "ec2:DetachVolume", "ec2:StartInstances"),
+            row("SendTemporaryKey", Permissions::sendsKey, t -> List.of(t.arn("ec2", "*:instance/*")), List.of(OF_NODE),
+                    "ec2-instance-connect:SendSSHPublicKey"),
+            row("FindLoginUser", Permissions::sendsKey, t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeImages"),
             row("LookAtGroups", t -> t.is(RECOVER), t -> List.of(ANY), List.of(IN_REGION), "autoscaling:DescribeAutoScalingGroups"),
             row("LaunchNodes", t -> t.is(RECOVER), t -> List.of(t.arn("autoscaling", "*:autoScalingGroup:*:autoScalingGroupName/*")),
                     List.of(OF_NODE), "autoscaling:ResumeProcesses", "autoscaling:UpdateAutoScalingGroup"),
@@ -204,6 +207,10 @@ public final class Permissions {
     /** Where no cluster is named, the tag may have any value, and must be there. */
     private static List<String> cluster(Task t) {
         return List.of(t.cluster().isEmpty() ? ANY : t.cluster());
+    }
+
+    private static boolean sendsKey(Task t) {
+        return t.is(RECOVER) && !t.has("--no-instance-connect");
     }
 
     private static boolean takes(Task t) {

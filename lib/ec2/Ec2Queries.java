@@ -324,6 +324,17 @@ public final class Ec2Queries {
                 filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)), filter("instance-state-name", List.of("running")));
     }
 
+    public List<NodeLogin> logins(Collection<String> instances) {
+        return inBatches(instances, batch -> paged("describing instances in " + region, token -> {
+            var reply = ec2.describeInstances(r -> r.maxResults(PAGE).filters(filter("instance-id", batch)).nextToken(token));
+            List<NodeLogin> page = reply.reservations().stream().flatMap(reservation -> reservation.instances().stream())
+                    .map(i -> new NodeLogin(i.instanceId(), Optional.ofNullable(i.privateIpAddress()),
+                            Optional.ofNullable(i.publicIpAddress()), Optional.ofNullable(i.imageId())))
+                    .toList();
+            return new Page<>(page, reply.nextToken());
+        }));
+    }
+
     private List<Instance> nodes() {
         return instances("describing control-plane nodes in " + region,
                 filter("tag-key", List.of(LiveTags.ROLE_MASTER, LiveTags.ROLE_CONTROL_PLANE)),

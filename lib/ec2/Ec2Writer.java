@@ -117,6 +117,10 @@ public final class Ec2Writer {
                 () -> ec2.createSnapshots(r -> r.dryRun(true).instanceSpecification(volumes).tagSpecifications(onSnapshot(tags))));
     }
 
+    public void tryDetach(String volume) {
+        dryRun("DetachVolume of " + volume, () -> ec2.detachVolume(r -> r.dryRun(true).volumeId(volume)));
+    }
+
     public void tryTag(String volume, Map<String, String> tags) {
         dryRun("CreateTags on " + volume, () -> ec2.createTags(r -> r.dryRun(true).resources(volume).tags(list(tags))));
     }

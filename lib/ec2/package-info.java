@@ -4,6 +4,7 @@
 //SOURCES Ec2Writer.java
 //SOURCES LabelFallback.java
 //SOURCES Lookout.java
+//SOURCES NodeLogin.java
 //SOURCES TagChanger.java
 //SOURCES TimePrefixes.java
 

@@ -13,19 +13,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Runs {@code runbooks/commands.sh} in a shell, as the printed recovery steps do. */
-public final class CommandsFile implements NodeCommands {
+public final class CommandsFile implements NodeCommands, AutoCloseable {
     private static final String COMMANDS = "runbooks/commands.sh";
 
-    /** The functions limit their own waits, but ssh can hang for ever on a dropped connection. */
-    private static final Duration LONGEST = Duration.ofMinutes(45);
+    /** The functions report progress while they wait, but a command on a node can hang. */
+    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(45);
 
     private final Map<String, String> env;
     private final Stop stop;
     private String script = "";
+    private Optional<Path> sshSession = Optional.empty();
 
     public CommandsFile(Map<String, String> env, Stop stop) {
         this.env = Map.copyOf(env);
@@ -34,6 +36,27 @@ public final class CommandsFile implements NodeCommands {
 
     @Override
     public boolean run(Map<String, String> variables, List<String> call, Consumer<String> output) {
+        return run(variables, call, output, stop);
+    }
+
+    /** Closes the ssh connections, also after Ctrl-C. */
+    @Override
+    public void close() {
+        if (sshSession.isPresent()) {
+            run(Map.of(), List.of("close_ssh_session"), line -> {}, new Stop());
+        }
+    }
+
+    /** The folder through which all functions share one connection per node. */
+    private synchronized Path sshSession() throws IOException {
+        if (sshSession.isEmpty()) {
+            sshSession = Optional.of(Files.createTempDirectory(Path.of("/tmp"), "etcd-ops-ssh."));
+        }
+        return sshSession.get();
+    }
+
+    private boolean run(
+            Map<String, String> variables, List<String> call, Consumer<String> output, Stop until) {
         try {
             List<String> command = new ArrayList<>(List.of("sh", script()));
             command.addAll(call);
@@ -41,7 +64,8 @@ public final class CommandsFile implements NodeCommands {
             builder.redirectInput(new File("/dev/null")).environment().clear();
             builder.environment().putAll(env);
             builder.environment().putAll(variables);
-            return !stop.isAsked() && await(builder.start(), new Lines(output));
+            builder.environment().put("ETCD_OPS_SSH", sshSession().toString());
+            return !until.isAsked() && await(builder.start(), new Lines(output), until);
         } catch (IOException e) {
             output.accept("Cannot run " + COMMANDS + ": " + e.getMessage());
             return false;
@@ -52,13 +76,17 @@ public final class CommandsFile implements NodeCommands {
     }
 
     /** Does not wait for the end of the output, because an ssh control master keeps it open. */
-    private boolean await(Process process, Lines output) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + LONGEST.toNanos();
+    private static boolean await(Process process, Lines output, Stop stop)
+            throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + LONGEST_SILENCE.toNanos();
         InputStream printed = process.getInputStream();
         try (output) {
             boolean hasEnded = false;
             while (!hasEnded && !stop.isAsked() && System.nanoTime() < deadline) {
                 hasEnded = process.waitFor(100, TimeUnit.MILLISECONDS);
+                if (printed.available() > 0) {
+                    deadline = System.nanoTime() + LONGEST_SILENCE.toNanos();
+                }
                 output.write(printed.readNBytes(printed.available()));
             }
             return hasEnded && process.exitValue() == 0;
@@ -70,7 +98,7 @@ public final class CommandsFile implements NodeCommands {
     }
 
     /** A command that was started from a catalog has no clone, and carries the files in its jar. */
-    private String script() throws IOException {
+    private synchronized String script() throws IOException {
         if (script.isEmpty()) {
             boolean isInJar = CommandsFile.class.getResource("/" + COMMANDS) != null;
             script = isInJar ? extract() : Launcher.pathOf(COMMANDS, env);

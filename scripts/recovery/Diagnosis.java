@@ -4,6 +4,7 @@ import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.Problem;
+import cluster.Snapshot;
 import cluster.Volume;
 
 import sets.RecoveryPoint;
@@ -17,11 +18,14 @@ import steps.Step;
 import store.BackupStore;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -83,6 +87,31 @@ public record Diagnosis(
         return changes().stream()
                 .flatMap(change -> change.proposal().restore().stream())
                 .flatMap(restore -> restore.differingSettings().stream())
+                .toList();
+    }
+
+    /**
+     * Those of the snapshots that are pending, and whose contents can change the next steps.
+     * Without a quorum, the survivors' data shows damage, membership changes and the start order.
+     */
+    List<String> pendingReads(Collection<Snapshot> snapshots) {
+        boolean inspects =
+                steps().stream()
+                        .anyMatch(
+                                step ->
+                                        step instanceof CommandStep.Verify verify
+                                                && verify.inspects());
+        Set<String> read = new HashSet<>();
+        for (EtcdCluster etcd : etcds) {
+            boolean isInDoubt = inspects || endsWithQuestion() || serving(etcd).isEmpty();
+            if (isInDoubt && !etcd.isAtHome(facts)) {
+                etcd.claimsNotRetired().forEach(claim -> read.add(claim.volume().id()));
+            }
+        }
+        return snapshots.stream()
+                .filter(snapshot -> read.contains(snapshot.volume()))
+                .filter(snapshot -> !snapshot.isCompleted() && !snapshot.isFailed())
+                .map(Snapshot::id)
                 .toList();
     }
 

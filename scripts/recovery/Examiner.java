@@ -84,14 +84,9 @@ public final class Examiner {
         ClusterState state = read(loader);
         Facts facts = state.facts();
         Collection<String> etcds = QuorumJudgement.etcds(state.index(), cluster);
-        List<Node> nodes =
-                facts.runningNodes(cluster).stream()
-                        .map(instance -> queries.describe(instance, etcds))
-                        .toList();
+        List<Node> nodes = queries.describe(facts.runningNodes(cluster), etcds);
         List<Node> apiNodes =
-                session.queries().apiServerNodes(cluster).stream()
-                        .map(instance -> queries.describe(instance, List.of()))
-                        .toList();
+                queries.describe(session.queries().apiServerNodes(cluster), List.of());
         stateStore = stateStore.or(() -> stateStoreOf(nodes));
         state = loader.withStore(state, stateStore.orElse(""));
         state.store().problems().forEach(findings::add);

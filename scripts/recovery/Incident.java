@@ -371,7 +371,7 @@ public final class Incident {
         save();
     }
 
-    void log(String line) {
+    public void log(String line) {
         try {
             Path file = folder.resolve("recover.log");
             Files.writeString(

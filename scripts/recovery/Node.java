@@ -40,13 +40,15 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
                 values.put(pair[0], pair[1]);
             }
         }
-        return output.isSuccess() && values.containsKey("runtime")
-                ? new Node(instance, values, Optional.empty())
-                : new Node(
-                        instance,
-                        Map.of(),
-                        output.failure()
-                                .or(() -> Optional.of("The node did not report its state.")));
+        if (output.isSuccess() && values.containsKey("runtime")) {
+            return new Node(instance, values, Optional.empty());
+        }
+        // Each failed login has a line of its own.
+        String failure = String.join("; ", output.lines()).replace(instance.id() + ": ", "");
+        return new Node(
+                instance,
+                Map.of(),
+                Optional.of(failure.isEmpty() ? "The node did not report its state." : failure));
     }
 
     String id() {
@@ -63,6 +65,16 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
 
     boolean isApiServerReady() {
         return value("api_ready").isPresent();
+    }
+
+    /** The user that EC2 Instance Connect logged in as. Empty for the operator's own access. */
+    Optional<String> temporaryKeyUser() {
+        return value("temporary_key_user");
+    }
+
+    /** Whether the machine confirmed that it is this instance. */
+    boolean isIdentified() {
+        return value("identified").isPresent();
     }
 
     boolean hasBooted() {
@@ -101,6 +113,15 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
         return value(etcd + ".serves").isPresent();
     }
 
+    boolean runs(String etcd) {
+        return value(etcd + ".process").isPresent();
+    }
+
+    /** Whether the member reported no leader, and was not given time to elect one. */
+    boolean skippedRead(String etcd) {
+        return value(etcd + ".read_skipped").isPresent();
+    }
+
     State state(String etcd) {
         JsonNode status = status(etcd);
         if (failure.isPresent() || etcdctlFailure(etcd).isPresent()) {
@@ -110,7 +131,7 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
             boolean leads = status.path("leader").equals(status.at("/header/member_id"));
             return leads && status.has("leader") ? State.LEADER : State.FOLLOWER;
         }
-        if (value(etcd + ".process").isEmpty()) {
+        if (!runs(etcd)) {
             return State.NOT_RUNNING;
         }
         return status.isMissingNode() ? State.NO_ANSWER : State.NO_LEADER;

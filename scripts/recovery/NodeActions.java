@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * What a confirmed recovery does on the nodes. Each action shows its progress, and halts the
  * recovery if it fails.
  */
-record NodeActions(NodeCommands commands, Path evidence, Consumer<String> progress) {
+record NodeActions(NodeCommands commands, Path evidence, Progress progress) {
     void execute(NodeStep step) throws Halt {
         run(step.etcds(), step.words());
     }
@@ -53,15 +53,15 @@ record NodeActions(NodeCommands commands, Path evidence, Consumer<String> progre
         run(List.of(), call(nodes, "wait_until", "300", "api_servers_ready"));
     }
 
-    void syncFiles(String node) throws Halt {
-        run(List.of(), List.of("on_node", node, "sync"));
+    void syncFiles(List<String> nodes) throws Halt {
+        run(List.of(), call(nodes, "on_nodes", "sync"));
     }
 
     private void run(List<String> etcds, List<String> call) throws Halt {
         Map<String, String> variables =
                 Map.of("ETCD", String.join(" ", etcds), "EVIDENCE", evidence.toString());
         List<String> lines = new ArrayList<>();
-        Consumer<String> shown = line -> progress.accept("  " + line.replace('\t', ' '));
+        Consumer<String> shown = progress::detail;
         boolean isSuccess = commands.run(variables, call, shown.andThen(lines::add));
         Optional<String> failure = new NodeCommands.Output(isSuccess, lines).failure();
         if (failure.isPresent()) {

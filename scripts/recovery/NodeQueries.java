@@ -2,9 +2,13 @@ package scripts.recovery;
 
 import static scripts.recovery.NodeCommands.call;
 
+import aws.Connection;
+
 import cluster.EtcdCluster;
 import cluster.Instance;
 import cluster.Volume;
+
+import ec2.Ec2Queries;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,20 +16,44 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The read-only questions that recover asks the nodes. A check returns why it failed. */
-public record NodeQueries(NodeCommands commands) {
-    Node describe(Instance instance, Collection<String> etcds) {
-        return Node.parse(instance, ask("main", call(etcds, "describe_node", instance.id())));
+public record NodeQueries(ClusterShell commands, Ec2Queries ec2) {
+    /** A read without a leader takes 5 s to time out, so it waits only if one can be elected. */
+    List<Node> describe(List<Instance> instances, Collection<String> etcds) {
+        commands.remember(ec2.logins(instances.stream().map(Instance::id).toList()));
+        List<Node> nodes = askAll(instances, call(etcds, "--no-wait"));
+        boolean mayElect = etcds.stream().anyMatch(etcd -> mayBeElecting(nodes, etcd));
+        return mayElect ? askAll(instances, etcds) : nodes;
+    }
+
+    private static boolean mayBeElecting(List<Node> nodes, String etcd) {
+        long voters =
+                nodes.stream()
+                        .filter(node -> node.runs(etcd) || node.failure().isPresent())
+                        .count();
+        return voters > 1 && nodes.stream().anyMatch(node -> node.skippedRead(etcd));
+    }
+
+    private List<Node> askAll(List<Instance> instances, Collection<String> arguments) {
+        List<Supplier<Node>> answers = new ArrayList<>();
+        for (Instance instance : instances) {
+            List<String> call = call(arguments, "describe_node", instance.id());
+            answers.add(Connection.beside(() -> Node.parse(instance, ask("main", call))));
+        }
+        return answers.stream().map(Supplier::get).toList();
     }
 
     /** By node and etcd cluster, for each etcd cluster in which a member does not answer. */
     public Map<String, List<String>> lastLogLines(Diagnosis now) {
         Map<String, List<String>> logs = new LinkedHashMap<>();
         for (EtcdCluster etcd : now.silent()) {
-            for (String node : now.nodeIds()) {
-                List<String> call = List.of("on_node", node, "log_here", "3");
-                logs.put(RecoverView.logName(etcd, node), ask(etcd.etcd(), call).lines());
+            for (Node node : now.nodes()) {
+                if (node.failure().isEmpty()) {
+                    List<String> call = List.of("on_node", node.id(), "log_here", "3");
+                    logs.put(RecoverView.logName(etcd, node.id()), ask(etcd.etcd(), call).lines());
+                }
             }
         }
         return logs;

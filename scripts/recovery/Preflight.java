@@ -121,7 +121,13 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeQueries nodes, Ec2Wr
 
     private static Check access(Diagnosis now) {
         String hint = "The node itself may be fine. See runbooks/node-access.md, If a login fails";
-        return new Check("ssh", onNodes(now, Node::failure), hint, true);
+        return new Check("ssh", onNodes(now, Preflight::loginFailure), hint, true);
+    }
+
+    private static Optional<String> loginFailure(Node node) {
+        return node.failure().isPresent() || node.isIdentified()
+                ? node.failure()
+                : Optional.of("The machine at its address does not report an instance id.");
     }
 
     private Check runtime() {
@@ -274,18 +280,22 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeQueries nodes, Ec2Wr
         try {
             etcdVolumes().stream().findFirst().ifPresent(this::trySnapshot);
             proposals.forEach(this::tryChanges);
+            List<Volume> detached = volumesToDetach();
+            detached.forEach(volume -> writer.tryDetach(volume.id()));
+            // The AWS CLI will detach them. One call shows that it works and has credentials.
+            detached.stream().findFirst().flatMap(nodes::checkDetach).ifPresent(failures::add);
         } catch (AwsFailure failure) {
             failures.add(failure.getMessage());
             hint = failure.permanent().isPresent() ? "" : hint;
         }
-        if (isDrill || now.steps().stream().anyMatch(Step::leavesEtcdStopped)) {
-            for (Volume volume : etcdVolumes()) {
-                if (failures.isEmpty() && now.facts().runningHolderOf(volume).isPresent()) {
-                    nodes.checkDetach(volume).ifPresent(failures::add);
-                }
-            }
-        }
         return new Check("EC2 dry runs", failures, hint, true);
+    }
+
+    private List<Volume> volumesToDetach() {
+        if (!isDrill && now.steps().stream().noneMatch(Step::leavesEtcdStopped)) {
+            return List.of();
+        }
+        return etcdVolumes().stream().filter(volume -> now.holderOf(volume).isPresent()).toList();
     }
 
     private void trySnapshot(Volume volume) {

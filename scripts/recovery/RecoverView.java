@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -103,8 +104,24 @@ public record RecoverView(
         return value.name().toLowerCase(Locale.ROOT);
     }
 
+    /** How the nodes were reached. Empty if none was. */
+    public Optional<String> access() {
+        return runner.now().allNodes().stream()
+                .filter(node -> node.failure().isEmpty())
+                .map(RecoverView::access)
+                .distinct()
+                .reduce((one, other) -> one + "; " + other);
+    }
+
+    private static String access(Node node) {
+        return node.temporaryKeyUser()
+                .map(user -> "EC2 Instance Connect as " + user + ", with a temporary key")
+                .orElse("Your ssh configuration");
+    }
+
     private Rows checkResults() {
         List<Row> rows = new ArrayList<>();
+        access().ifPresent(method -> rows.add(Row.labelled("Access", method)));
         for (boolean hasPassed : List.of(true, false)) {
             List<String> names =
                     checks.stream()
@@ -120,22 +137,12 @@ public record RecoverView(
     }
 
     private Rows plannedSteps() {
-        List<Step> steps = runner.now().steps();
-        List<String> texts = new ArrayList<>();
-        runner.uncopied().forEach(etcd -> texts.add(StepRunner.copying(etcd)));
-        steps.forEach(step -> texts.add(step.does()));
-        long seconds = steps.stream().mapToLong(Step::seconds).sum();
-        if (runner.now().endsWithQuestion()) {
-            texts.add("stop for your decision: " + texts.remove(texts.size() - 1));
-        } else {
-            for (String member : runner.now().emptyMembers()) {
-                texts.add("replace the lost member " + member + ", whose volume is empty");
-            }
-            texts.add("check the result, take a snapshot set");
+        long seconds = runner.now().steps().stream().mapToLong(Step::seconds).sum();
+        if (!runner.now().endsWithQuestion()) {
             seconds += FINISHING.toSeconds();
         }
         List<Row> rows = new ArrayList<>();
-        texts.forEach(text -> rows.add(Row.of((rows.size() + 1) + ".", sentence(text))));
+        runner.plan().forEach(text -> rows.add(Row.of((rows.size() + 1) + ".", sentence(text))));
         return new Rows("Steps, about " + Math.max(1, Math.round(seconds / 60.0)) + " min", rows);
     }
 
@@ -202,7 +209,7 @@ public record RecoverView(
                     .put("required", check.isRequired());
         }
         ArrayNode steps = json.putArray("steps");
-        for (StepRunner.Taken step : runner.taken()) {
+        for (Progress.Taken step : runner.taken()) {
             steps.addObject()
                     .put("does", step.does())
                     .put("status", step.isDone() ? "done" : "failed")
@@ -219,6 +226,8 @@ public record RecoverView(
                 .put("reachable", node.failure().isEmpty())
                 .put("api_server", node.failure().isEmpty() ? node.runsApiServer() : null)
                 .put("api_server_ready", node.failure().isEmpty() ? node.isApiServerReady() : null);
+        String method = node.temporaryKeyUser().isPresent() ? "instance_connect" : "ssh_config";
+        json.put("access", node.failure().isEmpty() ? method : null);
         runner.stopped().on(node.id()).forEach(json.putArray("stopped")::add);
         return json;
     }

@@ -1,6 +1,7 @@
 //FILES runbooks/commands.sh=../../runbooks/commands.sh
 //FILES runbooks/on-a-node.sh=../../runbooks/on-a-node.sh
 //SOURCES ClusterLock.java
+//SOURCES ClusterShell.java
 //SOURCES CommandsFile.java
 //SOURCES Diagnosis.java
 //SOURCES EtcdGuard.java
@@ -14,13 +15,16 @@
 //SOURCES NodeCommands.java
 //SOURCES NodeQueries.java
 //SOURCES Preflight.java
+//SOURCES Progress.java
 //SOURCES RecoverView.java
 //SOURCES Retag.java
 //SOURCES SafetyCopy.java
 //SOURCES StepRunner.java
 //SOURCES StoppedPrograms.java
+//SOURCES VolumeActions.java
 
 /**
- * The parts of {@code recover}. It has no planner: its steps are those of {@code steps.WayHome}.
+ * The parts of {@code recover}. It has no planner: its steps are those of {@code
+ * steps.RecoveryPlanner}.
  */
 package scripts.recovery;

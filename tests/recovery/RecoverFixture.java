@@ -10,6 +10,7 @@ import disk.NoDisks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
+import practice.Settings;
 import practice.World;
 import practice.Worlds;
 
@@ -58,7 +59,11 @@ abstract class RecoverFixture {
     }
 
     void start(World world) {
-        account = RestoreFixture.start(world, RestoreFixture.quick().disks(NoDisks.unreadable()));
+        start(world, RestoreFixture.quick());
+    }
+
+    void start(World world, Settings settings) {
+        account = RestoreFixture.start(world, settings.disks(NoDisks.unreadable()));
         nodes = new SimulatedNodes(account);
     }
 

@@ -169,7 +169,7 @@ class RecoverOnNodesTest {
     private static List<String> steps(Processes.Started run) throws Exception {
         return Files.readAllLines(run.err()).stream()
                 .filter(line -> line.startsWith("Step "))
-                .map(line -> line.replaceFirst("Step \\d+", ""))
+                .map(line -> line.replaceFirst("Step .*?]", ""))
                 .toList();
     }
 

@@ -18,10 +18,12 @@ import practice.World;
 import practice.Worlds;
 
 import support.Harness;
+import support.RestoreFixture;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +48,7 @@ class RecoverTest extends RecoverFixture {
         start(LOST);
         Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertEquals(
-                "save_members keep_backup stop_etcd start_quorum start_all start_api_servers",
+                "save_members keep_backup stop_etcd start_quorum start_all",
                 String.join(" ", nodes.calls));
         assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asText());
         assertEquals(2, ran.out().split("terraform import").length - 1, ran.out());
@@ -61,7 +63,7 @@ class RecoverTest extends RecoverFixture {
                 "stop_etcd",
                 "start_quorum",
                 "start_all",
-                "start_api_servers"
+                "api_servers_ready"
             })
     void the_same_command_continues_after_a_kill(String function) {
         start(LOST);
@@ -88,6 +90,7 @@ class RecoverTest extends RecoverFixture {
             strings = {
                 "deny=ec2:CreateVolume",
                 "deny=ec2:CreateTags",
+                "deny=ec2:DetachVolume",
                 "deny=ec2:CreateSnapshots",
                 "require-tag=CreateVolume:CostCenter"
             })
@@ -142,7 +145,7 @@ class RecoverTest extends RecoverFixture {
         start(LOST);
         nodes.afterCall =
                 called -> {
-                    if (called.equals("start_api_servers")) {
+                    if (called.equals("api_servers_ready")) {
                         nodes.mainServes = Optional.of(false);
                     }
                 };
@@ -293,7 +296,8 @@ class RecoverTest extends RecoverFixture {
                     """
             etcdctl     | main.error=Error: open etcd-client.crt: no such file | no such file
             state store | events.store=s3://other/backups/events               | s3://other/
-            volumes     | main.store=                                          | protokube
+            ssh         | identified=                                          | instance id
+                    volumes     | main.store=                                          | protokube
             """)
     void what_the_nodes_report_can_refuse_a_recovery(String check, String line, String shown) {
         start(LOST);
@@ -339,6 +343,102 @@ class RecoverTest extends RecoverFixture {
         assertEquals(1, kept.size());
         String sets = "--set " + kept.get(0) + " --not-in " + ran.json().get("new_set").asText();
         assertTrue(ran.next().get(2).contains(sets), ran.next().toString());
+    }
+
+    @Test
+    void progress_follows_the_plan_and_reports_the_API_before_the_last_snapshots() {
+        start(LOST);
+        List<String> planned =
+                recover("-o", "table")
+                        .out()
+                        .lines()
+                        .filter(line -> line.matches("  \\d\\.  .*"))
+                        .map(
+                                line ->
+                                        line.replaceFirst("  (\\d)\\.  ", "step $1/9 ")
+                                                .toLowerCase(Locale.ROOT))
+                        .toList();
+        List<String> shown =
+                recover("--yes").errLines().stream()
+                        .filter(line -> line.matches(".* \\[\\d+:\\d\\d] .*"))
+                        .map(line -> line.replaceFirst(" \\[.*]", "").toLowerCase(Locale.ROOT))
+                        .toList();
+        assertEquals(planned.subList(0, 8), shown.subList(0, 8));
+        assertEquals(
+                List.of("ready the kubernetes api is back.", planned.get(8)), shown.subList(8, 10));
+    }
+
+    @Test
+    void an_election_is_not_taken_for_a_lost_quorum() {
+        start(HEALTHY);
+        nodes.isLeaderlessAtFirst = true;
+        recover().mustEnd("healthy", 0);
+    }
+
+    @Test
+    void it_does_not_wait_for_a_lone_member_to_elect_a_leader() {
+        start(LOST);
+        nodes.isLeaderlessAtFirst = true;
+        recover().mustEnd("planned", 0);
+        assertEquals(0, nodes.awaitedReads);
+    }
+
+    @Test
+    void a_lost_member_is_replaced_while_the_safety_snapshots_are_pending() {
+        start(
+                THREE.without(main("c")),
+                RestoreFixture.quick().snapshotTakes(Duration.ofMinutes(10)));
+        killAfter("start_all", "--yes");
+        assertEquals(
+                Set.of("pending"),
+                Set.copyOf(
+                        account.cloud().snapshots().stream().map(World.Snapshot::state).toList()));
+    }
+
+    @Test
+    void without_a_quorum_it_waits_only_for_the_snapshot_of_the_survivor() {
+        start(LOST, RestoreFixture.quick().snapshotTakes(Duration.ofSeconds(10)));
+        String progress = recover("--yes").mustEnd("done", 0).err();
+        assertTrue(
+                progress.matches(
+                        "(?s).*\\(main a\\) as (snap-\\w+).*Waiting to read \\1\nStep 3.*"),
+                progress);
+    }
+
+    @Test
+    void the_initialization_rate_applies_to_restored_volumes_and_not_to_empty_ones() {
+        start(LOST.without(Worlds.volumeId(C, "events", "c")));
+        recover("--yes", "--init-rate", "200").mustEnd("done", 0);
+        List<String> rates =
+                account.cloud().journal().stream()
+                        .filter(
+                                call ->
+                                        call.action().equals("CreateVolume")
+                                                && call.outcome().equals("ok"))
+                        .map(
+                                call ->
+                                        call.parameters()
+                                                .getOrDefault("VolumeInitializationRate", "none"))
+                        .sorted()
+                        .toList();
+        assertEquals(List.of("200", "200", "none"), rates);
+    }
+
+    @Test
+    void the_shell_gets_the_addresses_and_the_plan_names_the_access_method() {
+        start(LOST);
+        nodes.reported.add("temporary_key_user=ubuntu");
+        assertTrue(recover("-o", "table").out().contains("EC2 Instance Connect as ubuntu"));
+        String node = Worlds.instanceId(C, "a");
+        assertTrue(
+                nodes.lastVariables
+                        .get("KNOWN_NODES")
+                        .contains(
+                                node
+                                        + ".PrivateIpAddress="
+                                        + account.cloud().privateAddress(node)));
+        recover("--no-instance-connect");
+        assertEquals("no", nodes.lastVariables.get("INSTANCE_CONNECT"));
     }
 
     @Test

@@ -27,6 +27,7 @@ final class SimulatedNodes implements NodeCommands {
                     "check_tools",
                     "can_detach",
                     "on_node",
+                    "on_nodes",
                     "wait_until",
                     "wait_for_members");
 
@@ -46,7 +47,12 @@ final class SimulatedNodes implements NodeCommands {
     /** Lines that every node reports in place of its usual ones. */
     final List<String> reported = new ArrayList<>();
 
+    /** Whether main has no leader when it is first asked. */
+    boolean isLeaderlessAtFirst;
+
+    int awaitedReads;
     boolean hasDifferentData;
+    Map<String, String> lastVariables = Map.of();
 
     /** What main does whatever its volumes suggest. Empty: it serves if a quorum has volumes. */
     Optional<Boolean> mainServes = Optional.empty();
@@ -65,7 +71,9 @@ final class SimulatedNodes implements NodeCommands {
     }
 
     @Override
-    public boolean run(Map<String, String> variables, List<String> call, Consumer<String> output) {
+    public synchronized boolean run(
+            Map<String, String> variables, List<String> call, Consumer<String> output) {
+        lastVariables = variables;
         String function = call.get(0);
         List<String> nodes = call.stream().filter(word -> word.startsWith("i-")).toList();
         String named = variables.get("ETCD");
@@ -91,6 +99,16 @@ final class SimulatedNodes implements NodeCommands {
         }
         if (!ineffective.contains(function)) {
             act(function, nodes, etcds, output);
+        }
+        if (function.equals("describe_node") && isLeaderlessAtFirst) {
+            if (call.contains("--no-wait")) {
+                List.of("main.serves=", "main.read_skipped=yes").forEach(output);
+            } else {
+                awaitedReads++;
+            }
+        }
+        if (call.contains("api_servers_ready")) {
+            afterCall.accept("api_servers_ready");
         }
         if (!READING.contains(function)) {
             calls.add(function);
@@ -121,7 +139,7 @@ final class SimulatedNodes implements NodeCommands {
     }
 
     private void describe(String node, Consumer<String> out) {
-        List.of("booted=yes", "runtime=ctr").forEach(out);
+        List.of("identified=yes", "booted=yes", "runtime=ctr").forEach(out);
         out.accept("api_server=" + (stoppedApiServers.contains(node) ? "" : "12"));
         boolean isReady = !stoppedApiServers.contains(node) && !unreadyApiServers.contains(node);
         out.accept("api_ready=" + (isReady && serves("main") ? "yes" : ""));

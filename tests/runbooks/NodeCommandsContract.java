@@ -213,6 +213,8 @@ abstract class NodeCommandsContract {
         node.output("restart_here etcd");
         node.await("answers_read");
         String manager = node.output(MAIN_MANAGER);
+        assertEquals(4, node.run("ETCD=events KEEP_OTHER_ETCDS=yes; stop_here vol-events").code());
+        assertEquals(manager, node.output(MAIN_MANAGER));
         node.output("touch /var/tmp/slow-start");
         node.output("(ETCD=events && stop_here vol-events) && answers_read");
         assertNotEquals(manager, node.output(MAIN_MANAGER), "main held a copy of the mount");

@@ -82,9 +82,10 @@ class RunbookCommandsTest {
         Processes.Ended ended = shell(shell, "serving_members() { :; }; same_data() { :; }; join_in_turn i-1 i-2");
         assertEquals(0, ended.code(), ended.err());
         List<String> calls = Files.readAllLines(folder.resolve("calls")).stream()
-                .map(call -> call.replaceFirst(" .*(stop_here|start_here \\S+|answers_read).*", " $1")).toList();
-        assertEquals(List.of("i-1 stop_here", "i-2 stop_here", "i-1 start_here etcd", "i-1 answers_read", "i-2 start_here etcd", "i-2 answers_read",
-                "i-1 start_here kube-apiserver", "i-2 start_here kube-apiserver"), calls);
+                .map(call -> call.replaceFirst(" .*(stop_here|start_here \\S+|answers_read).*", " $1"))
+                .map(call -> call.replaceFirst("i-. (?=stop_here|start_here kube)", "")).toList(); // These run in parallel.
+        assertEquals(List.of("stop_here", "stop_here", "i-1 start_here etcd", "i-1 answers_read", "i-2 start_here etcd", "i-2 answers_read",
+                "start_here kube-apiserver", "start_here kube-apiserver"), calls);
     }
 
     @Test

@@ -106,13 +106,10 @@ class RunbookSafetyTest {
 
     @Test
     void a_volume_that_is_attached_during_the_stop_is_unmounted_and_detached() throws Exception {
-        nodesFirst(
-                "i-1*stop_here*) [ -s \"$CALLS\" ] || echo vol-late"
-                        + " >\"${CALLS%/*}/volume-of-i-2\"");
+        nodesFirst("i-1*stop_here) echo vol-late >\"${CALLS%/*}/volume-of-i-2\"");
         Processes.Ended ended = sh("stop_etcd i-1 i-2");
         assertEquals(0, ended.code(), ended.err());
-        assertTrue(
-                shell.calls().endsWith("i-2 stop_here vol-late\ndetach vol-late\n"), shell.calls());
+        assertTrue(shell.calls().endsWith(" stop_here vol-late\ndetach vol-late\n"), shell.calls());
     }
 
     @Test
@@ -128,7 +125,7 @@ class RunbookSafetyTest {
     void the_API_servers_start_after_the_restored_data_is_served() throws Exception {
         Processes.Ended ended = sh("restore_backup B");
         assertEquals(0, ended.code(), ended.err());
-        assertTrue(shell.calls().endsWith("i-3 start_here kube-apiserver\n"), shell.calls());
+        assertTrue(shell.calls().endsWith(" start_here kube-apiserver\n"), shell.calls());
         assertTrue(ended.out().contains("3 members have the same data"), ended.out());
     }
 
@@ -371,9 +368,49 @@ class RunbookSafetyTest {
 
     @Test
     void no_further_node_is_stopped_while_main_is_not_back() throws Exception {
-        nodesFirst("i-1*stop_here*) exit 3");
+        // First every node reports that it must restart main. Then main does not come back.
+        nodesFirst("*stop_here*) mkdir \"$CALLS-$1\" && exit 4; echo $1 >>\"$CALLS\"; exit 3");
         assertEquals(1, sh("ETCD=events; stop_etcd i-1 i-2").code());
-        assertEquals("", shell.calls());
+        assertEquals("i-1\n", shell.calls());
+    }
+
+    /** Each node blocks until the other has opened the pipe too. */
+    @ParameterizedTest
+    @ValueSource(strings = {"stop_etcd", "start_etcd", "start_api_servers"})
+    void nodes_are_stopped_and_started_at_the_same_time(String function) throws Exception {
+        nodesFirst(
+                "i-1*_here*) exec timeout 60 cat \"$CALLS.pipe\" ;; i-2*_here*) exec timeout 60 tee \"$CALLS.pipe\"");
+        assertEquals(0, sh("mkfifo \"$CALLS.pipe\" && " + function + " i-1 i-2").code());
+    }
+
+    @Test
+    void known_addresses_are_not_looked_up() throws Exception {
+        shell.program("aws", "exit 1");
+        sh("KNOWN_NODES='i-12.PrivateIpAddress=other i-1.PrivateIpAddress=known'; start_etcd i-1");
+        assertEquals("known start_here etcd\n", shell.calls());
+    }
+
+    @Test
+    void a_start_is_repeated_if_its_connection_drops() throws Exception {
+        nodesFirst("*start_here*) mkdir \"$CALLS-dropped\" && exit 255");
+        assertEquals(0, sh("start_etcd i-1").code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"900, 0", "100, 1"})
+    void the_wait_for_a_leader_goes_on_only_while_data_is_loading(int mib, int code)
+            throws Exception {
+        nodesFirst(
+                """
+                *answers_read) [ -s "$CALLS" ] || exit 1 ;;
+                *report_loading)
+                    . runbooks/on-a-node.sh
+                    answers_read() { false; }; etcd_process() { echo 1; }
+                    sleep() { MIB=%d; }; mib_read() { echo ${MIB:-100}; }
+                    report_loading
+                """
+                        .formatted(mib));
+        assertEquals(code, sh("wait_until() { shift && \"$@\"; }; wait_for_leader i-1").code());
     }
 
     @ParameterizedTest
@@ -390,7 +427,7 @@ class RunbookSafetyTest {
                         + AWS);
         assertEquals(0, sh("stop_etcd " + nodes + " && start_api_servers " + nodes).code());
         assertEquals(areIncluded, shell.calls().startsWith("i-9 stop_api_server\n"));
-        assertEquals(areIncluded, shell.calls().endsWith("i-9 start_here kube-apiserver\n"));
+        assertEquals(areIncluded, shell.calls().contains("i-9 start_here kube-apiserver\n"));
     }
 
     @Test

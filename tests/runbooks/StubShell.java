@@ -20,7 +20,7 @@ record StubShell(Path folder) {
 
     Processes.Ended run(String shell, String line) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of(shell.split(" ")));
-        words.add(". runbooks/commands.sh\n" + line);
+        words.add(". runbooks/commands.sh; trap close_ssh_session EXIT\n" + line);
         Map<String, String> environment =
                 Map.of(
                         "PATH", folder + File.pathSeparator + System.getenv("PATH"),

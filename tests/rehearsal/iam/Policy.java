@@ -82,7 +82,7 @@ public final class Policy {
         map(from.getOrDefault("Condition", Map.of())).forEach((operator, keys) ->
                 map(keys).forEach((key, values) -> conditions.add(Condition.of(operator, key, texts(values)))));
         List<String> actions = texts(from.get("Action"));
-        actions.forEach(action -> require(action.matches("(autoscaling|ec2|ebs|kms|s3):[A-Za-z*]+"), "the action " + action));
+        actions.forEach(action -> require(action.matches("(autoscaling|ec2|ec2-instance-connect|ebs|kms|s3):[A-Za-z*]+"), "the action " + action));
         return new Statement(from.get("Effect").equals("Allow"), actions, texts(from.get("Resource")), conditions);
     }
 

@@ -37,6 +37,7 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
         file(root, "etc/hosts", "127.0.0.1\tlocalhost\n");
         file(root, "etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n");
         file(root, "etc/resolv.conf", "");
+        file(root, "var/lib/cloud/data/instance-id", instance.id() + "\n");
         Files.createDirectories(root.resolve("etc/kubernetes/pki/etcd-manager"));
         String group = instance.tags().getOrDefault("Name", instance.id()).split("\\.")[0];
         for (String etcd : specs.of(cluster).keySet()) {

@@ -116,13 +116,14 @@ final class NodeScripts {
             while [ $# -gt 0 ]; do
                 case $1 in
                     -[bcDEeFIiJLlmOopQRSWw]) shift 2 ;;
+                    -G) exit ;;
                     -*) shift ;;
                     *) break ;;
                 esac
             done
             node=${1#*@}
             [ $# -eq 0 ] || shift
-            case ${1:-} in -o?*) shift ;; esac
+            while [ "${1#-o?}" != "${1:-}" ]; do shift; done
             for each in "$all"/i-*; do
                 if [ -e "$each/on" ] && grep -qxF -e "$node" "$each/names"; then
                     read -r first < "$each/on"

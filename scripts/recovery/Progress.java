@@ -1,0 +1,95 @@
+package scripts.recovery;
+
+import cluster.ProblemCode;
+
+import process.Stop;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * Announces each step with its number in the plan and the elapsed time, and records how it ended.
+ */
+public final class Progress {
+    /** A step that was begun. */
+    record Taken(String does, Duration took, boolean isDone) {}
+
+    /** The work of a step. */
+    interface Action {
+        void run() throws Halt;
+    }
+
+    private final Consumer<String> output;
+    private final Stop stop;
+    private final List<Taken> taken = new ArrayList<>();
+    private Instant begun;
+    private int number;
+
+    public Progress(Consumer<String> output, Stop stop) {
+        this.output = output;
+        this.stop = stop;
+    }
+
+    /** Starts the clock, once the plan is confirmed. */
+    void begin() {
+        begun = stop.clock().instant();
+    }
+
+    /**
+     * @param later how many steps are planned after this one
+     */
+    void step(String does, int later, Action action) throws Halt {
+        number++;
+        run("Step " + number + "/" + (number + later), does, action);
+    }
+
+    /** A wait that the plan does not list, so that the steps keep their numbers. */
+    void unplanned(String does, Action action) throws Halt {
+        run("Extra step", does, action);
+    }
+
+    private void run(String label, String does, Action action) throws Halt {
+        haltIfInterrupted();
+        Instant start = stop.clock().instant();
+        announce(label, does);
+        boolean isDone = false;
+        try {
+            action.run();
+            isDone = true;
+        } catch (Halt failed) {
+            throw new Halt(failed.code(), label + " failed (" + does + "): " + failed.getMessage());
+        } finally {
+            taken.add(new Taken(does, Duration.between(start, stop.clock().instant()), isDone));
+        }
+    }
+
+    void announce(String label, String text) {
+        Duration elapsed = Duration.between(begun, stop.clock().instant());
+        output.accept(
+                String.format(
+                        Locale.ROOT,
+                        "%s [%d:%02d] %s",
+                        label,
+                        elapsed.toMinutes(),
+                        elapsed.toSecondsPart(),
+                        text));
+    }
+
+    void detail(String line) {
+        output.accept("  " + line.replace('\t', ' '));
+    }
+
+    void haltIfInterrupted() throws Halt {
+        if (stop.isAsked()) {
+            throw new Halt(ProblemCode.STEP_FAILED, "Interrupted.");
+        }
+    }
+
+    List<Taken> taken() {
+        return List.copyOf(taken);
+    }
+}
