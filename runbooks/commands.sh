@@ -161,7 +161,8 @@ log_in_with_new_key() ( # host, user
 log_in() ( # host, user of a temporary key or '', ssh option...
     host=$1 user=$2 && shift 2
     config=$(ssh -G "$host" </dev/null 2>/dev/null)
-    case $config in *proxycommand\ * | *proxyjump\ *) seconds=30 ;; *) seconds=10 ;; esac
+    # With ControlPersist, ssh discards the errors of a tunnel unless it is verbose.
+    case $config in *proxycommand\ * | *proxyjump\ *) seconds=30 && set -- "$@" -v ;; *) seconds=10 ;; esac
     # A new host key is accepted once, and stored outside ~/.ssh. The keys in your own files are checked as well.
     case ${user:+temporary}:$config in
         *'stricthostkeychecking true'*) ;;
@@ -183,7 +184,8 @@ log_in() ( # host, user of a temporary key or '', ssh option...
         exit
     fi
     close_socket "$link.socket"
-    said=$(one_line "$(grep -v '^Warning: Permanently added' "$link.log")") attempt="ssh ${user:+$user@}$host${user:+, temporary key}"
+    noise='^(Warning: Permanently added|debug[0-9]:|OpenSSH_|Authenticated to|Transferred:|Bytes per second)'
+    said=$(one_line "$(grep -Ev "$noise" "$link.log")") attempt="ssh ${user:+$user@}$host${user:+, temporary key}"
     case $code in
         254 | 255) echo "$node: cannot log in ($attempt): $said" ;;
         *) echo "$node: logged in, but sudo sh failed ($attempt): $said" ;;
@@ -216,28 +218,28 @@ repeatably_on_node() ( # node, command...
     echo "$1: the connection dropped. Reconnecting" >&2 && sleep 2 && on_node "$@"
 )
 
-# Runs a repeatable command on all these nodes at once, and prints their output in the order of the nodes. Sets $failures to a
+# Runs a repeatable command on all these nodes at once, and prints their output in the order of the nodes. Sets $failed_jobs to a
 # NODE:STATUS for each node on which it failed.
 on_nodes() { # command, node...
-    job=$1 failures= && shift
-    outputs=$(mktemp -d) || return
+    node_job=$1 failed_jobs= && shift
+    job_outputs=$(mktemp -d) || return
     run_jobs "$@"
     while [ $# -gt 0 ]; do
-        cat "$outputs/$#"
-        code=$(cat "$outputs/$#.status")
-        [ "$code" = 0 ] || failures="$failures $1:$code"
+        cat "$job_outputs/$#"
+        job_status=$(cat "$job_outputs/$#.status")
+        [ "$job_status" = 0 ] || failed_jobs="$failed_jobs $1:$job_status"
         shift
     done
-    rm -r "$outputs" && [ -z "$failures" ]
+    rm -r "$job_outputs" && [ -z "$failed_jobs" ]
 }
 
 # The jobs form a pipeline, because background jobs would ignore Ctrl-C.
 run_jobs() { # node...
-    [ $# = 0 ] || run_job "$1" "$outputs/$#" | (shift && run_jobs "$@")
+    [ $# = 0 ] || run_job "$1" "$job_outputs/$#" | (shift && run_jobs "$@")
 }
 
 run_job() { # node, file
-    if repeatably_on_node "$1" "$job" </dev/null >"$2"; then echo 0; else echo $?; fi >"$2.status"
+    if repeatably_on_node "$1" "$node_job" </dev/null >"$2"; then echo 0; else echo $?; fi >"$2.status"
 }
 
 # Prints INSTANCE=HOST for each node, for at_address.
@@ -268,11 +270,11 @@ on_any_node() { # command...
 # Checks that ssh and sudo work on all these nodes. It changes nothing.
 check_access() ( # node...
     are_named "$@" || exit
-    on_nodes 'echo logged-in' "$@" >/dev/null || [ -n "$failures" ] || exit
+    on_nodes 'echo logged-in' "$@" >/dev/null || [ -n "$failed_jobs" ] || exit
     for node; do
-        case $failures in *" $node:"*) ;; *) echo "$node: ssh and sudo work" ;; esac
+        case $failed_jobs in *" $node:"*) ;; *) echo "$node: ssh and sudo work" ;; esac
     done
-    [ -n "$failures" ] || exit 0
+    [ -n "$failed_jobs" ] || exit 0
     echo "Nothing was changed. A failed login does not mean that the node is broken. See runbooks/node-access.md" >&2
     exit 1
 )
@@ -510,22 +512,22 @@ stop_etcd() { # node...
 # Stops all nodes at once. Those on which another etcd cluster must be restarted, to release the volume, then follow one at a time.
 stop_nodes() ( # command, node...
     keep_other_etcds=yes
-    on_nodes "$@" || [ -n "$failures" ] || exit
-    keep_other_etcds='' left=$failures failures=
+    on_nodes "$@" || [ -n "$failed_jobs" ] || exit
+    keep_other_etcds='' left=$failed_jobs failed_jobs=
     for failure in $left; do
         if [ "${failure#*:}" = 4 ]; then
             repeatably_on_node "${failure%:*}" "$1" && continue
             [ $? != 3 ] || { echo "Do not stop another node until main is serving on ${failure%:*}" >&2 && exit 1; }
         fi
-        failures="$failures $failure"
+        failed_jobs="$failed_jobs $failure"
     done
-    [ -z "$failures" ] || report_failures 'was NOT stopped'
+    [ -z "$failed_jobs" ] || report_failures 'was NOT stopped'
 )
 
-report_failures() { # what happened to the nodes in $failures
-    for failure in $failures; do echo "${failure%:*} $1" >&2; done
-    return 1
-}
+report_failures() ( # what happened to the nodes in $failed_jobs
+    for failure in $failed_jobs; do echo "${failure%:*} $1" >&2; done
+    exit 1
+)
 
 # Prints the volumes of etcd $ETCD that are attached to these nodes.
 attached_volumes() { # node...

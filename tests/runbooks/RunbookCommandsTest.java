@@ -63,8 +63,8 @@ class RunbookCommandsTest {
                 i-1 is stopped
                 i-2 is stopped
                 vol-1 detaching
-                vol-1 available
                 vol-2 detaching
+                vol-1 available
                 vol-2 available
                 main: 2 members have the same data at revision 7
                   i-1
