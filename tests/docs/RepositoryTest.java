@@ -169,7 +169,8 @@ public class RepositoryTest {
             String name = file.getFileName().toString();
             List<String> calls = all("\\bec2\\s*\\.(\\w+)\\(", code);
             if (name.equals("Ec2Writer.java")) {
-                assertEquals(List.of(), calls.stream()
+                List<String> withoutDryRuns = all("\\bec2\\s*\\.(\\w+)\\((?!r -> r\\.dryRun\\(true\\))", code);
+                assertEquals(List.of(), withoutDryRuns.stream()
                         .filter(c -> !c.matches("(create|copy|lock)\\w+|deleteTags|deleteSnapshot")).toList());
             } else if (name.equals("Ec2Queries.java")) {
                 assertEquals(List.of(), calls.stream().filter(c -> !c.matches("(describe|list)\\w+")).toList());
