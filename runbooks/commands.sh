@@ -509,6 +509,53 @@ stop_etcd() { # node...
     return 1
 }
 
+# Stops the API servers of these nodes. etcd keeps running.
+stop_api_servers() { # node...
+    are_named "$@" && dedicated=$(dedicated_api_nodes "$@") || return
+    on_nodes stop_api_server "$@" $dedicated || report_failures 'was NOT stopped'
+}
+
+# Stops etcd and the API server on these nodes. Unlike stop_etcd, it leaves the volumes mounted.
+pause_etcd() { # node...
+    are_named "$@" || return
+    on_nodes stop_here "$@" || report_failures 'was NOT stopped'
+}
+
+# Succeeds if each of these nodes has mounted a volume of etcd $ETCD.
+have_mounted() ( # node...
+    for node; do
+        volume=$(attached_volumes "$node" | head -n 1)
+        [ -n "$volume" ] || { echo "$node has not attached a volume of ${ETCD:-main} yet" >&2 && exit 1; }
+        on_node "$node" enter_volume "$volume" || exit
+    done
+    echo "The volumes of ${ETCD:-main} are mounted"
+)
+
+# Runs a command in the inbox on a node's volume, with this function's input. on_node cannot, because its input is the script.
+pipe_to_inbox() ( # node, volume, command
+    inbox=$(on_node "$1" open_inbox "$2" </dev/null) && select_link "$1" && read -r host user <"$link.route" || exit
+    ssh "$host" -oControlMaster=no -oControlPath="$link.socket" -oBatchMode=yes -oConnectTimeout=30 \
+        "sudo sh -c 'umask 077 && cd $inbox && $3'"
+)
+
+# Sends a compressed etcd snapshot to a node, and restores it next to the member's data.
+stage_database() ( # file, node, volume, the other arguments of stage_member...
+    file=$1 && shift
+    pipe_to_inbox "$1" "$2" 'gzip -dc >db' <"$file" || exit
+    node=$1 && shift
+    on_node "$node" stage_member "$@"
+)
+
+# Has a node turn a member's files, in FOLDER/data, into a compressed etcd snapshot.
+replay_member() ( # folder, file, node, volume, version
+    COPYFILE_DISABLE=1 tar -czf - -C "$1" data | pipe_to_inbox "$3" "$4" 'tar -xzf -' && on_node "$3" replay_inbox "$4" "$5" >"$2"
+)
+
+# Writes a compressed etcd snapshot of a running member.
+fetch_database() { # file, node
+    on_node "$2" save_data gzip -1 >"$1"
+}
+
 # Stops all nodes at once. Those on which another etcd cluster must be restarted, to release the volume, then follow one at a time.
 stop_nodes() ( # command, node...
     keep_other_etcds=yes
@@ -544,8 +591,10 @@ start_etcd() { # node...
     start_there etcd "$@"
 }
 
+# `recover` sets HOLD_API_SERVERS while it has yet to bump a revision.
 start_api_servers() { # node...
     are_named "$@" || return
+    [ -z "${HOLD_API_SERVERS:-}" ] || { echo "The API servers stay off until the revision is bumped" && return; }
     dedicated=$(dedicated_api_nodes "$@") || { start_there kube-apiserver "$@"; return 1; }
     start_there kube-apiserver "$@" $dedicated
 }

@@ -111,11 +111,11 @@ answers_read() {
 
 # Prints everything that this member holds. Needs no leader, but a member that was started without one answers nobody. etcdctl
 # would wait for it for ever, so it is asked for its status first.
-save_data() (
+save_data() ( # [filter, such as gzip]
     folder=$(mktemp -d /var/tmp/etcd.XXXXXX) || exit
     trap 'rm -r "$folder"' EXIT # the copy contains every Secret
     { etcdctl endpoint status && etcdctl snapshot save "$folder/db"; } >"$folder/log" 2>&1 || { cat "$folder/log" >&2 && exit 1; }
-    cat "$folder/db"
+    ${*:-cat} <"$folder/db"
 )
 
 # Prints the files of this member as an archive. Only for a member without a leader, whose files stand still.
@@ -144,9 +144,13 @@ hash_keys() ( # revision
     case $sum in *FAILED*) fail "cannot read the keys of $ETCD" ;; *) printf '[{"HashKV":{"hash":"%s"}}]' "${sum%% *}" ;; esac
 )
 
+mount_points() { # volume, or a pattern
+    sed -n "s|^[^ ]* \(/mnt/[^ ]*master-$1\) .*|\1|p" /proc/mounts
+}
+
 # Prints the ids of the mounted etcd volumes that hold no member. They can belong to any etcd cluster.
 empty_volumes() (
-    folders=$(sed -n 's|^[^ ]* \(/mnt/[^ ]*master-vol-[^ /]*\) .*|\1|p' /proc/mounts) || exit
+    folders=$(mount_points 'vol-[^ /]*') || exit
     for folder in $folders; do
         if is_empty_volume "$folder"; then echo "${folder##*/master-}"; fi
     done
@@ -184,7 +188,7 @@ etcd_versions() {
 # (v3.0.20260512, pkg/etcd/etcdprocess.go). kops provides etcdutl only with image volumes (v1.36.2, etcdmanager/model.go).
 # An image volume has its programs in usr/local/bin.
 can_restore() ( # minor version
-    case $1 in 3.[0-5]) program=etcdctl ;; *) program=etcdutl ;; esac
+    program=$(restore_program_name "$1")
     managers=$(processes -x etcd-manager) || exit
     [ -n "$managers" ] || fail "etcd-manager is not running, so its etcd versions are unknown" || exit
     for pid in $managers; do
@@ -195,6 +199,10 @@ can_restore() ( # minor version
     done
     fail "etcd-manager does not include $program $1, which is needed to restore the backup"
 )
+
+restore_program_name() { # minor version
+    case $1 in 3.[0-5]) echo etcdctl ;; *) echo etcdutl ;; esac
+}
 
 # Removes the keys and certificates that a snapshot caught before they were on the disk, always both of a pair. etcd-manager makes
 # new ones. It starts with neither an empty key nor an empty certificate (v3.0.20260707, pkg/pki/fs.go).
@@ -368,7 +376,7 @@ restart_other_etcd() ( # etcd cluster
 )
 
 unmount_volume() { # volume
-    folder=$(sed -n "s|^[^ ]* \(/mnt/[^ ]*master-$1\) .*|\1|p" /proc/mounts)
+    folder=$(mount_points "$1")
     [ -z "$folder" ] || umount "$folder"
 }
 
@@ -435,6 +443,7 @@ describe_here() ( # [--no-wait], etcd cluster...
     echo "booted=$(has_booted && echo yes)"
     echo "runtime=$(find_runtime 2>/dev/null && echo "$RUNTIME")"
     echo "empty_volumes=$(empty_volumes | xargs)"
+    for folder in $(mount_points 'vol-[^ /]*'); do describe_volume "$folder"; done
     servers=$(pod_processes kube-apiserver) || exit
     echo "api_server=$(echo "$servers" | head -n 1)"
     # Without a quorum, each of these questions takes seconds to time out, so they are asked at the same time.
@@ -447,10 +456,26 @@ describe_here() ( # [--no-wait], etcd cluster...
     for pid in $asking; do wait "$pid" || exit; done
 )
 
+# Prints nothing for a volume that cannot be read.
+describe_volume() ( # mount point
+    volume=${1##*/master-} state=
+    cd "$1" && space=$(timeout 10 df -Pk . | tail -n 1) || exit 0
+    [ ! -e state ] || state=$(timeout 10 base64 -w 0 state) || exit 0
+    echo "$volume.state=$state"
+    echo "$space" | awk -v volume="$volume" '{ print volume ".used_kib=" $3; print volume ".free_kib=" $4 }'
+    echo "$volume.tokens=$(timeout 10 find data etcd-ops/staged -mindepth 1 -maxdepth 1 2>/dev/null | sed 's|.*/||' | xargs)"
+)
+
+manager_flag() { # name
+    grep -hos -e "--$1=[^ ]*" $MANIFESTS/etcd-"$ETCD"*.manifest $ASIDE/etcd-"$ETCD"*.manifest | sed -n '1s/^[^=]*=//p'
+}
+
 describe_member() (
     managers=$(manager_processes) && process=$(etcd_process) || exit
-    echo "$ETCD.store=$(grep -hos -e '--backup-store=[^ ]*' $MANIFESTS/etcd-"$ETCD"*.manifest $ASIDE/etcd-"$ETCD"*.manifest |
-        sed -n '1s/^[^=]*=//p')"
+    echo "$ETCD.store=$(manager_flag backup-store)"
+    for flag in cluster-name dns-suffix peer-urls client-urls quarantine-client-urls etcd-insecure; do
+        echo "$ETCD.$flag=$(manager_flag $flag)"
+    done
     echo "$ETCD.manager=$(echo "$managers" | head -n 1)"
     echo "$ETCD.process=$(echo "$process" | head -n 1)"
     reported=$(etcdctl endpoint status --write-out json 2>/dev/null)
@@ -484,3 +509,101 @@ log_here() { # lines
 moved_data() {
     log_here 1 >/dev/null && log_here +1 | sed -n '/archiving etcd data/p'
 }
+
+# The functions from here on rebuild a member for `recover`. They work in the folder etcd-ops of its volume, which etcd-manager
+# ignores. Only write_first_state and switch_member change what etcd-manager starts.
+
+enter_volume() { # volume
+    folder=$(mount_points "$1") && [ -n "$folder" ] || fail "$1 is not mounted" || return
+    check_identity && cd "$folder" && umask 077
+}
+
+# Prints the newest program of a minor version in the container of etcd-manager. Links are skipped, because they do not resolve out here.
+etcd_program() ( # name, minor version
+    opt=/proc/$(manager_processes | head -n 1)/root/opt
+    found=$(for folder in "$opt/etcd-v$2".*; do
+        for file in "$folder/$1" "$folder/usr/local/bin/$1"; do
+            [ -L "$folder" ] || [ -L "$file" ] || [ ! -f "$file" ] || echo "$file"
+        done
+    done | sort -V | tail -n 1)
+    [ -n "$found" ] || fail "etcd-manager does not include $1 $2" || exit
+    echo "$found"
+)
+
+restore_program() { # version
+    etcd_program "$(restore_program_name "${1%.*}")" "${1%.*}"
+}
+
+# Prints what this node can do with a database for this etcd version: bump, restore, nothing, or unknown.
+restore_support() ( # version
+    manager=$(manager_processes | head -n 1)
+    [ -n "$manager" ] || { echo unknown && exit; }
+    ls "/proc/$manager/root/opt" | grep -qE "^etcd-v$1(-|\$)" && program=$(restore_program "$1" 2>/dev/null) || { echo nothing && exit; }
+    case $(ETCDCTL_API=3 "$program" snapshot restore --help 2>&1) in *--bump-revision*) echo bump ;; *) echo restore ;; esac
+)
+
+# Empties and prints the folder that receives a database. It also discards a restore that was staged and never used.
+open_inbox() ( # volume
+    enter_volume "$1" && rm -rf etcd-ops/inbox etcd-ops/staged && mkdir -p etcd-ops/inbox etcd-ops/staged && echo "$PWD/etcd-ops/inbox"
+)
+
+# Starts the member files in the inbox as a cluster of their own, which applies their WAL, and prints its compressed snapshot.
+# This etcd listens only on sockets in the inbox.
+replay_inbox() ( # volume, version
+    enter_volume "$1" && cd etcd-ops/inbox || exit
+    server=$(etcd_program etcd "${2%.*}") && client=$(etcd_program etcdctl "${2%.*}") || exit
+    socket=unix://127.0.0.1:1
+    "$server" --name copy --data-dir data --force-new-cluster --quota-backend-bytes 17179869184 --listen-peer-urls unix://127.0.0.1:2 \
+        --listen-client-urls $socket --advertise-client-urls $socket </dev/null >log 2>&1 &
+    pid=$!
+    trap 'kill $pid 2>/dev/null; wait $pid; rm -rf data db' EXIT
+    trap 'exit 130' INT TERM HUP PIPE
+    ask() { ETCDCTL_API=3 "$client" --endpoints $socket "$@" </dev/null >answer 2>&1; }
+    has_settled() { ask get --limit 1 / || ! kill -0 $pid 2>/dev/null; }
+    within 120 has_settled && ask get --limit 1 / || fail "etcd does not start from the snapshot: $(tail -n 1 log)" || exit
+    ask snapshot save db || fail "cannot save the replayed data: $(tail -n 1 answer)" || exit
+    gzip -1 <db
+)
+
+# Restores the database in the inbox to etcd-ops/staged/TOKEN. Unless the revision is 0, it is bumped to that and marked compacted.
+stage_member() ( # volume, version, token, revision, name, peer URL, initial cluster
+    enter_volume "$1" && cd etcd-ops/inbox && program=$(restore_program "$2") || exit
+    export ETCDCTL_API=3
+    trap 'rm -rf db data' EXIT
+    bump=
+    if [ "$4" != 0 ]; then
+        current=$("$program" snapshot status db --write-out json 2>log </dev/null | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
+        [ -n "$current" ] || fail "cannot read the database: $(tail -n 1 log)" || exit
+        bump="--bump-revision $(($4 > current ? $4 - current : 1)) --mark-compacted"
+    fi
+    "$program" snapshot restore db --data-dir data --name "$5" --initial-advertise-peer-urls "$6" --initial-cluster "$7" \
+        --initial-cluster-token "$3" $bump </dev/null >log 2>&1 || fail "cannot restore the database: $(tail -n 1 log)" || exit
+    sync && mv data "../staged/$3" && sync && echo "$INSTANCE: the data of $5 is staged"
+)
+
+# Makes etcd-manager start the staged data. The old data directory stays, and so does a copy of its state file.
+switch_member() ( # volume, token, state in Base64
+    enter_volume "$1" && running=$(pod_processes "etcd-manager-$ETCD") || exit
+    [ -z "$running" ] || fail "etcd $ETCD is running, so its data was not switched" || exit
+    [ -d "data/$2" ] || { mkdir -p data && mv "etcd-ops/staged/$2" data; } || exit
+    [ ! -e state ] || [ -e "etcd-ops/state-before-$2" ] || cp -p state "etcd-ops/state-before-$2" || exit
+    write_state "$3" && echo "$INSTANCE: etcd $ETCD is switched to data/$2"
+)
+
+# etcd-manager looks for a state file on an empty volume every 10 s (v3.0.20260707, pkg/etcd/etcdserver.go, Run).
+write_first_state() ( # volume, state in Base64
+    enter_volume "$1" || exit
+    is_empty_volume . || fail "$1 is not empty" || exit
+    write_state "$2" && echo "$INSTANCE: etcd $ETCD will start on $1"
+)
+
+write_state() { # state in Base64
+    echo "$1" | base64 -d >state.new && sync && mv state.new state && sync &&
+        [ "$(base64 -w 0 state)" = "$1" ] || fail "cannot write $PWD/state"
+}
+
+# Prints the members that the local etcd knows, as JSON. The peer port answers even if there is no quorum.
+known_members() ( # volume, token, peer port
+    enter_volume "$1" && cd "pki/$2/peers" &&
+        curl --silent --show-error --fail --max-time 5 --noproxy '*' --cacert ca.crt --cert me.crt --key me.key "https://127.0.0.1:$3/members"
+)

@@ -6,6 +6,9 @@
 //SOURCES RestoreVolume.java
 //SOURCES SnapshotAll.java
 //SOURCES VerifyQuorumVolumes.java
+//SOURCES ../lib/etcd/package-info.java
+//SOURCES export/package-info.java
+//SOURCES proof/package-info.java
 //SOURCES recovery/package-info.java
 
 package scripts;
@@ -26,6 +29,7 @@ import command.ClusterOptions;
 import command.OpsCommand;
 import command.PlanOptions;
 import command.ReportingCommand;
+import command.TextForm;
 
 import ec2.Ec2Writer;
 
@@ -46,6 +50,7 @@ import report.TerminalText;
 import scripts.recovery.ClusterLock;
 import scripts.recovery.ClusterShell;
 import scripts.recovery.CommandsFile;
+import scripts.recovery.Databases;
 import scripts.recovery.Diagnosis;
 import scripts.recovery.Examiner;
 import scripts.recovery.Halt;
@@ -81,6 +86,7 @@ import java.util.function.Consumer;
         name = "recover",
         description = {
             "Recover etcd, from lost quorum to running API servers. Shows a plan first.",
+            "It restores from a snapshot set, a surviving volume or an S3 backup.",
             "Nothing is changed without --yes or a confirmation on a terminal.",
             "On a healthy cluster, it checks whether a recovery from this machine would work."
         },
@@ -96,12 +102,21 @@ import java.util.function.Consumer;
         },
         footer = {
             "  ./jbang recover --cluster k8s.mycompany.tld",
+            "  ./jbang recover --cluster k8s.mycompany.tld --to night-1",
             "  ./jbang recover --cluster k8s.mycompany.tld --yes --plan 3f9a1c2b77aa"
         })
 public final class Recover extends OpsCommand {
     @Mixin private ClusterOptions.WholeCluster clusterOptions;
     @Mixin private BackupStores stores;
     @Mixin private PlanOptions plan;
+
+    @Option(
+            names = "--to",
+            paramLabel = "NAME",
+            converter = PointName.class,
+            description =
+                    "go back to this snapshot set or S3 backup from list-snapshots, losing all later writes; needs a terminal or --plan")
+    private Optional<String> target = Optional.empty();
 
     @Option(
             names = "--init-rate",
@@ -147,13 +162,14 @@ public final class Recover extends OpsCommand {
 
     @Override
     protected Outcome work() {
-        try (CommandsFile file = new CommandsFile(console().env(), stop())) {
-            prepare(resolveCluster(), givenNodes.orElse(file));
+        try (CommandsFile file = new CommandsFile(console().env(), stop());
+                Databases databases = new Databases(session().connection(), console())) {
+            prepare(resolveCluster(), givenNodes.orElse(file), databases);
             return recoverOrExplain();
         }
     }
 
-    private void prepare(String cluster, NodeCommands functions) {
+    private void prepare(String cluster, NodeCommands functions, Databases databases) {
         ClusterShell shell =
                 new ClusterShell(functions, awsVariables(), report().region(), cluster);
         if (avoidsInstanceConnect) {
@@ -161,10 +177,11 @@ public final class Recover extends OpsCommand {
         }
         nodes = new NodeQueries(shell, session().queries());
         incident = Incident.of(subject(cluster), console().env(), report().startedAt());
-        Examiner examiner = new Examiner(survey(), stores, nodes, console());
+        Examiner examiner = new Examiner(survey(), stores, nodes, databases, request(), console());
         Diagnosis first = examiner.examine(incident);
         if (incident.isOfEarlierOutage(first)) {
             incident = Incident.fresh(subject(cluster), console().env(), report().startedAt());
+            first = examiner.examine(incident);
         }
         Consumer<String> stderr = this::say;
         Progress progress = new Progress(stderr.andThen(incident::log), stop());
@@ -176,7 +193,12 @@ public final class Recover extends OpsCommand {
                         progress,
                         stop(),
                         initRate);
-        runner = new StepRunner(examiner, first, incident, shell, volumes, progress);
+        runner = new StepRunner(examiner, first, incident, shell, nodes, volumes, progress);
+    }
+
+    /** A script that passes only --yes must stop where it stopped before there were rebuilds. */
+    private Examiner.Request request() {
+        return new Examiner.Request(target, target.isPresent() || !plan.isYes() || plan.isNamed());
     }
 
     private Outcome recoverOrExplain() {
@@ -242,10 +264,13 @@ public final class Recover extends OpsCommand {
 
     private Outcome recover() throws Halt, IOException {
         Diagnosis now = runner.now();
+        now.checkTarget();
         if (incident.hasBegun() && !plan.isYes() && now.isUp()) {
             closeIncident();
         }
-        checks = new Preflight(now, !hasWork(), nodes, new Ec2Writer(session().connection())).run();
+        Ec2Writer writer = new Ec2Writer(session().connection());
+        checks = new ArrayList<>(new Preflight(now, !hasWork(), nodes, writer).run());
+        runner.checkRebuilds().ifPresent(checks::add);
         Optional<Preflight.Check> failed =
                 checks.stream().filter(c -> c.isRequired() && !c.failures().isEmpty()).findFirst();
         if (!hasWork() && now.isEveryMemberKnown() && !now.silent().isEmpty()) {
@@ -264,12 +289,14 @@ public final class Recover extends OpsCommand {
             throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
         }
         if (!plan.isYes() && !isConfirmedOnTerminal()) {
+            now.backupAhead().ifPresent(name -> report().next(goingBackTo(name)));
             report().next(confirmation());
             return Outcome.PLANNED;
         }
         // --yes alone accepts the data loss of a first plan, but no sign of newer data.
         boolean hasSeenPlan = isCurrent || !plan.isYes();
-        if (!hasSeenPlan && (incident.hasBegun() || !now.risks().isEmpty())) {
+        boolean needsReview = !now.risks().isEmpty() || now.hasRebuilds();
+        if (!hasSeenPlan && (incident.hasBegun() || needsReview)) {
             runner.checkConfirmed();
         }
         return apply(hasSeenPlan || !incident.hasBegun());
@@ -307,6 +334,7 @@ public final class Recover extends OpsCommand {
     private boolean hasWork() {
         Diagnosis now = runner.now();
         return !now.steps().isEmpty()
+                || now.hasRebuilds()
                 || !now.emptyMembers().isEmpty()
                 || incident.hasBegun() && !incident.isFinished()
                 || now.silent().isEmpty() && !now.runsAllApiServers();
@@ -336,6 +364,13 @@ public final class Recover extends OpsCommand {
             report().next(afterRestore());
             comparison().ifPresent(report()::next);
         }
+        incident.returnSet().ifPresent(set -> report().undo(goingBackTo(set)));
+    }
+
+    /** It has no --yes, so it shows its plan first. */
+    private String goingBackTo(String name) {
+        return commands()
+                .withStore(List.of("recover", "--cluster", runner.now().cluster(), "--to", name));
     }
 
     /** The command that lists the keys which the restore lost. */
@@ -351,8 +386,7 @@ public final class Recover extends OpsCommand {
     }
 
     private String afterRestore() {
-        boolean wentBack =
-                incident.recoveryPoints(runner.now()).stream().anyMatch(p -> p.revisionGoesBack());
+        boolean wentBack = runner.recoveryPoints().stream().anyMatch(p -> p.revisionGoesBack());
         String page = Launcher.pathOf("runbooks/after-a-restore.md", console().env());
         return wentBack
                 ? "# Read "
@@ -412,8 +446,12 @@ public final class Recover extends OpsCommand {
                     case DECISION_NEEDED -> line(now.steps().get(0));
                     case LOSS_NOT_CONFIRMED -> confirmation();
                     case QUORUM_ANSWERS -> "kubectl get namespaces";
+                    case NO_SNAPSHOT -> listing();
                     default -> commands().same(List.of());
                 };
+        if (halt.code() == ProblemCode.DECISION_NEEDED && isRebuildWithheld()) {
+            report().next(commands().same(List.of()));
+        }
         report().next(next);
         if (halt.code() == ProblemCode.DECISION_NEEDED) {
             now.recovery().aid().ifPresent(aid -> report().next(line(aid)));
@@ -429,7 +467,19 @@ public final class Recover extends OpsCommand {
                         .filter(failed -> failed.summary().equals(halt.getMessage()))
                         .findFirst()
                         .orElse(Problem.error(halt.code(), "", halt.getMessage()));
-        return new Foreseen(outcome, problem, halt.getMessage(), next);
+        return new Foreseen(outcome, problem, halt.getMessage(), report().next().get(0));
+    }
+
+    /** Whether recover would plan a rebuild if it were run without --yes. */
+    private boolean isRebuildWithheld() {
+        return !request().offersRebuilds() && runner.now().asksForBackup();
+    }
+
+    private String listing() {
+        List<String> words =
+                new ArrayList<>(List.of("list-snapshots", "--cluster", runner.now().cluster()));
+        runner.now().stateStore().ifPresent(url -> words.addAll(List.of("--state-store", url)));
+        return commands().of(words);
     }
 
     /** If this fails too, the failed step remains the error of the run. */
@@ -464,7 +514,7 @@ public final class Recover extends OpsCommand {
                         store ->
                                 report.backups(
                                         now.cluster(), store.etcd(), incident.newestBackup(store)));
-        report.recovery(incident.recoveryPoints(now));
+        report.recovery(runner.recoveryPoints());
         List<VolumeSummary> volumes = now.recovery().inQuestion();
         report.way(recoverySteps().describe(now.steps(), volumes, now.cluster(), stores.again()));
         report.changes(runner.changes());
@@ -473,6 +523,8 @@ public final class Recover extends OpsCommand {
         }
         checks.forEach(check -> check.problems().forEach(report::add));
         now.risks().forEach(report::add);
+        now.notes().forEach(report::add);
+        runner.revisionWarnings().forEach(report::add);
         now.differingSettings().forEach(report::add);
         incident.followUps().forEach(report::add);
     }
@@ -497,10 +549,15 @@ public final class Recover extends OpsCommand {
         if (!isPlanShown || isApplying) {
             print(report(), out);
         }
-        List<Row> next = report().next().stream().map(Row::line).toList();
+        List<String> next = new ArrayList<>(report().next());
+        next.removeAll(report().undo());
+        List<Row> undo = report().undo().stream().map(Row::line).toList();
+        RowText text = new RowText(out, console().hasColour(), console().width());
         if (!next.isEmpty()) {
-            new RowText(out, console().hasColour(), console().width())
-                    .print(new Rows("Next", next));
+            text.print(new Rows("Next", next.stream().map(Row::line).toList()));
+        }
+        if (!undo.isEmpty()) {
+            text.print(new Rows("To return to the replaced data (shows a plan first)", undo));
         }
     }
 
@@ -508,6 +565,13 @@ public final class Recover extends OpsCommand {
         RowText text = new RowText(out, console().hasColour(), console().width());
         text.headline(report);
         view().blocks(report, isApplying, isApplying || hasWork()).forEach(text::print);
+    }
+
+    /** The name of a snapshot set or of an S3 backup. */
+    static final class PointName extends TextForm {
+        PointName() {
+            super("[\\w.:+-]+", "is not a name from list-snapshots");
+        }
     }
 
     public static void main(String[] args) {

@@ -159,6 +159,9 @@ public final class RestoreVolume extends PlannedCommand {
                     "go back to an earlier point in time: also retire the surviving volumes, losing their later writes")
     private boolean discardsSurvivors;
 
+    @Option(names = "--for-rebuild", hidden = true, description = "used by recover: create one member's volume without a quorum")
+    private boolean isForRebuild;
+
     private String cluster;
     private StoreContents stateStore;
 
@@ -309,7 +312,7 @@ public final class RestoreVolume extends PlannedCommand {
     }
 
     private void warn(Restore restore) {
-        overrides().forEach(o -> report().add(Problem.warning(ProblemCode.OVERRIDDEN, "",
+        overrides().stream().filter(o -> o != GuardOverride.FOR_REBUILD).forEach(o -> report().add(Problem.warning(ProblemCode.OVERRIDDEN, "",
                 o.option() + " disabled a safety check; acknowledged writes may be lost")));
         restore.givenUp(report().startedAt()).forEach(report()::add);
         restore.maybeEmpty().forEach(report()::add);

@@ -25,6 +25,7 @@ import report.Report;
 import sets.DeletedData;
 
 import store.StateStoreReader;
+import store.StoreContents;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -117,7 +118,12 @@ public record ClusterStateLoader(
             for (String cluster : clusters) {
                 Set<String> etcds = new LinkedHashSet<>(QuorumJudgement.etcds(index, cluster));
                 etcds.addAll(scope.etcds());
-                states.add(new ClusterState(index, reader.read(cluster, etcds)));
+                StoreContents store = reader.read(cluster, etcds);
+                // Only the spec names an etcd cluster of which no volume or snapshot is left.
+                if (etcds.addAll(store.spec().members().keySet())) {
+                    store = reader.read(cluster, etcds);
+                }
+                states.add(new ClusterState(index, store));
             }
         }
         return states;

@@ -194,6 +194,11 @@ public final class Inspection {
         return newest;
     }
 
+    /** What one snapshot contains. Empty if reading is off, or was denied. */
+    public Optional<Inspected> of(Snapshot snapshot) {
+        return isAsked ? read(List.of(snapshot)).stream().findFirst() : Optional.empty();
+    }
+
     /** Those of the snapshots that could be read. */
     private List<Inspected> read(List<Snapshot> snapshots) {
         List<Snapshot> open = snapshots.stream().filter(s -> !read.containsKey(s.id())).distinct().toList();

@@ -49,7 +49,7 @@ record RecoveryView(Report report, RecoveryPoint point) {
     }
 
     private List<Row> rows() {
-        String from = point.source().map(source -> " (" + name(source) + ")").orElse("");
+        String from = point.source().map(source -> " (" + source.description() + ")").orElse("");
         List<Row> rows = new ArrayList<>();
         rows.add(Row.labelled("Recovery point", recoveryPoint() + from));
         rows.add(Row.labelled("Data loss", dataLoss()));
@@ -75,11 +75,15 @@ record RecoveryView(Report report, RecoveryPoint point) {
         return rows;
     }
 
-    private static String name(Source source) {
-        return (source.isSet() ? "snapshot set " : "snapshot ") + source.name();
+    /** Whether the quorum is rebuilt from the survivors, without any backup. */
+    private boolean isRejoin() {
+        return point.source().isEmpty() && point.loss() != DataLoss.NONE;
     }
 
     private String recoveryPoint() {
+        if (isRejoin()) {
+            return "The data of survivor " + survivors();
+        }
         if (point.source().isEmpty()) {
             return "Current data of the quorum";
         }
@@ -98,6 +102,11 @@ record RecoveryView(Report report, RecoveryPoint point) {
     }
 
     private String dataLoss() {
+        if (isRejoin()) {
+            return point.loss() == DataLoss.POSSIBLE
+                    ? "All writes that " + survivors() + " missed, including some in the S3 backup."
+                    : "None if " + survivors() + " was up to date.";
+        }
         return switch (point.loss()) {
             case NONE -> "None from this step. The quorum keeps its data.";
             case NONE_IF_SURVIVOR_CURRENT ->
@@ -118,7 +127,10 @@ record RecoveryView(Report report, RecoveryPoint point) {
             return (point.loss() == DataLoss.POSSIBLE ? "May have gone back." : "Went back.")
                     + " Once etcd is up, restart the API servers, controllers and kubelets.";
         }
-        return point.source().isEmpty()
+        if (point.loss().compareTo(DataLoss.POSSIBLE) >= 0) {
+            return "Bumped above all earlier revisions, so watchers reload by themselves.";
+        }
+        return point.source().isEmpty() && !isRejoin()
                 ? "Did not go back."
                 : "Did not go back if " + survivors() + " was up to date.";
     }
@@ -132,10 +144,26 @@ record RecoveryView(Report report, RecoveryPoint point) {
             boolean hasFailed = report.problems().stream().anyMatch(p -> p.code().equals(unread));
             return hasFailed ? Backup.UNREADABLE : Backup.NOT_CHECKED;
         }
+        if (isRejoin()) {
+            return comparedWithSurvivors();
+        }
         Instant snapshots = point.source().orElseThrow().at();
         return backupAt()
                 .map(at -> at.isAfter(snapshots) ? Backup.NEWER : Backup.OLDER)
                 .orElse(Backup.NONE);
+    }
+
+    /** recover compares their data, and only for main. */
+    private Backup comparedWithSurvivors() {
+        if (backupAt().isEmpty()) {
+            return Backup.NONE;
+        }
+        if (point.loss() == DataLoss.POSSIBLE) {
+            return Backup.NEWER;
+        }
+        boolean isCompared =
+                report.problems().stream().noneMatch(p -> p.is(ProblemCode.BACKUP_NOT_COMPARED));
+        return isCompared && point.etcd().equals("main") ? Backup.OLDER : Backup.NOT_CHECKED;
     }
 
     private Optional<Instant> backupAt() {
@@ -143,6 +171,20 @@ record RecoveryView(Report report, RecoveryPoint point) {
     }
 
     private String s3Backup() {
+        if (isRejoin() && backupAt().isPresent()) {
+            String comparison =
+                    switch (backup()) {
+                        case NEWER -> "AHEAD of the survivor: ";
+                        case OLDER -> "Not ahead of the survivor: ";
+                        default -> "Not compared with the survivor: ";
+                    };
+            return comparison + when(backupAt().orElseThrow());
+        }
+        if (point.source().filter(from -> from.kind() == Source.Kind.S3_BACKUP).isPresent()) {
+            return backup() == Backup.NEWER
+                    ? "A newer one exists: " + when(backupAt().orElseThrow())
+                    : "This is the newest one.";
+        }
         return switch (backup()) {
             case NOT_NEEDED -> "Not needed.";
             case NOT_CHECKED -> "Not checked. It may be newer: restore with --state-store to see.";
@@ -154,6 +196,9 @@ record RecoveryView(Report report, RecoveryPoint point) {
     }
 
     private String newerBackup(String time) {
+        if (!point.discarded().isEmpty()) {
+            return "Newer than the snapshots: " + time;
+        }
         if (!point.survivors().isEmpty()) {
             return time + ". Newer than the snapshots, but the survivor may be newer still.";
         }

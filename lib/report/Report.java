@@ -303,7 +303,7 @@ public final class Report {
         return List.copyOf(next);
     }
 
-    synchronized List<String> undo() {
+    public synchronized List<String> undo() {
         return List.copyOf(undo);
     }
 

@@ -3,6 +3,7 @@ package restore;
 import cluster.EtcdCluster;
 import cluster.Ledger;
 import cluster.LiveTags;
+import cluster.MemberSpec;
 import cluster.OwnTags;
 import cluster.Problem;
 import cluster.Volume;
@@ -78,7 +79,9 @@ record NewVolumes(
         if (source.snapshot().isPresent()) {
             return VolumeSpec.of(source.snapshot().get(), zone, template, requested);
         }
-        return VolumeSpec.emptyLike(template, zone, requested);
+        VolumeSpec empty = VolumeSpec.emptyLike(template, zone, requested);
+        Optional<MemberSpec> spec = ledger.facts().specOf(request.etcd(), source.member());
+        return template.isEmpty() && spec.isPresent() ? empty.encryptedAs(spec.get()) : empty;
     }
 
     /** The zone of the member's node. If that is unknown, the zone of its previous volume. */

@@ -261,7 +261,7 @@ final class RestoreGuards {
 
     /** A single member cannot form a quorum, so enough other members must be running. */
     private void checkSingleMemberRestore() {
-        if (request.stage() != Stage.ALL || request.restoresQuorum()) {
+        if (request.stage() != Stage.ALL || request.restoresQuorum() || request.isForRebuild()) {
             return;
         }
         int others = runningMembers();
@@ -305,7 +305,9 @@ final class RestoreGuards {
 
     /** Whether snapshot data would be added to a quorum that may be up. */
     private boolean wouldJoinRunningQuorum() {
-        if (request.stage() == Stage.REST || request.createsOnlyEmptyVolumes()) {
+        if (request.stage() == Stage.REST
+                || request.createsOnlyEmptyVolumes()
+                || request.isForRebuild()) {
             return false;
         }
         return runningMembers() >= request.quorum()

@@ -62,7 +62,9 @@ public record RestoreRequest(
     public enum GuardOverride {
         ACCEPT_SKEW,
         INTO_LIVE_QUORUM,
-        DISCARD_SURVIVORS;
+        DISCARD_SURVIVORS,
+        /** Set only by recover, which knows from the nodes what runs, and fills the volume. */
+        FOR_REBUILD;
 
         /** The option on the command line. */
         public String option() {
@@ -112,6 +114,10 @@ public record RestoreRequest(
 
     List<Snapshot> snapshotsInStage() {
         return inStage().stream().flatMap(source -> source.snapshot().stream()).toList();
+    }
+
+    boolean isForRebuild() {
+        return overrides.contains(GuardOverride.FOR_REBUILD);
     }
 
     boolean discardsSurvivors() {

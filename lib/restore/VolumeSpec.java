@@ -1,5 +1,6 @@
 package restore;
 
+import cluster.MemberSpec;
 import cluster.OwnTags;
 import cluster.Snapshot;
 import cluster.Volume;
@@ -114,6 +115,12 @@ public record VolumeSpec(
                         VolumeSettings.number(tags, OwnTags.IOPS),
                         VolumeSettings.number(tags, OwnTags.THROUGHPUT))
                 .fitted();
+    }
+
+    /** kops refuses to update a cluster whose volume is not encrypted as its spec says. */
+    VolumeSpec encryptedAs(MemberSpec member) {
+        String key = member.isEncrypted() ? member.kmsKey() : "";
+        return create(zone, settings(), member.isEncrypted(), key, snapshot);
     }
 
     VolumeSettings settings() {

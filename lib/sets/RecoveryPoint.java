@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * The data that one etcd cluster has after a restore. {@code restore.RecoveryPoints} computes it.
  *
- * @param source empty if the restore creates only empty volumes
+ * @param source empty if the data comes only from a running quorum or from the survivors
  * @param survivors the members whose own data outlived the outage and is kept
  * @param discarded the members whose own data outlived the outage and is given up
  * @param revisionGoesBack whether clients must expect a lower revision than they have seen. It
@@ -35,16 +35,41 @@ public record RecoveryPoint(
     }
 
     /**
-     * The snapshots that the new volumes are created from.
+     * What the data is restored from.
      *
-     * @param name of the snapshot set, or the id of a single snapshot
+     * @param name of the snapshot set or S3 backup, or the id of a single snapshot
      * @param mayBeOlder whether the data can be older than {@code at}: the volume was detached at
      *     that time, or the snapshot is a copy without a record of the original's time
      */
-    public record Source(String name, boolean isSet, Instant at, boolean mayBeOlder) {}
+    public record Source(String name, Kind kind, Instant at, boolean mayBeOlder) {
+        /** The kinds of recovery point. */
+        public enum Kind {
+            SNAPSHOT_SET,
+            SNAPSHOT,
+            S3_BACKUP
+        }
+
+        public Source(String name, boolean isSet, Instant at, boolean mayBeOlder) {
+            this(name, isSet ? Kind.SNAPSHOT_SET : Kind.SNAPSHOT, at, mayBeOlder);
+        }
+
+        /** Such as "snapshot set night-1". */
+        public String description() {
+            return switch (kind) {
+                case SNAPSHOT_SET -> "snapshot set " + name;
+                case SNAPSHOT -> "snapshot " + name;
+                case S3_BACKUP -> "S3 backup " + name;
+            };
+        }
+    }
 
     public RecoveryPoint {
         survivors = List.copyOf(survivors);
         discarded = List.copyOf(discarded);
+    }
+
+    /** The same data, at a revision above any that clients have seen. */
+    public RecoveryPoint bumped() {
+        return new RecoveryPoint(cluster, etcd, source, survivors, discarded, loss, false);
     }
 }

@@ -68,7 +68,13 @@ public record PlanningState(
      */
     private static final int MINOR_WEIGHT = 1;
 
-    PlanningState with(Facts changed) {
+    /** The same state, with only these etcd clusters selected. */
+    public PlanningState selecting(Set<String> selected) {
+        return new PlanningState(
+                facts, cluster, selected, generation, isInspected, inspections, now);
+    }
+
+    public PlanningState with(Facts changed) {
         return new PlanningState(
                 changed, cluster, etcds, generation, isInspected, inspections, now);
     }

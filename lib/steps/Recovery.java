@@ -23,4 +23,8 @@ public record Recovery(
     public Recovery {
         steps = List.copyOf(steps);
     }
+
+    public Recovery withoutSteps() {
+        return new Recovery(List.of(), recheck, Optional.empty(), Optional.empty(), List.of());
+    }
 }

@@ -59,7 +59,12 @@ public record ClusterSpec(
                         member.text("volumeType").orElse(""),
                         member.number("volumeIops"),
                         member.number("volumeThroughput"));
-        return new MemberSpec(member.name(), member.text("instanceGroup").orElse(""), volume);
+        return new MemberSpec(
+                member.name(),
+                member.text("instanceGroup").orElse(""),
+                volume,
+                member.text("encryptedVolume").orElse("").equals("true"),
+                member.text("kmsKeyId").orElse(""));
     }
 
     /** A YAML mapping. Scalars stay text, so that a member named "no" or "01" keeps its name. */

@@ -105,7 +105,7 @@ public final class Backup {
      *
      * @throws Flaw where etcd-manager would not restore it
      */
-    static void unpack(Path packed, Path to) throws IOException {
+    public static void unpack(Path packed, Path to) throws IOException {
         try (InputStream in = new GZIPInputStream(Files.newInputStream(packed), 1 << 16);
                 OutputStream out = ownersFile(to)) {
             in.transferTo(out);

@@ -4,6 +4,7 @@ import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.Problem;
+import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.Volume;
 
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * @param apiNodes the nodes that run only an API server
  * @param stateStore empty if neither the user nor a node names one
  * @param risks signs of newer data than the steps restore, which a person must accept
+ * @param recovery the steps for the etcd clusters that are not rebuilt
  */
 public record Diagnosis(
         String cluster,
@@ -45,7 +47,80 @@ public record Diagnosis(
         List<BackupStore> stores,
         List<Problem> problems,
         List<Problem> risks,
-        Recovery recovery) {
+        Recovery recovery,
+        RebuildPlan plan) {
+
+    /** The same state with other steps. */
+    Diagnosis with(RebuildPlan rebuilding, Recovery others, List<Problem> allRisks) {
+        return new Diagnosis(
+                cluster,
+                facts,
+                etcds,
+                nodes,
+                apiNodes,
+                stateStore,
+                stores,
+                problems,
+                allRisks,
+                others,
+                rebuilding);
+    }
+
+    List<Rebuild> rebuilds() {
+        return plan.rebuilds();
+    }
+
+    public boolean hasRebuilds() {
+        return !rebuilds().isEmpty();
+    }
+
+    /** Throws if the recovery point that the operator named cannot be restored. */
+    public void checkTarget() throws Halt {
+        if (plan.refusal().isPresent()) {
+            throw plan.refusal().get();
+        }
+    }
+
+    /** What the operator must know about the rebuilds. */
+    public List<Problem> notes() {
+        return plan.notes();
+    }
+
+    boolean hasNote(ProblemCode code) {
+        return notes().stream().anyMatch(note -> note.is(code));
+    }
+
+    /** The S3 backup that is ahead of the survivors of a rebuild. */
+    public Optional<String> backupAhead() {
+        return plan.risks().stream()
+                .filter(risk -> risk.is(ProblemCode.BACKUP_NEWER))
+                .findFirst()
+                .flatMap(risk -> store(risk.resource()).flatMap(BackupStore::newest));
+    }
+
+    EtcdCluster etcd(String name) {
+        return etcds.stream().filter(etcd -> etcd.etcd().equals(name)).findFirst().orElseThrow();
+    }
+
+    /** The etcd version that kops has configured. Empty if it is unknown. */
+    String specifiedVersion(String etcd) {
+        return store(etcd).map(BackupStore::version).orElse("");
+    }
+
+    /** The etcd version that starts the data of a rebuild. A bump keeps the one that runs. */
+    String version(Rebuild rebuild) {
+        if (rebuild.restoresBackup()) {
+            return specifiedVersion(rebuild.etcd());
+        }
+        return MemberDisk.of(etcd(rebuild.etcd()), this).stream()
+                .map(disk -> disk.state().version())
+                .max(String::compareTo)
+                .orElse("");
+    }
+
+    long databaseBytes(String etcd) {
+        return nodes.stream().mapToLong(node -> node.databaseBytes(etcd)).max().orElse(0);
+    }
 
     public List<Step> steps() {
         return recovery.steps();
@@ -115,6 +190,11 @@ public record Diagnosis(
                 .toList();
     }
 
+    /** Whether the steps end by asking for a backup, because no snapshot set can be restored. */
+    public boolean asksForBackup() {
+        return steps().stream().anyMatch(RebuildPlanner::asksForBackup);
+    }
+
     /** A question can only be the last step. */
     boolean endsWithQuestion() {
         return steps().stream().anyMatch(QuestionStep.class::isInstance);
@@ -133,6 +213,7 @@ public record Diagnosis(
             }
         }
         recoveryPoints().forEach(point -> lines.add(point.etcd() + " " + point.loss()));
+        rebuilds().forEach(rebuild -> lines.add(rebuild.key() + " " + rebuild.loss()));
         risks.forEach(risk -> lines.add(key(risk)));
         return Plan.fingerprint(lines);
     }
@@ -224,6 +305,7 @@ public record Diagnosis(
     /** Whether no step is left, all members are serving, and all API servers are ready. */
     public boolean isUp() {
         return steps().isEmpty()
+                && !hasRebuilds()
                 && silent().isEmpty()
                 && allNodes().stream().allMatch(Node::isApiServerReady);
     }

@@ -1,5 +1,7 @@
 package scripts.recovery;
 
+import cluster.Clusters;
+import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.PlannedChange;
@@ -39,10 +41,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Checks the cluster as {@code verify-quorum-volumes --inspect} does, and asks the nodes too. */
 public final class Examiner {
@@ -57,10 +61,27 @@ public final class Examiner {
     private final AwsSession session;
     private final NodeQueries queries;
     private final Console console;
+    private final RebuildSources sources;
+    private final Request request;
     private Optional<String> stateStore;
 
+    /**
+     * What the command line asks for.
+     *
+     * @param target the recovery point after --to
+     * @param offersRebuilds false for a plain --yes, which only continues a confirmed rebuild
+     */
+    public record Request(Optional<String> target, boolean offersRebuilds) {}
+
     public Examiner(
-            ClusterStateLoader loader, BackupStores stores, NodeQueries queries, Console console) {
+            ClusterStateLoader loader,
+            BackupStores stores,
+            NodeQueries queries,
+            Databases databases,
+            Request request,
+            Console console) {
+        this.sources = new RebuildSources(inspection, databases);
+        this.request = request;
         this.cluster = loader.scope().cluster().orElseThrow();
         this.template = loader;
         this.session = loader.session();
@@ -71,14 +92,17 @@ public final class Examiner {
 
     /** The state at the start of a run. */
     public Diagnosis examine(Incident incident) {
-        return examine(List.of(), incident.retags());
+        return examine(List.of(), incident);
+    }
+
+    RebuildSources sources() {
+        return sources;
     }
 
     /**
      * @param done the changes that the last step made
-     * @param retags earlier tag changes, which etcd-manager may not have read yet
      */
-    Diagnosis examine(List<PlannedChange> done, List<Retag> retags) {
+    Diagnosis examine(List<PlannedChange> done, Incident incident) {
         Report findings = new Report("recover", console.time());
         ClusterStateLoader loader = template.reportingTo(findings);
         ClusterState state = read(loader);
@@ -87,14 +111,18 @@ public final class Examiner {
         List<Node> nodes = queries.describe(facts.runningNodes(cluster), etcds);
         List<Node> apiNodes =
                 queries.describe(session.queries().apiServerNodes(cluster), List.of());
-        stateStore = stateStore.or(() -> stateStoreOf(nodes));
+        stateStore = stateStore.isPresent() ? stateStore : stateStoreOf(nodes);
         state = loader.withStore(state, stateStore.orElse(""));
+        List<String> specified = QuorumJudgement.etcds(new Clusters(state.facts()), cluster);
+        if (!etcds.containsAll(specified)) { // No volume or snapshot is left of one.
+            nodes = queries.describe(facts.runningNodes(cluster), specified);
+        }
         state.store().problems().forEach(findings::add);
         List<BackupStore> backups = state.store().backups();
         for (BackupStore store : backups) {
             BackupFindings.dangers(store, Problem.Severity.ERROR).forEach(findings::add);
         }
-        facts = state.facts();
+        facts = withRebuilt(state.facts(), nodes, incident);
         List<EtcdCluster> judged = loader.judge(facts, cluster);
         loader.checkRecycleBin(judged, cluster);
         PlanningState planning =
@@ -106,22 +134,63 @@ public final class Examiner {
                         true,
                         inspection::proof,
                         console.time().instant());
-        List<PlannedChange> changes = new ArrayList<>(Retag.unread(retags, facts, nodes));
+        List<PlannedChange> changes =
+                new ArrayList<>(Retag.unread(incident.retags(), facts, nodes));
         changes.addAll(done);
         Recovery recovery = RecoveryPlanner.plan(planning, changes, RecoveryPlanner.MAX_STEPS);
         List<Problem> problems = findings.problems();
         List<Problem> risks = risks(recovery.steps(), backups, problems);
-        return new Diagnosis(
-                cluster,
-                facts,
-                judged,
-                nodes,
-                apiNodes,
-                stateStore,
-                backups,
-                problems,
-                risks,
-                recovery);
+        Diagnosis now =
+                new Diagnosis(
+                        cluster,
+                        facts,
+                        judged,
+                        nodes,
+                        apiNodes,
+                        stateStore,
+                        backups,
+                        problems,
+                        risks,
+                        recovery,
+                        RebuildPlan.NONE);
+        return withRebuilds(now, planning, changes, incident);
+    }
+
+    /**
+     * EC2 cannot show that a rebuild has filled empty volumes, but the members answer from them.
+     */
+    private Facts withRebuilt(Facts facts, List<Node> nodes, Incident incident) {
+        Map<String, Instant> served = new HashMap<>(facts.served());
+        Map<String, Content> contents = new HashMap<>(facts.contents());
+        for (String etcd : incident.rebuilds().finished.keySet()) {
+            if (nodes.stream().allMatch(node -> node.serves(etcd))) {
+                served.put(etcd, console.time().instant());
+                contents.keySet().removeIf(id -> facts.volume(id).orElseThrow().isTaggedFor(etcd));
+            }
+        }
+        return facts.withServed(served).withContents(contents);
+    }
+
+    /** Replaces the usual steps for the etcd clusters that are rebuilt. */
+    private Diagnosis withRebuilds(
+            Diagnosis now, PlanningState planning, List<PlannedChange> done, Incident incident) {
+        RebuildPlan plan = new RebuildPlanner(sources, now, planning, incident).plan(request);
+        if (plan.rebuilds().isEmpty()) {
+            return now.with(plan, now.recovery(), now.risks());
+        }
+        Set<String> others = new TreeSet<>();
+        now.etcds().forEach(etcd -> others.add(etcd.etcd()));
+        others.removeIf(plan::covers);
+        Recovery rest = now.recovery().withoutSteps();
+        if (!others.isEmpty()) {
+            rest =
+                    RecoveryPlanner.plan(
+                            planning.selecting(others), done, RecoveryPlanner.MAX_STEPS);
+        }
+        List<Problem> risks = new ArrayList<>(plan.risks());
+        risks.addAll(warnings(now.problems(), ProblemCode.IN_RECYCLE_BIN));
+        risks.addAll(risks(rest.steps(), now.stores(), now.problems()));
+        return now.with(plan, rest, risks.stream().distinct().toList());
     }
 
     /** Leaves out the state store, whose URL may have to come from the nodes. */
@@ -192,6 +261,6 @@ public final class Examiner {
                         Problem.Severity.WARNING,
                         store.etcd(),
                         "The S3 backup " + backup + " is newer than the snapshots.",
-                        "To restore it instead, see runbooks/restore-s3-backup.md, Procedure"));
+                        "To restore it instead, add --to " + backup));
     }
 }

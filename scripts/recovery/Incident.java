@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -67,6 +68,7 @@ public final class Incident {
         public Map<String, Long> acceptedBackups = new LinkedHashMap<>();
         public String safetySet = "";
         public List<Retag> retags = new ArrayList<>();
+        public RebuildLog rebuilds = new RebuildLog();
 
         /** The usable volumes since the last confirmation. */
         public Set<String> volumes = new TreeSet<>();
@@ -85,7 +87,7 @@ public final class Incident {
             RecoveryPoint.Source from = point.source().orElseThrow();
             return new Point(
                     from.name(),
-                    from.isSet(),
+                    from.kind() == RecoveryPoint.Source.Kind.SNAPSHOT_SET,
                     from.at().toEpochMilli(),
                     from.mayBeOlder(),
                     point.survivors(),
@@ -192,6 +194,7 @@ public final class Incident {
         state.plans.add(plan.planId());
         state.volumes.clear();
         plan.risks().forEach(risk -> state.acceptedRisks.add(Diagnosis.key(risk)));
+        plan.rebuilds().forEach(rebuild -> state.rebuilds.accepted.add(rebuild.key()));
         plan.recoveryPoints().forEach(point -> state.confirmed.put(point.etcd(), Point.of(point)));
         for (BackupStore store : plan.stores()) {
             store.newestAt()
@@ -220,7 +223,8 @@ public final class Incident {
 
     /** The newest backup from before the restore. Later ones contain only the restored data. */
     public Optional<Instant> newestBackup(BackupStore store) {
-        if (!state.restored.containsKey(store.etcd())) {
+        String etcd = store.etcd();
+        if (!state.restored.containsKey(etcd) && !state.rebuilds.finished.containsKey(etcd)) {
             return store.newestAt();
         }
         return Optional.ofNullable(state.backupsBefore.get(store.etcd()))
@@ -229,6 +233,13 @@ public final class Incident {
 
     /** Why the steps from here need another confirmation. */
     public Optional<String> unconfirmed(Diagnosis now) {
+        for (Rebuild rebuild : now.rebuilds()) {
+            if (rebuild.loss() != DataLoss.NONE
+                    && !state.rebuilds.accepted.contains(rebuild.key())) {
+                return Optional.of(
+                        "The plan for " + rebuild.etcd() + " can lose data, and is not confirmed.");
+            }
+        }
         for (RecoveryPoint point : now.recoveryPoints()) {
             Point accepted = state.confirmed.get(point.etcd());
             boolean losesMore = accepted == null || Point.of(point).losesMoreThan(accepted);
@@ -272,7 +283,7 @@ public final class Incident {
     }
 
     void savedMain(String set) {
-        if (!state.restored.containsKey("main")) {
+        if (!state.restored.containsKey("main") && !state.rebuilds.finished.containsKey("main")) {
             state.safetySet = set;
             save();
         }
@@ -300,12 +311,47 @@ public final class Incident {
     void restoring(RecoveryPoint point) {
         if (point.loss() != DataLoss.NONE || !state.restored.containsKey(point.etcd())) {
             state.restored.put(point.etcd(), Point.of(point));
+            state.rebuilds.finished.remove(point.etcd());
+            state.rebuilds.bumped.remove(point.etcd());
             save();
         }
     }
 
     public boolean hasRestored() {
-        return !state.restored.isEmpty();
+        return !state.restored.isEmpty() || !state.rebuilds.finished.isEmpty();
+    }
+
+    /** For reading. Change it through {@link #update}. */
+    RebuildLog rebuilds() {
+        return state.rebuilds;
+    }
+
+    void update(Consumer<RebuildLog> change) {
+        change.accept(state.rebuilds);
+        save();
+    }
+
+    void beginRebuilds(Diagnosis now) {
+        now.rebuilds().forEach(state.rebuilds::begin);
+        for (Problem note : now.notes()) {
+            if (note.is(ProblemCode.BACKUP_NOT_COMPARED)) {
+                state.rebuilds.inDoubt.add(note.resource());
+            }
+        }
+        save();
+    }
+
+    void skipBump(Rebuild bump, String why) {
+        state.rebuilds.abandon(bump);
+        state.rebuilds.unbumped.add(bump.etcd());
+        String summary = "The revision of " + bump.etcd() + " was not bumped: " + why;
+        ProblemCode code = ProblemCode.REVISION;
+        followUp(Problem.warning(code, bump.etcd(), summary, code.remedy()));
+    }
+
+    /** The snapshot set with the data that a rebuild replaced. */
+    public Optional<String> returnSet() {
+        return Optional.of(state.rebuilds.returnSet).filter(set -> !set.isEmpty());
     }
 
     boolean hasCopied(SafetyCopy copy) {
@@ -321,6 +367,10 @@ public final class Incident {
     public List<RecoveryPoint> recoveryPoints(Diagnosis now) {
         Map<String, RecoveryPoint> points = new LinkedHashMap<>();
         state.restored.forEach((etcd, point) -> points.put(etcd, result(now, etcd, point)));
+        List<Rebuild> rebuilds = new ArrayList<>(state.rebuilds.finished.values());
+        rebuilds.addAll(now.rebuilds());
+        rebuilds.removeIf(rebuild -> rebuild.origin() == Rebuild.Origin.RUNNING_CLUSTER);
+        rebuilds.forEach(rebuild -> points.put(rebuild.etcd(), rebuild.point(now.cluster())));
         for (RecoveryPoint planned : now.recoveryPoints()) {
             if (planned.loss() != DataLoss.NONE || !points.containsKey(planned.etcd())) {
                 points.put(planned.etcd(), planned);

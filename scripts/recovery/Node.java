@@ -100,6 +100,37 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
         return List.of(value("empty_volumes").orElse("").split(" ")).contains(volume.id());
     }
 
+    /** Whether the node has mounted this volume, and can read it. */
+    boolean hasMounted(Volume volume) {
+        return values.containsKey(volume.id() + ".state");
+    }
+
+    ManagerState managerState(Volume volume) {
+        return value(volume.id() + ".state").map(ManagerState::parse).orElse(ManagerState.NONE);
+    }
+
+    /** The tokens under which the volume has data. */
+    List<String> tokens(Volume volume) {
+        return List.of(value(volume.id() + ".tokens").orElse("").split(" "));
+    }
+
+    long freeBytes(Volume volume) {
+        return number(volume.id() + ".free_kib") * 1024;
+    }
+
+    private long number(String name) {
+        return value(name).filter(text -> text.matches("\\d{1,15}")).map(Long::valueOf).orElse(0L);
+    }
+
+    /** From the manifest of etcd-manager. Empty if it is not set. */
+    String flag(String etcd, String name) {
+        return value(etcd + "." + name).orElse("");
+    }
+
+    long databaseBytes(String etcd) {
+        return status(etcd).path("dbSize").asLong();
+    }
+
     /** Why it is unknown whether the running member has a quorum. */
     Optional<String> etcdctlFailure(String etcd) {
         return value(etcd + ".error")

@@ -1,5 +1,7 @@
 package scripts.recovery;
 
+import cluster.ProblemCode;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,6 +26,12 @@ public interface NodeCommands {
                             .filter(line -> !line.startsWith("Timed out after "))
                             .reduce((earlier, later) -> later)
                             .orElse("no output"));
+        }
+
+        void haltIfFailed() throws Halt {
+            if (!isSuccess) {
+                throw new Halt(ProblemCode.STEP_FAILED, failure().orElseThrow());
+            }
         }
     }
 

@@ -12,14 +12,50 @@ import ec2.Ec2Queries;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The read-only questions that recover asks the nodes. A check returns why it failed. */
-public record NodeQueries(ClusterShell commands, Ec2Queries ec2) {
+public final class NodeQueries {
+    private final ClusterShell commands;
+    private final Ec2Queries ec2;
+
+    /** By question. The programs of a node do not change. */
+    private final Map<List<String>, RestoreSupport> support = new HashMap<>();
+
+    public NodeQueries(ClusterShell commands, Ec2Queries ec2) {
+        this.commands = commands;
+        this.ec2 = ec2;
+    }
+
+    /** What all nodes can do. If they differ, the members would get different data. */
+    RestoreSupport restoreSupport(String etcd, String version, Diagnosis now) {
+        return now.nodes().stream()
+                .map(node -> restoreSupport(etcd, version, node))
+                .min(Comparator.naturalOrder())
+                .orElse(RestoreSupport.UNKNOWN);
+    }
+
+    private RestoreSupport restoreSupport(String etcd, String version, Node node) {
+        List<String> call = List.of("on_node", node.id(), "restore_support", version);
+        if (!support.containsKey(call) && node.manager(etcd).isPresent() && !version.isEmpty()) {
+            List<String> answer = ask(etcd, call).lines();
+            for (RestoreSupport known : RestoreSupport.values()) {
+                String word = known.name().toLowerCase(Locale.ROOT);
+                if (known != RestoreSupport.UNKNOWN && answer.contains(word)) {
+                    support.put(call, known);
+                }
+            }
+        }
+        return support.getOrDefault(call, RestoreSupport.UNKNOWN);
+    }
+
     /** A read without a leader takes 5 s to time out, so it waits only if one can be elected. */
     List<Node> describe(List<Instance> instances, Collection<String> etcds) {
         commands.remember(ec2.logins(instances.stream().map(Instance::id).toList()));

@@ -76,9 +76,13 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeQueries nodes, Ec2Wr
         return checks;
     }
 
-    /** The checks that need no further call. */
-    static List<Check> beforeEachStep(Diagnosis now) {
-        return List.of(access(now), etcdctl(now), stateStore(now));
+    /** Repeats the checks that need no further call. */
+    static void checkBeforeStep(Diagnosis now) throws Halt {
+        for (Check check : List.of(access(now), etcdctl(now), stateStore(now))) {
+            if (!check.failures().isEmpty()) {
+                throw new Halt(ProblemCode.CHECK_FAILED, check.failures().get(0));
+            }
+        }
     }
 
     private Check tools() {
@@ -272,6 +276,7 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeQueries nodes, Ec2Wr
     private Check dryRuns() {
         List<Proposal> proposals = new ArrayList<>();
         now.changes().forEach(step -> proposals.add(step.proposal()));
+        now.rebuilds().forEach(rebuild -> proposals.addAll(RebuildVolumes.proposals(rebuild, now)));
         if (isDrill) {
             now.etcds().forEach(etcd -> trialRestore(etcd).ifPresent(proposals::add));
         }

@@ -2,6 +2,7 @@ package scripts.recovery;
 
 import cluster.ProblemCode;
 
+import process.Clock;
 import process.Stop;
 
 import java.time.Duration;
@@ -79,7 +80,16 @@ public final class Progress {
                         text));
     }
 
-    void detail(String line) {
+    Clock clock() {
+        return stop.clock();
+    }
+
+    void pause(Duration duration) throws Halt {
+        stop.pause(duration);
+        haltIfInterrupted();
+    }
+
+    synchronized void detail(String line) {
         output.accept("  " + line.replace('\t', ' '));
     }
 

@@ -12,8 +12,6 @@ import report.Row;
 import report.Rows;
 import report.Tone;
 
-import steps.Step;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +135,7 @@ public record RecoverView(
     }
 
     private Rows plannedSteps() {
-        long seconds = runner.now().steps().stream().mapToLong(Step::seconds).sum();
+        long seconds = runner.seconds();
         if (!runner.now().endsWithQuestion()) {
             seconds += FINISHING.toSeconds();
         }
@@ -191,6 +189,8 @@ public record RecoverView(
                         "API servers", servers + (unknown > 0 ? ", unknown on " + unknown : "")));
         runner.newSet()
                 .ifPresent(set -> rows.add(Row.labelled("New snapshots", "Snapshot set " + set)));
+        incident.returnSet()
+                .ifPresent(set -> rows.add(Row.labelled("Replaced data", "Snapshot set " + set)));
         rows.add(Row.labelled("Evidence", incident.folder().toString()));
         rows.add(Row.labelled(" ", "It can contain every Secret. Delete it after the incident."));
         return new Rows("", rows);
@@ -216,6 +216,13 @@ public record RecoverView(
                     .put("took_ms", step.took().toMillis());
         }
         json.put("new_set", runner.newSet().orElse(null));
+        json.put("return_set", incident.returnSet().orElse(null));
+        ArrayNode rebuilds = json.putArray("rebuilds");
+        List<Rebuild> all = new ArrayList<>(incident.rebuilds().finished.values());
+        all.addAll(runner.now().rebuilds());
+        for (Rebuild rebuild : all) {
+            rebuilds.addObject().put("etcd", rebuild.etcd()).put("from", word(rebuild.origin()));
+        }
         json.put("evidence", incident.hasBegun() ? incident.folder().toString() : null);
     }
 

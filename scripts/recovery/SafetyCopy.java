@@ -41,13 +41,16 @@ sealed interface SafetyCopy {
         }
     }
 
-    /** Empty unless the steps restore the quorum of this etcd cluster. */
+    /** Empty unless the steps restore or rebuild the quorum of this etcd cluster. */
     static List<SafetyCopy> neededFor(EtcdCluster etcd, Diagnosis now) {
-        if (!now.restoresQuorum(etcd.etcd())) {
+        boolean isRestored = now.restoresQuorum(etcd.etcd());
+        if (!isRestored && !now.plan().covers(etcd.etcd())) {
             return List.of();
         }
         List<SafetyCopy> copies = new ArrayList<>();
-        for (EtcdCluster.Member member : etcd.running(now.facts())) {
+        // A rebuild leaves the members' data where it is.
+        List<EtcdCluster.Member> members = isRestored ? etcd.running(now.facts()) : List.of();
+        for (EtcdCluster.Member member : members) {
             Volume volume = member.volume().orElseThrow();
             now.holderOf(volume)
                     .ifPresent(node -> copies.add(new OfMember(etcd.etcd(), volume, node)));

@@ -7,12 +7,18 @@ import cluster.ProblemCode;
 
 import report.Report;
 
+import sets.RecoveryPoint;
+
 import steps.CommandStep;
 import steps.NodeStep;
 import steps.NodeStep.Effect;
 import steps.QuestionStep;
 import steps.Step;
 
+import store.BackupStore;
+
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,14 +33,17 @@ public final class StepRunner {
 
     private static final String LAST_STEP = "take a new snapshot set";
 
-    private final Examiner examiner;
+    /** etcd-manager takes a backup within this time once all members are up. */
+    private static final Duration FIRST_BACKUP = Duration.ofMinutes(2);
+
+    private final Observations seen;
     private final Incident incident;
+    private final NodeQueries queries;
     private final NodeActions nodes;
     private final VolumeActions volumes;
+    private final RebuildSteps rebuilding;
     private final Progress progress;
-    private final StoppedPrograms stopped = new StoppedPrograms();
     private final Map<String, Integer> leaderWaits = new HashMap<>();
-    private Diagnosis now;
     private List<PlannedChange> justDone = List.of();
 
     /** The etcd clusters of which the last step compared all members. */
@@ -46,42 +55,80 @@ public final class StepRunner {
             Examiner examiner,
             Diagnosis first,
             Incident incident,
-            NodeCommands nodes,
+            NodeCommands shell,
+            NodeQueries queries,
             VolumeActions volumes,
             Progress progress) {
-        this.examiner = examiner;
+        this.seen = new Observations(examiner, incident, first);
         this.incident = incident;
-        this.nodes = new NodeActions(nodes, incident.folder(), progress);
+        this.queries = queries;
+        this.nodes = new NodeActions(shell, incident.folder(), progress);
         this.volumes = volumes;
         this.progress = progress;
-        this.now = first;
-        stopped.observe(first);
+        this.rebuilding =
+                new RebuildSteps(
+                        seen,
+                        incident,
+                        examiner.sources(),
+                        queries,
+                        nodes,
+                        volumes,
+                        progress.clock());
     }
 
     /** The remaining steps, as the plan lists them. */
     List<String> plan() {
         List<String> plan = new ArrayList<>();
         uncopied().forEach(etcd -> plan.add(copying(etcd)));
-        plan.addAll(planAfterCopies());
+        rebuilding.list().forEach(step -> plan.add(step.does()));
+        plan.addAll(planAfterRebuilds());
         return plan;
     }
 
-    private List<String> planAfterCopies() {
+    private List<String> planAfterRebuilds() {
         List<String> plan = new ArrayList<>();
-        for (Step step : now.steps()) {
+        for (Step step : now().steps()) {
             plan.add(
                     step instanceof QuestionStep
                             ? "stop for your decision: " + step.does()
                             : step.does());
         }
-        if (!now.endsWithQuestion()) {
+        if (!now().endsWithQuestion()) {
+            bumps().due().forEach(etcd -> plan.add(rebuilding.bump(etcd).does()));
             plan.addAll(List.of(finishing(), LAST_STEP));
         }
         return plan;
     }
 
+    /** How long the remaining steps usually take, without the last two. */
+    long seconds() {
+        List<RebuildSteps.Planned> more = new ArrayList<>(rebuilding.list());
+        bumps().due().forEach(etcd -> more.add(rebuilding.bump(etcd)));
+        return now().steps().stream().mapToLong(Step::seconds).sum()
+                + more.stream().mapToLong(RebuildSteps.Planned::seconds).sum();
+    }
+
+    private RevisionBumps bumps() {
+        return new RevisionBumps(now(), incident, queries);
+    }
+
+    /** The results of the restores so far, and of those that are still planned. */
+    public List<RecoveryPoint> recoveryPoints() {
+        return bumps().recoveryPoints();
+    }
+
+    public List<Problem> revisionWarnings() {
+        return bumps().warnings();
+    }
+
+    /** Empty if nothing is rebuilt. It reads the backups. */
+    public Optional<Preflight.Check> checkRebuilds() {
+        RebuildChecks checks = new RebuildChecks(rebuilding.sources(), queries, now());
+        return now().hasRebuilds() ? Optional.of(checks.run(incident)) : Optional.empty();
+    }
+
     private String finishing() {
-        List<String> empty = now.emptyMembers();
+        List<String> empty = now().emptyMembers();
         String first =
                 empty.isEmpty()
                         ? "check etcd"
@@ -90,19 +137,18 @@ public final class StepRunner {
     }
 
     public StoppedPrograms stopped() {
-        return stopped;
+        return seen.stopped();
     }
 
     /** Reads the state again. */
     public void refresh() {
-        now = examiner.examine(justDone, incident.retags());
+        seen.refresh(justDone);
         justDone = List.of();
-        stopped.observe(now);
     }
 
     /** The latest state of the cluster. */
     public Diagnosis now() {
-        return now;
+        return seen.now();
     }
 
     List<Progress.Taken> taken() {
@@ -119,11 +165,12 @@ public final class StepRunner {
 
     /** Throws if these steps must not begin. It is checked before every step. */
     public void check() throws Halt {
-        if (!now.steps().isEmpty() && now.steps().get(0) instanceof QuestionStep) {
-            throw new Halt(ProblemCode.DECISION_NEEDED, "Decide: " + now.steps().get(0).does());
+        boolean asks = !now().steps().isEmpty() && now().steps().get(0) instanceof QuestionStep;
+        if (asks && !now().hasRebuilds()) {
+            throw new Halt(ProblemCode.DECISION_NEEDED, "Decide: " + now().steps().get(0).does());
         }
-        for (Step step : now.steps()) {
-            Optional<EtcdCluster> serving = new EtcdGuard(now).endangeredBy(step);
+        for (Step step : now().steps()) {
+            Optional<EtcdCluster> serving = new EtcdGuard(now()).endangeredBy(step);
             if (serving.isPresent()) {
                 throw new Halt(
                         ProblemCode.QUORUM_ANSWERS,
@@ -138,40 +185,69 @@ public final class StepRunner {
         progress.begin();
         saveCopies();
         // The confirmation and the copies can take minutes. Only saving is safe on an old state.
-        if (now.steps().isEmpty() || !(now.steps().get(0) instanceof CommandStep.Save)) {
+        if (now().hasRebuilds()) {
+            rebuild();
+        } else if (now().steps().isEmpty() || !(now().steps().get(0) instanceof CommandStep.Save)) {
             awaitEarlierSnapshots();
             refresh();
         }
         List<Object> history = new ArrayList<>();
-        Diagnosis before = now;
-        while (!now.steps().isEmpty()) {
+        Diagnosis before = now();
+        while (!now().steps().isEmpty() || now().hasRebuilds()) {
             checkAgain();
-            Step step = now.steps().get(0);
+            if (now().hasRebuilds()) {
+                rebuild();
+                continue;
+            }
+            Step step = now().steps().get(0);
             Object name = identity(step);
             boolean isStuck =
                     !history.isEmpty()
                             && history.get(history.size() - 1).equals(name)
-                            && before.facts().volumes().equals(now.facts().volumes());
+                            && before.facts().volumes().equals(now().facts().volumes());
             if (isStuck || Collections.frequency(history, name) >= MOST_REPEATS) {
                 throw new Halt(ProblemCode.STEP_REPEATS, "This step had no effect: " + step.does());
             }
             if (!awaitLeaders(step)) {
                 history.add(name);
-                before = now;
-                progress.step(step.does(), planAfterCopies().size() - 1, () -> execute(step));
+                before = now();
+                progress.step(step.does(), planAfterRebuilds().size() - 1, () -> execute(step));
             }
             refresh();
-            incident.rememberVolumes(now);
+            incident.rememberVolumes(now());
         }
         finish();
     }
 
+    /** Each step checks that the rebuilds are still those which were confirmed. */
+    private void rebuild() throws Halt {
+        List<String> planned = keys();
+        List<RebuildSteps.Planned> steps = rebuilding.list();
+        int later = steps.size() + planAfterRebuilds().size();
+        for (RebuildSteps.Planned step : steps) {
+            seen.recheck();
+            checkConfirmed();
+            List<String> open = new ArrayList<>(planned);
+            incident.rebuilds().finished.values().forEach(done -> open.remove(done.key()));
+            if (!keys().containsAll(open)) {
+                throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
+            }
+            progress.step(step.does(), --later, step.action());
+        }
+        refresh();
+        incident.rememberVolumes(now());
+    }
+
+    private List<String> keys() {
+        return now().rebuilds().stream().map(Rebuild::key).toList();
+    }
+
     /** An interrupted run may have started them. */
     private void awaitEarlierSnapshots() throws Halt {
-        List<String> pending = now.pendingReads(now.facts().snapshots().values());
+        List<String> pending = now().pendingReads(now().facts().snapshots().values());
         if (!pending.isEmpty()) {
             progress.unplanned(
-                    "wait for the survivors' snapshots", () -> volumes.await(pending, now));
+                    "wait for the survivors' snapshots", () -> volumes.await(pending, now()));
         }
     }
 
@@ -182,17 +258,13 @@ public final class StepRunner {
 
     private void checkAgain() throws Halt {
         check();
-        for (Preflight.Check check : Preflight.beforeEachStep(now)) {
-            if (!check.failures().isEmpty()) {
-                throw new Halt(ProblemCode.CHECK_FAILED, check.failures().get(0));
-            }
-        }
+        Preflight.checkBeforeStep(now());
         checkConfirmed();
     }
 
     /** Throws if the steps from here can lose more data than the operator has accepted. */
     public void checkConfirmed() throws Halt {
-        Optional<String> unconfirmed = incident.unconfirmed(now);
+        Optional<String> unconfirmed = incident.unconfirmed(now());
         if (unconfirmed.isPresent()) {
             throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, unconfirmed.get() + " Restore anyway?");
         }
@@ -200,17 +272,18 @@ public final class StepRunner {
 
     /** The etcd clusters whose quorum will be restored, and of which no copy was kept yet. */
     private List<EtcdCluster> uncopied() {
-        return now.etcds().stream().filter(etcd -> !missingCopies(etcd).isEmpty()).toList();
+        return now().etcds().stream().filter(etcd -> !missingCopies(etcd).isEmpty()).toList();
     }
 
     private List<SafetyCopy> missingCopies(EtcdCluster etcd) {
-        return SafetyCopy.neededFor(etcd, now).stream()
+        return SafetyCopy.neededFor(etcd, now()).stream()
                 .filter(copy -> !incident.hasCopied(copy))
                 .toList();
     }
 
-    private static String copying(EtcdCluster etcd) {
-        return "copy data and S3 backup of " + etcd.etcd();
+    private String copying(EtcdCluster etcd) {
+        String what = now().plan().covers(etcd.etcd()) ? "keep the newest" : "copy data and";
+        return what + " S3 backup of " + etcd.etcd();
     }
 
     /** These copies are in addition to the snapshots of the first step, so they may fail. */
@@ -244,33 +317,38 @@ public final class StepRunner {
 
     /** Returns whether it waited. The plan is out of date then. */
     private boolean awaitLeaders(Step step) throws Halt {
-        List<EtcdCluster> awaited = new EtcdGuard(now).awaitedBy(step);
+        List<EtcdCluster> awaited = new EtcdGuard(now()).awaitedBy(step);
         for (EtcdCluster etcd : awaited) {
             String does = "wait for a leader of " + etcd.etcd();
             if (leaderWaits.merge(etcd.etcd(), 1, Integer::sum) > MOST_REPEATS) {
                 throw new Halt(ProblemCode.STEP_REPEATS, etcd.etcd() + " keeps losing its leader.");
             }
-            progress.unplanned(does, () -> nodes.awaitLeader(etcd.etcd(), now.holders(etcd)));
+            progress.unplanned(does, () -> nodes.awaitLeader(etcd.etcd(), now().holders(etcd)));
         }
         return !awaited.isEmpty();
     }
 
     private void execute(Step step) throws Halt {
         justCompared = List.of();
+        List<String> due = bumps().due();
+        // A waiting node starts restored data by itself, and a running API server would read it.
+        if (due.stream().anyMatch(step::restoresQuorum)) {
+            rebuilding.stopApiServers();
+        }
         if (step instanceof NodeStep onNodes) {
             executeOnNodes(onNodes);
         } else {
-            justDone = volumes.execute((CommandStep) step, now);
+            justDone = volumes.execute((CommandStep) step, now());
         }
     }
 
     private void executeOnNodes(NodeStep step) throws Halt {
         if (step.has(Effect.STOPS)) {
-            stopped.stopping(step.targets(), step.etcds(), now);
+            seen.stopped().stopping(step.targets(), step.etcds(), now());
         }
-        nodes.execute(step);
+        nodes.execute(step, !bumps().due().isEmpty());
         incident.forgetRetags(step.targets(), step.etcds());
-        if (step.has(Effect.COMPARES) && step.targets().containsAll(now.nodeIds())) {
+        if (step.has(Effect.COMPARES) && step.targets().containsAll(now().nodeIds())) {
             justCompared = step.etcds();
         }
         if (step.has(Effect.BOOTS)) {
@@ -278,16 +356,17 @@ public final class StepRunner {
         }
     }
 
-    /** The volumes are healthy now, but only etcd can say whether the cluster is. */
+    /** The volumes are healthy now(), but only etcd can say whether the cluster is. */
     private void finish() throws Halt {
         checkAgain();
+        bumpRevisions();
         progress.step(finishing(), 1, this::startServing);
         progress.step(LAST_STEP, 0, this::takeSet);
         refresh();
-        if (!now.hasLeaders()) {
+        if (!now().hasLeaders()) {
             throw new Halt(ProblemCode.ETCD_SILENT, "etcd has lost its leader again.");
         }
-        if (!now.allNodes().stream().allMatch(Node::isApiServerReady)) {
+        if (!now().allNodes().stream().allMatch(Node::isApiServerReady)) {
             progress.unplanned(
                     "check the API servers again", () -> nodes.awaitApiServers(apiServers()));
             refresh();
@@ -295,13 +374,24 @@ public final class StepRunner {
         incident.finish();
     }
 
+    private void bumpRevisions() throws Halt {
+        List<String> due = bumps().due();
+        int later = due.size() + 2;
+        for (String etcd : due) {
+            RebuildSteps.Planned bump = rebuilding.bump(etcd);
+            progress.step(bump.does(), --later, bump.action());
+            justCompared = List.of();
+            refresh();
+        }
+    }
+
     private void startServing() throws Halt {
-        for (EtcdCluster etcd : now.etcds()) {
-            if (!justCompared.contains(etcd.etcd()) || now.silent().contains(etcd)) {
-                nodes.awaitMembers(etcd.etcd(), now.holders(etcd));
+        for (EtcdCluster etcd : now().etcds()) {
+            if (!justCompared.contains(etcd.etcd()) || now().silent().contains(etcd)) {
+                nodes.awaitMembers(etcd.etcd(), now().holders(etcd));
             }
         }
-        if (justCompared.isEmpty() || !now.runsAllApiServers()) {
+        if (justCompared.isEmpty() || !now().runsAllApiServers()) {
             nodes.startApiServers(apiServers());
         }
         nodes.awaitApiServers(apiServers());
@@ -309,17 +399,40 @@ public final class StepRunner {
     }
 
     private List<String> apiServers() {
-        return now.allNodes().stream().map(Node::id).toList();
+        return now().allNodes().stream().map(Node::id).toList();
     }
 
     private void takeSet() throws Halt {
         // etcd-manager does not sync the keys of a new member, so an early snapshot can lack them.
-        attempt("sync", () -> nodes.syncFiles(now.nodeIds()));
-        newSet = volumes.takeSet(now);
+        attempt("sync", () -> nodes.syncFiles(now().nodeIds()));
+        awaitBackups();
+        newSet = volumes.takeSet(now());
         progress.haltIfInterrupted();
         if (newSet.isEmpty()) {
             warn("etcd is up, but the new snapshot set failed. Run snapshot-all.");
         }
+    }
+
+    /**
+     * Only a backup shows snapshot-all and verify-quorum-volumes that empty volumes were filled.
+     */
+    private void awaitBackups() throws Halt {
+        Instant limit = progress.clock().instant().plus(FIRST_BACKUP);
+        while (awaitsBackup() && progress.clock().instant().isBefore(limit)) {
+            progress.pause(Duration.ofSeconds(5));
+            refresh();
+        }
+    }
+
+    private boolean awaitsBackup() {
+        Map<String, Instant> served = BackupStore.served(now().stores());
+        for (String etcd : incident.rebuilds().finished.keySet()) {
+            Instant last = served.getOrDefault(etcd, Instant.MAX);
+            if (!now().etcd(etcd).volumes().stream().allMatch(v -> v.isAttachedSince(last))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void warn(String summary) {

@@ -12,6 +12,7 @@ import report.Outcome;
 import report.Report;
 
 import restore.Proposal;
+import restore.RestoreRequest.GuardOverride;
 
 import sets.SnapshotSet;
 
@@ -78,20 +79,26 @@ public final class VolumeActions {
     /** Returns the changes that the step made to volumes. */
     List<PlannedChange> execute(CommandStep step, Diagnosis now) throws Halt {
         if (step instanceof CommandStep.Change change) {
-            return apply(change, now);
+            change.recoveryPoints().forEach(incident::restoring);
+            return apply(change, List.of(), now);
         }
-        if (step instanceof CommandStep.Save save) {
-            save(save, now);
+        if (step instanceof CommandStep.Save) {
+            awaitReads(startSet(now), now);
         } else {
             haltOn(run(step, List.of(), now), FAILURES);
         }
         return List.of();
     }
 
-    /**
-     * A snapshot's contents are fixed when it starts, so only those that are read must complete.
-     */
-    private void save(CommandStep.Save step, Diagnosis now) throws Halt {
+    /** Creates one volume for a rebuild. */
+    void create(Proposal proposal, Diagnosis now) throws Halt {
+        CommandStep.Change step = new CommandStep.Change(proposal, false, "", 0);
+        apply(step, List.of(GuardOverride.FOR_REBUILD.option()), now);
+    }
+
+    /** Snapshots every etcd volume, and returns the name of the snapshot set. */
+    String startSet(Diagnosis now) throws Halt {
+        CommandStep step = new CommandStep.Save(now.cluster(), "");
         // Scheduled retention would otherwise delete the set within a day.
         Report report = run(step, List.of("--no-wait", "--keep-for", "30d"), now);
         haltOn(report, FAILURES);
@@ -100,7 +107,14 @@ public final class VolumeActions {
                 incident.savedMain(set.set());
             }
         }
-        await(now.pendingReads(ec2.snapshotsOfSet(report.runId(), now.cluster())), now);
+        return report.runId();
+    }
+
+    /**
+     * A snapshot's contents are fixed when it starts, so only those that are read must complete.
+     */
+    void awaitReads(String set, Diagnosis now) throws Halt {
+        await(now.pendingReads(ec2.snapshotsOfSet(set, now.cluster())), now);
     }
 
     /** After the time limit, the planner treats the snapshots as unread. */
@@ -126,13 +140,14 @@ public final class VolumeActions {
         return isRestorable ? sets.stream().map(SnapshotSet::set).findFirst() : Optional.empty();
     }
 
-    private List<PlannedChange> apply(CommandStep.Change step, Diagnosis now) throws Halt {
+    private List<PlannedChange> apply(CommandStep.Change step, List<String> more, Diagnosis now)
+            throws Halt {
         Proposal proposal = step.proposal();
-        step.recoveryPoints().forEach(incident::restoring);
         for (PlannedChange change : proposal.plan().changes()) {
             Retag.of(change, now).ifPresent(incident::retagging);
         }
         List<String> options = new ArrayList<>(List.of("--yes", "--plan", proposal.plan().id()));
+        options.addAll(more);
         if (proposal.kind() == Proposal.Kind.RESTORE) {
             initRate.ifPresent(rate -> options.add("--init-rate=" + rate));
         }

@@ -1,8 +1,11 @@
 //FILES runbooks/commands.sh=../../runbooks/commands.sh
 //FILES runbooks/on-a-node.sh=../../runbooks/on-a-node.sh
+//SOURCES BackupComparison.java
 //SOURCES ClusterLock.java
 //SOURCES ClusterShell.java
 //SOURCES CommandsFile.java
+//SOURCES DatabaseSwitch.java
+//SOURCES Databases.java
 //SOURCES Diagnosis.java
 //SOURCES EtcdGuard.java
 //SOURCES EtcdctlError.java
@@ -10,21 +13,36 @@
 //SOURCES Halt.java
 //SOURCES Incident.java
 //SOURCES Lines.java
+//SOURCES ManagerState.java
+//SOURCES MemberDisk.java
+//SOURCES MemberUrls.java
 //SOURCES Node.java
 //SOURCES NodeActions.java
 //SOURCES NodeCommands.java
 //SOURCES NodeQueries.java
+//SOURCES Observations.java
 //SOURCES Preflight.java
 //SOURCES Progress.java
+//SOURCES Rebuild.java
+//SOURCES RebuildChecks.java
+//SOURCES RebuildLog.java
+//SOURCES RebuildPlan.java
+//SOURCES RebuildPlanner.java
+//SOURCES RebuildSources.java
+//SOURCES RebuildSteps.java
+//SOURCES RebuildVolumes.java
 //SOURCES RecoverView.java
+//SOURCES Rejoin.java
+//SOURCES RestoreSupport.java
 //SOURCES Retag.java
+//SOURCES RevisionBumps.java
 //SOURCES SafetyCopy.java
 //SOURCES StepRunner.java
 //SOURCES StoppedPrograms.java
 //SOURCES VolumeActions.java
 
 /**
- * The parts of {@code recover}. It has no planner: its steps are those of {@code
- * steps.RecoveryPlanner}.
+ * The parts of {@code recover}. It carries out the steps of {@code steps.RecoveryPlanner}, and
+ * plans only what needs facts from the nodes.
  */
 package scripts.recovery;

@@ -74,7 +74,7 @@ public class RepositoryTest {
             "scripts/snapshots", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
             "scripts/volumes", List.of("java.", "cluster.", "restore.", "process.", "report.", "aws.", "ec2."),
             "scripts/recovery", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.", "store.",
-                    "image.", "command.", "com.fasterxml.jackson."),
+                    "image.", "command.", "etcd.", "scripts.export.", "scripts.proof.", "com.fasterxml.jackson."),
             "scripts/metrics", List.of("java.", "cluster.", "sets."),
             "scripts/inspect", List.of("java.", "cluster.", "report.", "image.", "com.fasterxml.jackson."),
             "scripts/schedule", List.of("java.", "aws.", "command.", "scripts.retention.", "com.fasterxml.jackson."),

@@ -3,63 +3,29 @@ package recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import etcd.EtcdManagers;
-import etcd.EtcdProgram;
 
-import node.PracticeCluster;
-
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import practice.CommandRunner;
-import practice.PracticeFixture;
-import practice.Settings;
-import practice.World;
-import practice.Worlds;
-
-import support.Checkout;
 import support.Harness;
 import support.Processes;
-import support.SharedClasses;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Runs recover as a process against nodes with the real etcd-manager, and prints its output. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
-class RecoverOnNodesTest {
-    private static final List<String> ETCDS = List.of("main", "events");
-    private static final String ALL_KEYS = "/early /late";
-
-    @TempDir private Path folder;
-    private Optional<PracticeCluster> cluster = Optional.empty();
-    private final Map<String, String> env = new HashMap<>();
-
-    @AfterEach
-    void close() throws Exception {
-        if (cluster.isPresent()) {
-            cluster.get().close();
-        }
-    }
-
+class RecoverOnNodesTest extends OnNodesFixture {
     @Test
     void two_main_volumes_are_lost() throws Exception {
         start("three-masters");
@@ -140,7 +106,8 @@ class RecoverOnNodesTest {
         start("single-master");
         cause("lose a");
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
-        assertTrue(ran.json().at("/recovery/revision_goes_back").asBoolean(), ran.shown());
+        assertFalse(ran.json().at("/recovery/revision_goes_back").asBoolean(), ran.shown());
+        assertTrue(revision() > 1_000_000, "the revision is bumped");
         assertRecovered("/early");
     }
 
@@ -171,84 +138,5 @@ class RecoverOnNodesTest {
                 .filter(line -> line.startsWith("Step "))
                 .map(line -> line.replaceFirst("Step .*?]", ""))
                 .toList();
-    }
-
-    private void start(String name) throws Exception {
-        start(name, EtcdManagers.NEWEST);
-    }
-
-    /** One key is written before the snapshot set, and one after it. */
-    private void start(String name, String managerVersion) throws Exception {
-        Path manager = EtcdManagers.needs(managerVersion);
-        assumeTrue(
-                EtcdProgram.installed().stream().anyMatch(e -> e.minor().matches("3\\.[56]")),
-                "etcd 3.5 or 3.6 is not on the PATH");
-        for (String tool : List.of("aws", "jq", "curl")) {
-            assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");
-        }
-        World world = Worlds.named(name);
-        Settings settings = Settings.defaults().snapshotTakes(Duration.ofSeconds(1));
-        PracticeCluster started =
-                PracticeCluster.withEtcd(
-                        world, settings, Optional.empty(), Optional.of(manager), "", line -> {});
-        cluster = Optional.of(started);
-        env.putAll(
-                new CommandRunner(started.cloud(), world, started.userEnvironment(Worlds.CLUSTER))
-                        .settings());
-        env.put("INCIDENTS", folder.toString());
-        put("/early");
-        started.sync();
-        ended(launchScript("SnapshotAll", "--set", "night-1")).mustEnd("done", 0);
-        put("/late");
-    }
-
-    private void put(String key) throws Exception {
-        for (String etcd : ETCDS) {
-            shell("ETCD=" + etcd + " on_any_node etcdctl --command-timeout 60s put " + key + " v");
-        }
-    }
-
-    private void cause(String incident) throws Exception {
-        shell(incident.strip() + " && wait_until 300 nodes_have_booted");
-    }
-
-    private void assertRecovered(String keysOfMain) throws Exception {
-        for (String node : shell("nodes").split("\\s+")) {
-            String read = " on_node " + node + " etcdctl get --prefix --keys-only / | xargs";
-            assertEquals(keysOfMain, shell("ETCD=main" + read), node);
-            assertEquals(ALL_KEYS, shell("ETCD=events" + read), node);
-            assertFalse(shell("on_node " + node + " pod_processes kube-apiserver").isEmpty());
-        }
-    }
-
-    private String shell(String script) throws Exception {
-        String load = ". runbooks/commands.sh && . tests/rehearsal/incidents/.incident\n";
-        Map<String, String> variables = new HashMap<>(env);
-        variables.put("EVIDENCE", folder.toString());
-        Processes.Ended ended =
-                Processes.run(Checkout.root(), variables, "sh", "-c", load + script);
-        assertEquals(0, ended.code(), script + "\n" + ended.out() + ended.err());
-        return ended.out().strip();
-    }
-
-    private Harness.Ran recover(String... options) throws Exception {
-        return ended(launch(options));
-    }
-
-    private Processes.Started launch(String... options) throws Exception {
-        return launchScript("Recover", options);
-    }
-
-    private Processes.Started launchScript(String script, String... options) throws Exception {
-        List<String> words = new ArrayList<>(SharedClasses.java());
-        words.add("scripts." + script);
-        words.addAll(List.of(options));
-        return Processes.start(Checkout.root(), env, words.toArray(String[]::new));
-    }
-
-    private static Harness.Ran ended(Processes.Started run) throws Exception {
-        Processes.Ended ended = run.end();
-        System.err.println(ended.err() + (ended.out().startsWith("{") ? "" : ended.out()));
-        return new Harness.Ran(ended.code(), ended.out(), ended.err());
     }
 }

@@ -1,0 +1,23 @@
+package scripts.recovery;
+
+import cluster.Problem;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rebuilds that come before the other recovery steps.
+ *
+ * @param risks signs of newer data, which a person must accept
+ * @param notes what else the plan must say
+ * @param refusal why the recovery point that the operator named cannot be restored
+ */
+record RebuildPlan(
+        List<Rebuild> rebuilds, List<Problem> risks, List<Problem> notes, Optional<Halt> refusal) {
+    static final RebuildPlan NONE =
+            new RebuildPlan(List.of(), List.of(), List.of(), Optional.empty());
+
+    boolean covers(String etcd) {
+        return rebuilds.stream().anyMatch(rebuild -> rebuild.etcd().equals(etcd));
+    }
+}

@@ -1,0 +1,252 @@
+package scripts.recovery;
+
+import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.MemberSnapshot;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Reason;
+import cluster.Snapshot;
+import cluster.Unread;
+
+import scripts.recovery.MemberDisk.Kind;
+import scripts.recovery.Rebuild.Origin;
+
+import sets.RecoveryPoint.DataLoss;
+
+import steps.CommandStep;
+import steps.PlanningState;
+import steps.Question;
+import steps.QuestionStep;
+import steps.RecoveryPlanner;
+import steps.Step;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Chooses the rebuilds: the recovery point that the operator named, those that an earlier run
+ * began, and the newest data of each etcd cluster that no snapshot set can restore.
+ */
+final class RebuildPlanner {
+    private static final Set<Question> WITHOUT_SET =
+            Set.of(Question.EXPORT_SURVIVOR, Question.WHICH_BACKUP, Question.WHICH_SNAPSHOTS);
+
+    private final RebuildSources sources;
+    private final Diagnosis now;
+    private final PlanningState planning;
+    private final Incident incident;
+    private final List<Problem> risks = new ArrayList<>();
+    private final List<Problem> notes = new ArrayList<>();
+
+    RebuildPlanner(
+            RebuildSources sources, Diagnosis now, PlanningState planning, Incident incident) {
+        this.sources = sources;
+        this.now = now;
+        this.planning = planning;
+        this.incident = incident;
+    }
+
+    RebuildPlan plan(Examiner.Request request) {
+        if (!request.offersRebuilds() && incident.rebuilds().accepted.isEmpty()) {
+            return planBumpsOnly();
+        }
+        List<Rebuild> rebuilds = new ArrayList<>();
+        Optional<String> target = request.target();
+        try {
+            for (EtcdCluster etcd : now.etcds()) {
+                plan(etcd, target).ifPresent(rebuilds::add);
+            }
+            List<Rebuild> all = new ArrayList<>(incident.rebuilds().finished.values());
+            all.addAll(rebuilds);
+            if (target.isPresent() && all.stream().noneMatch(r -> isTo(r, target))) {
+                throw notFound(target.get());
+            }
+        } catch (Halt refusal) {
+            return new RebuildPlan(List.of(), List.of(), List.of(), Optional.of(refusal));
+        }
+        if (rebuilds.stream().anyMatch(Rebuild::rejoins)) {
+            notes.add(
+                    Problem.warning(
+                            ProblemCode.REJOIN_UNOFFICIAL,
+                            "",
+                            "New members take over the ids of lost ones. etcd does not support"
+                                    + " this method officially.",
+                            "Do not bring back an old volume of the lost members afterwards."));
+        }
+        return new RebuildPlan(rebuilds, risks, notes, Optional.empty());
+    }
+
+    private Halt notFound(String name) {
+        String unread = now.stores().isEmpty() ? " The state store could not be read." : "";
+        return new Halt(
+                ProblemCode.NO_SNAPSHOT,
+                "No snapshot set or S3 backup named " + name + " was found." + unread);
+    }
+
+    /** A bump loses nothing, so it is continued without a confirmation. */
+    private RebuildPlan planBumpsOnly() {
+        List<Rebuild> begun = List.copyOf(incident.rebuilds().begun.values());
+        return new RebuildPlan(begun, List.of(), List.of(), Optional.empty());
+    }
+
+    private static boolean isTo(Rebuild rebuild, Optional<String> target) {
+        return target.equals(Optional.of(rebuild.data().name()));
+    }
+
+    private Optional<Rebuild> plan(EtcdCluster etcd, Optional<String> target) throws Halt {
+        Optional<Rebuild> begun = incident.rebuilds().unfinished(etcd.etcd());
+        if (begun.isPresent() && isTo(begun.get(), target)) {
+            return begun;
+        }
+        Rebuild finished = incident.rebuilds().finished.get(etcd.etcd());
+        boolean isOpen = target.isPresent() && (finished == null || !isTo(finished, target));
+        Optional<Rebuild> named = isOpen ? goBack(etcd, target.get()) : Optional.empty();
+        return named.or(() -> begun.filter(rebuild -> isStillDue(rebuild, etcd)))
+                .or(() -> fromWhatIsLeft(etcd));
+    }
+
+    /** Only --to replaces data that is being served, even if an earlier run was about to. */
+    private boolean isStillDue(Rebuild begun, EtcdCluster etcd) {
+        return !begun.restoresBackup()
+                || now.serving(etcd).isEmpty()
+                || DatabaseSwitch.hasBegun(etcd, now, incident);
+    }
+
+    private Optional<Rebuild> goBack(EtcdCluster etcd, String name) throws Halt {
+        Optional<Rebuild.Data> inSet = sources.inSet(name, etcd.etcd(), now);
+        Optional<Rebuild.Data> data =
+                inSet.or(() -> now.store(etcd.etcd()).flatMap(s -> RebuildSources.backup(s, name)));
+        if (data.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<String> doubt = MemberDisk.doubt(etcd);
+        if (doubt.isPresent()) {
+            throw new Halt(
+                    ProblemCode.CHECK_FAILED, doubt.get() + " Run recover without --to first.");
+        }
+        List<MemberDisk> disks = MemberDisk.of(etcd, now);
+        List<MemberDisk> used =
+                disks.stream().filter(d -> !d.is(Kind.MISSING, Kind.EMPTY)).toList();
+        Origin origin = inSet.isPresent() ? Origin.SNAPSHOT_SET : Origin.S3_BACKUP;
+        return Optional.of(restoring(etcd, origin, data.get(), used));
+    }
+
+    private static Rebuild restoring(
+            EtcdCluster etcd, Origin origin, Rebuild.Data data, List<MemberDisk> discarded) {
+        return new Rebuild(
+                etcd.etcd(),
+                origin,
+                data,
+                List.of(),
+                names(discarded),
+                DataLoss.ALL_SINCE_SNAPSHOT,
+                token(discarded));
+    }
+
+    private Optional<Rebuild> fromWhatIsLeft(EtcdCluster etcd) {
+        List<MemberDisk> disks = MemberDisk.of(etcd, now);
+        List<MemberDisk> survivors = disks.stream().filter(d -> mayHaveData(etcd, d)).toList();
+        boolean isLost = now.serving(etcd).isEmpty() && survivors.size() < etcd.quorum();
+        boolean isClear =
+                now.isEveryMemberKnown()
+                        && MemberDisk.doubt(etcd).isEmpty()
+                        && disks.stream().noneMatch(disk -> disk.is(Kind.LEFTOVERS));
+        if (!isLost || !isClear || !lacksSnapshotSet(etcd, disks)) {
+            return Optional.empty();
+        }
+        return survivors.isEmpty() ? fromNewestCopy(etcd, disks) : rejoining(etcd, survivors);
+    }
+
+    /** For a volume that no node has mounted this is a guess. It is checked once one has. */
+    private boolean mayHaveData(EtcdCluster etcd, MemberDisk disk) {
+        if (!disk.is(Kind.UNMOUNTED)) {
+            return disk.is(Kind.MEMBER);
+        }
+        EtcdCluster.Member member = etcd.member(disk.member()).orElseThrow();
+        return !now.facts().isBlank(disk.volumeId()) && !member.has(Reason.Code.BLANK_SUSPECT);
+    }
+
+    /** Whether the usual steps end by asking for a backup, once they know the empty volumes. */
+    private boolean lacksSnapshotSet(EtcdCluster etcd, List<MemberDisk> disks) {
+        Map<String, Content> contents = new HashMap<>(now.facts().contents());
+        Map<String, Unread> unread = new HashMap<>(now.facts().unread());
+        for (MemberDisk disk : disks) {
+            if (disk.is(Kind.EMPTY)) {
+                contents.put(disk.volumeId(), new Content(Content.Kind.BLANK, ""));
+                unread.remove(disk.volumeId());
+            }
+        }
+        Facts known = now.facts().withContents(contents).withUnread(unread);
+        PlanningState alone = planning.with(known).selecting(Set.of(etcd.etcd()));
+        List<Step> steps = RecoveryPlanner.from(alone, List.of(), RecoveryPlanner.MAX_STEPS);
+        return steps.stream().noneMatch(CommandStep.Change.class::isInstance)
+                && steps.stream().anyMatch(RebuildPlanner::asksForBackup);
+    }
+
+    static boolean asksForBackup(Step step) {
+        return step instanceof QuestionStep asked && WITHOUT_SET.contains(asked.question());
+    }
+
+    private Optional<Rebuild> rejoining(EtcdCluster etcd, List<MemberDisk> survivors) {
+        for (MemberDisk survivor : survivors) {
+            if (now.facts().isKnown(survivor.volume().orElseThrow(), Content.Kind.UNFIT)) {
+                return Optional.empty();
+            }
+        }
+        BackupComparison backup = new BackupComparison(sources.databases(), now, etcd.etcd());
+        Optional<Problem> finding = backup.with(survivors);
+        boolean isBehind = finding.filter(found -> found.is(ProblemCode.BACKUP_NEWER)).isPresent();
+        finding.ifPresent(isBehind ? risks::add : notes::add);
+        return Optional.of(
+                new Rebuild(
+                        etcd.etcd(),
+                        Origin.SURVIVORS,
+                        Rebuild.Data.CURRENT,
+                        names(survivors),
+                        List.of(),
+                        isBehind ? DataLoss.POSSIBLE : DataLoss.NONE_IF_SURVIVOR_CURRENT,
+                        token(survivors)));
+    }
+
+    private Optional<Rebuild> fromNewestCopy(EtcdCluster etcd, List<MemberDisk> disks) {
+        Optional<Rebuild.Data> backup = RebuildSources.newestBackup(etcd.etcd(), now);
+        Instant backupAt = backup.map(data -> Instant.ofEpochMilli(data.at())).orElse(Instant.MIN);
+        Optional<MemberSnapshot> lone = sources.loneSnapshot(etcd, now, backupAt);
+        if (lone.isEmpty()) {
+            return backup.map(data -> restoring(etcd, Origin.S3_BACKUP, data, List.of()));
+        }
+        Snapshot snapshot = lone.get().snapshot();
+        String member = lone.get().member().member();
+        for (MemberDisk disk : disks) {
+            boolean isUnread = disk.is(Kind.UNMOUNTED) && !now.facts().isBlank(disk.volumeId());
+            if (isUnread && disk.member().equals(member)) {
+                return Optional.empty(); // The new volume would replace it.
+            }
+        }
+        long at = snapshot.startAt().toEpochMilli();
+        return Optional.of(
+                new Rebuild(
+                        etcd.etcd(),
+                        Origin.LONE_SNAPSHOT,
+                        new Rebuild.Data(snapshot.id(), at, snapshot.id()),
+                        List.of(member),
+                        List.of(),
+                        DataLoss.ALL_SINCE_SNAPSHOT,
+                        ""));
+    }
+
+    private static List<String> names(List<MemberDisk> disks) {
+        return disks.stream().map(MemberDisk::member).toList();
+    }
+
+    private static String token(List<MemberDisk> disks) {
+        return disks.stream().map(disk -> disk.state().token()).max(String::compareTo).orElse("");
+    }
+}

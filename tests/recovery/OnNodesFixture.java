@@ -1,0 +1,183 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import etcd.EtcdManagers;
+import etcd.EtcdProgram;
+
+import node.PracticeCluster;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+import practice.CommandRunner;
+import practice.PracticeFixture;
+import practice.Settings;
+import practice.StateStore;
+import practice.World;
+import practice.Worlds;
+
+import support.Checkout;
+import support.Harness;
+import support.Processes;
+import support.SharedClasses;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Nodes with the real etcd-manager, against which commands run as processes. */
+abstract class OnNodesFixture {
+    static final List<String> ETCDS = List.of("main", "events");
+    static final String ALL_KEYS = "/early /late";
+
+    @TempDir Path folder;
+    private Optional<PracticeCluster> cluster = Optional.empty();
+    final Map<String, String> env = new HashMap<>();
+
+    @AfterEach
+    void close() throws Exception {
+        if (cluster.isPresent()) {
+            cluster.get().close();
+        }
+    }
+
+    void start(String name) throws Exception {
+        start(name, EtcdManagers.NEWEST);
+    }
+
+    /** One key is written before the snapshot set, and one after it. */
+    void start(String name, String managerVersion) throws Exception {
+        startWithoutSnapshots(name, managerVersion, "");
+        takeSet("night-1");
+        put("/late");
+    }
+
+    void takeSet(String name) throws Exception {
+        cluster.orElseThrow().sync();
+        ended(launchScript("SnapshotAll", "--set", name)).mustEnd("done", 0);
+    }
+
+    /**
+     * @param etcdVersion such as 3.5; empty for the newest
+     */
+    void startWithoutSnapshots(String name, String managerVersion, String etcdVersion)
+            throws Exception {
+        Path manager = EtcdManagers.needs(managerVersion);
+        assumeTrue(
+                EtcdProgram.installed().stream().anyMatch(e -> e.minor().matches("3\\.[56]")),
+                "etcd 3.5 or 3.6 is not on the PATH");
+        for (String tool : List.of("aws", "jq", "curl")) {
+            assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");
+        }
+        World world = Worlds.named(name);
+        Settings settings = Settings.defaults().snapshotTakes(Duration.ofSeconds(1));
+        PracticeCluster started =
+                PracticeCluster.withEtcd(
+                        world,
+                        settings,
+                        Optional.empty(),
+                        Optional.of(manager),
+                        etcdVersion,
+                        line -> {});
+        cluster = Optional.of(started);
+        env.putAll(
+                new CommandRunner(started.cloud(), world, started.userEnvironment(Worlds.CLUSTER))
+                        .settings());
+        env.put("INCIDENTS", folder.toString());
+        env.put("KOPS_STATE_STORE", StateStore.URL);
+        put("/early");
+        started.sync();
+    }
+
+    void put(String key) throws Exception {
+        for (String etcd : ETCDS) {
+            shell("ETCD=" + etcd + " on_any_node etcdctl --command-timeout 60s put " + key + " v");
+        }
+    }
+
+    /** Has etcd-manager take a backup of each etcd cluster, as it does whenever it starts. */
+    void backUp() throws Exception {
+        for (String etcd : ETCDS) {
+            shell(
+                    """
+                    ETCD=%s
+                    count() { aws s3 ls --recursive "$KOPS_STATE_STORE/$KOPS_CLUSTER_NAME/backups/etcd/$ETCD/" | grep meta | tail -n 1; }
+                    before=$(count)
+                    has_new() { [ "$(count)" != "$before" ]; }
+                    on_nodes 'restart_here etcd' $(nodes) && wait_until 300 has_new && wait_until 300 same_data $(nodes)
+                    """
+                            .formatted(etcd));
+        }
+    }
+
+    long revision() throws Exception {
+        return Long.parseLong(shell("statuses $(nodes) | jq '[.[].header.revision] | max'"));
+    }
+
+    /** Shows the plan, and applies it. */
+    Harness.Ran confirm(String... options) throws Exception {
+        return recover(confirming(options));
+    }
+
+    String[] confirming(String... options) throws Exception {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.addAll(List.of("--yes", "--plan", recover(options).mustEnd("planned", 0).planId()));
+        return words.toArray(String[]::new);
+    }
+
+    void cause(String incident) throws Exception {
+        shell(incident.strip() + " && wait_until 300 nodes_have_booted");
+    }
+
+    void assertRecovered(String keysOfMain) throws Exception {
+        assertKeys(keysOfMain, ALL_KEYS);
+    }
+
+    void assertKeys(String keysOfMain, String keysOfEvents) throws Exception {
+        shell("wait_until 60 same_data $(nodes)");
+        for (String node : shell("nodes").split("\\s+")) {
+            String read = " on_node " + node + " etcdctl get --prefix --keys-only / | xargs";
+            assertEquals(keysOfMain, shell("ETCD=main" + read), node);
+            assertEquals(keysOfEvents, shell("ETCD=events" + read), node);
+            assertFalse(shell("on_node " + node + " pod_processes kube-apiserver").isEmpty());
+        }
+    }
+
+    String shell(String script) throws Exception {
+        String load = ". runbooks/commands.sh && . tests/rehearsal/incidents/.incident\n";
+        Map<String, String> variables = new HashMap<>(env);
+        variables.put("EVIDENCE", folder.toString());
+        Processes.Ended ended =
+                Processes.run(Checkout.root(), variables, "sh", "-c", load + script);
+        assertEquals(0, ended.code(), script + "\n" + ended.out() + ended.err());
+        return ended.out().strip();
+    }
+
+    Harness.Ran recover(String... options) throws Exception {
+        return ended(launch(options));
+    }
+
+    Processes.Started launch(String... options) throws Exception {
+        return launchScript("Recover", options);
+    }
+
+    Processes.Started launchScript(String script, String... options) throws Exception {
+        List<String> words = new ArrayList<>(SharedClasses.java());
+        words.add("scripts." + script);
+        words.addAll(List.of(options));
+        return Processes.start(Checkout.root(), env, words.toArray(String[]::new));
+    }
+
+    static Harness.Ran ended(Processes.Started run) throws Exception {
+        Processes.Ended ended = run.end();
+        System.err.println(ended.err() + (ended.out().startsWith("{") ? "" : ended.out()));
+        return new Harness.Ran(ended.code(), ended.out(), ended.err());
+    }
+}

@@ -1,0 +1,177 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import etcd.EtcdManagers;
+
+import node.PracticeCluster;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+import support.Harness;
+import support.Processes;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+
+/** recover without a snapshot set, and recover --to, with the real etcd-manager. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
+class RebuildOnNodesTest extends OnNodesFixture {
+    private static final String WAIT_FOR_MOUNTS = "wait_until 300 have_mounted $(nodes)";
+
+    @Test
+    void a_quorum_is_rebuilt_around_one_survivor() throws Exception {
+        startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.6");
+        put("/late");
+        String lease = shell("on_any_node etcdctl lease grant 3600").split(" ")[1];
+        long before = revision();
+        cause("lose b c");
+        recover("-o", "table");
+        Harness.Ran ran = confirm().mustEnd("done", 0);
+        assertEquals(List.of("survivors"), ran.texts("rebuilds", "from"));
+        assertRecovered(ALL_KEYS);
+        assertEquals(before, revision());
+        assertTrue(shell("on_any_node etcdctl lease list").contains(lease));
+        assertAccepted();
+    }
+
+    @Test
+    void a_survivor_that_answers_nobody_is_joined_by_mounted_blank_volumes() throws Exception {
+        startWithoutSnapshots("three-masters", EtcdManagers.WITHOUT_REPLACEMENT, "3.5");
+        put("/late");
+        cause("lose b c && blank_volume b && blank_volume c && " + WAIT_FOR_MOUNTS);
+        shell("on_node $(nodes eu-central-1a) 'restart_here etcd && within 60 find_etcd'");
+        confirm().mustEnd("done", 0);
+        assertRecovered(ALL_KEYS);
+        assertAccepted();
+    }
+
+    @Test
+    void of_two_survivors_among_five_the_one_that_is_behind_does_not_win() throws Exception {
+        startWithoutSnapshots("five-masters", EtcdManagers.NEWEST, "3.5");
+        shell("on_node $(holder a-1) stop_here");
+        put("/late");
+        cause("lose_member a-2 b-2 c-1 && start_etcd $(holder a-1)");
+        Harness.Ran ran = confirm().mustEnd("done", 0);
+        assertEquals(2, ran.json().at("/recovery/survivors").size());
+        assertRecovered(ALL_KEYS);
+        assertAccepted();
+    }
+
+    @Test
+    void a_lone_snapshot_that_is_newer_than_the_backup_becomes_the_survivor() throws Exception {
+        startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.5");
+        put("/late");
+        shell(
+                """
+                on_nodes sync $(nodes) && aws ec2 create-snapshot --volume-id "$(volume_of main b)" \\
+                    --tag-specifications "ResourceType=snapshot,Tags=[{Key=Name,Value=b.etcd-main.$KOPS_CLUSTER_NAME}]"
+                """);
+        cause("lose a b c && blank_volume b && wait_until 300 have_mounted $(nodes eu-central-1b)");
+        Harness.Ran ran = confirm().mustEnd("done", 0);
+        assertEquals(List.of("lone_snapshot"), ran.texts("rebuilds", "from"));
+        assertRecovered(ALL_KEYS);
+        assertTrue(revision() > 1_000_000, "the revision is bumped");
+        assertAccepted();
+    }
+
+    @Test
+    void only_the_S3_backups_are_left() throws Exception {
+        startWithoutSnapshots("three-masters", EtcdManagers.WITHOUT_REPLACEMENT, "3.6");
+        put("/late");
+        backUp();
+        long before = revision();
+        cause("lose_both a && lose_both b && lose_both c");
+        recover("-o", "table");
+        Harness.Ran ran = confirm().mustEnd("done", 0);
+        assertEquals(List.of("s3_backup", "s3_backup"), ran.texts("rebuilds", "from"));
+        assertRecovered(ALL_KEYS);
+        assertTrue(revision() > before + 1_000_000);
+        assertAccepted();
+    }
+
+    @Test
+    void a_healthy_cluster_goes_back_and_returns() throws Exception {
+        startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.5");
+        takeSet("night-1");
+        put("/late");
+        recover("--to", "night-1", "-o", "table");
+        Harness.Ran back = confirm("--to", "night-1").mustEnd("done", 0);
+        assertKeys("/early", "/early");
+        long first = revision();
+        assertAccepted();
+
+        String saved = back.json().get("return_set").asText();
+        assertTrue(back.next().get(back.next().size() - 1).contains("--to " + saved));
+        assertEquals(0, recover(confirming("--to", saved)).code());
+        assertRecovered(ALL_KEYS);
+        assertTrue(revision() > first + 1_000_000);
+        assertEquals(
+                "3",
+                shell("on_any_node 'ls $(mount_points \"vol-[^ /]*\" | head -n 1)/data | wc -l'"));
+    }
+
+    @Test
+    void a_run_that_is_killed_between_two_switches_is_finished_by_the_next() throws Exception {
+        startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.6");
+        takeSet("night-1");
+        put("/late");
+        String[] command = confirming("--to", "night-1");
+        killAt("etcd main is switched", command);
+        String tokens = "for m in a b c; do token_of $m; done | sort -u | wc -l";
+        assertEquals("2", shell(tokens), "some members are switched, and some are not");
+
+        // As after a reboot of all nodes: only the two members with the old data accept writes.
+        shell("start_quorum $(nodes)");
+        assertEquals("2", shell("serving_members | wc -l"));
+        killAt("etcd events is switched", command);
+        recover(command).mustEnd("done", 0);
+        assertKeys("/early", "/early");
+    }
+
+    private void killAt(String line, String... command) throws Exception {
+        Processes.Started run = launch(command);
+        assertTrue(
+                PracticeCluster.until(
+                        Duration.ofMinutes(15), () -> !run.process().isAlive() || said(run, line)));
+        List<ProcessHandle> children = run.process().descendants().toList();
+        run.process().destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
+        String progress = run.end().err();
+        System.err.println(progress + "[killed]");
+        assertTrue(progress.contains(line), progress);
+    }
+
+    private static boolean said(Processes.Started run, String line) {
+        try {
+            return Files.readString(run.err()).contains(line);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The other commands accept the cluster, also if its volumes were created empty. */
+    private void assertAccepted() throws Exception {
+        ended(launchScript("VerifyQuorumVolumes")).mustEnd("healthy", 0);
+        ended(launchScript("SnapshotAll")).mustEnd("done", 0);
+        ended(launchScript("VerifySnapshots", "--start")).mustEnd("fresh", 0);
+        String store = env.remove("KOPS_STATE_STORE");
+        for (String script : List.of("VerifyQuorumVolumes", "SnapshotAll", "VerifySnapshots")) {
+            Harness.Ran ran = ended(launchScript(script));
+            System.err.println(script + " without a state store: " + ran.code() + " " + ran.next());
+            for (String line : ran.next()) {
+                assertFalse(line.matches(".*(restore-volume|--retire|stop_etcd).*"), ran.shown());
+            }
+        }
+        env.put("KOPS_STATE_STORE", store);
+    }
+}
