@@ -34,6 +34,7 @@ import command.OpsCommand;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 import report.CommandWords;
 import report.Outcome;
@@ -83,6 +84,9 @@ public final class ListSnapshots extends OpsCommand {
     @Mixin private ClusterOptions.AnyCluster cluster;
 
     @Mixin private BackupStores stores;
+
+    @Option(names = "--all", description = "list every S3 backup (default: the latest and the kept ones)")
+    private boolean listsAll;
 
     /** Empty until everything was read, so that a failure does not look like a lack of backups. */
     private Optional<BackupList> list = Optional.empty();
@@ -152,7 +156,8 @@ public final class ListSnapshots extends OpsCommand {
         return new Inventory(name, facts, members, holds, unusable, report().startedAt())
                 .backups(
                         store.backups(),
-                        etcd -> scope().etcds().isEmpty() || scope().etcds().contains(etcd));
+                        etcd -> scope().etcds().isEmpty() || scope().etcds().contains(etcd),
+                        listsAll);
     }
 
     /** An unreadable backup store is only a note elsewhere, but here it leaves rows out. */

@@ -45,12 +45,17 @@ public record Inventory(
     private static final Protection KEPT =
             new Protection(Protection.Kind.KEPT_BACKUP, "kept", "etcd-manager never deletes it");
 
-    /** The recovery points of the selected etcd clusters, newest first. */
-    public List<Backup> backups(List<BackupStore> stores, Predicate<String> isSelected) {
+    /**
+     * The recovery points of the selected etcd clusters, newest first.
+     *
+     * @param listsAll whether to include every S3 backup
+     */
+    public List<Backup> backups(
+            List<BackupStore> stores, Predicate<String> isSelected, boolean listsAll) {
         List<SnapshotSet> own = SnapshotSets.of(cluster, List.copyOf(facts.snapshots().values()));
         List<Backup> all = new ArrayList<>(ofSets(own, Kind.SNAPSHOT_SET, isSelected));
         all.addAll(ofSets(OtherToolRuns.of(cluster, facts), Kind.OTHER_TOOL, isSelected));
-        all.addAll(ofStores(stores.stream().filter(s -> isSelected.test(s.etcd())).toList()));
+        all.addAll(ofStores(stores.stream().filter(s -> isSelected.test(s.etcd())).toList(), listsAll));
         all.sort(Comparator.comparing(Backup::at).reversed().thenComparing(Backup::name));
         return all;
     }
@@ -101,12 +106,13 @@ public record Inventory(
         };
     }
 
-    /** Only the newest and the kept backups, because etcd-manager retains hundreds. */
-    private List<Backup> ofStores(List<BackupStore> stores) {
+    /** By default only the newest and the kept backups, because etcd-manager retains hundreds. */
+    private List<Backup> ofStores(List<BackupStore> stores, boolean listsAll) {
         Map<String, Map<String, Status>> byName = new HashMap<>();
         for (BackupStore store : stores) {
             for (String name : store.backups()) {
-                if (name.startsWith(BackupStore.KEPT)
+                if (listsAll
+                        || name.startsWith(BackupStore.KEPT)
                         || store.newest().orElseThrow().equals(name)) {
                     byName.computeIfAbsent(name, key -> new LinkedHashMap<>())
                             .put(store.etcd(), Status.RESTORABLE);
