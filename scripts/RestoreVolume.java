@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import cluster.QuorumJudgement;
 import cluster.Restores;
 import ec2.Ec2Writer;
 import ec2.Lookout;
@@ -228,6 +229,9 @@ public final class RestoreVolume extends PlannedCommand {
 
         Proposal first = proposed(facts, sets, one);
         listSet(sets, set); // A refusal lists the named set too.
+        if (set != null && first.isRefusedFor(ProblemCode.NOTHING_LOST, ProblemCode.LIVE_QUORUM) && isHealthy(facts)) {
+            report().next(commands().withStore(List.of("recover", "--cluster", cluster, "--to", set)));
+        }
         if (first.refusals().stream().anyMatch(refusal -> refusal.code().equals(ProblemCode.NO_RESTORABLE_SET.word()))) {
             guide(cluster, facts, List.of()); // a surviving volume or another tool's snapshots may be left
         }
@@ -255,6 +259,10 @@ public final class RestoreVolume extends PlannedCommand {
             maker.labelsLeftOut().forEach(report()::add);
             tell(restore, recovery, ended, CreatedVolumes.report(report(), maker.lastSeen().orElse(known)));
         });
+    }
+
+    private boolean isHealthy(Facts facts) {
+        return QuorumJudgement.judge(facts, cluster, scope().generation(), Set.of()).stream().allMatch(etcd -> etcd.isAtHome(facts));
     }
 
     /** Refuses if etcd-manager would discard the restored data. */

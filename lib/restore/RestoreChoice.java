@@ -135,8 +135,11 @@ final class RestoreChoice {
                 "no etcd cluster of " + cluster + " has lost quorum",
                 isAtRisk
                         ? "correct the tags before a node restarts: fix-tags"
-                        : "to restore one anyway, specify it and a snapshot set: --etcd NAME"
-                                + " --set ID");
+                        : goingBackTo("NAME"));
+    }
+
+    static String goingBackTo(String set) {
+        return "to take a running cluster back to a snapshot set, use recover --to " + set;
     }
 
     /**
@@ -177,7 +180,8 @@ final class RestoreChoice {
             return Problem.error(
                     ProblemCode.NOTHING_LOST,
                     set,
-                    "no etcd cluster in the snapshot set has lost quorum");
+                    "no etcd cluster in the snapshot set has lost quorum",
+                    goingBackTo(set));
         }
         String newest = String.join(", ", names.stream().limit(5).toList());
         return Problem.error(

@@ -315,6 +315,14 @@ final class RestoreGuards {
     }
 
     private void refuseRunningQuorum() {
+        String hint =
+                "give the lost member an empty volume: restore-volume "
+                        + NameOptions.ofMember(request.etcd(), "MEMBER")
+                        + " --empty. If quorum really is lost, stop every"
+                        + " control-plane node first";
+        if (request.isFromSet() && plan.status().isAtHome(facts)) {
+            hint = RestoreChoice.goingBackTo(Restores.source(request.restore()));
+        }
         refuse(
                 ProblemCode.LIVE_QUORUM,
                 request.etcd(),
@@ -322,10 +330,7 @@ final class RestoreGuards {
                         + Plural.of(runningMembers(), "member")
                         + ", so a quorum may be up. Adding snapshot data to it can lose"
                         + " acknowledged writes",
-                "give the lost member an empty volume: restore-volume "
-                        + NameOptions.ofMember(request.etcd(), "MEMBER")
-                        + " --empty. If quorum really is lost, stop every"
-                        + " control-plane node first");
+                hint);
     }
 
     /** The number of members that run on a survivor or on a volume from this restore. */
