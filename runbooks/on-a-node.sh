@@ -556,7 +556,7 @@ replay_inbox() ( # volume, version
     "$server" --name copy --data-dir data --force-new-cluster --quota-backend-bytes 17179869184 --listen-peer-urls unix://127.0.0.1:2 \
         --listen-client-urls $socket --advertise-client-urls $socket </dev/null >log 2>&1 &
     pid=$!
-    trap 'kill $pid 2>/dev/null; wait $pid; rm -rf data db' EXIT
+    trap 'kill $pid 2>/dev/null; wait $pid 2>/dev/null; rm -rf data db' EXIT
     trap 'exit 130' INT TERM HUP PIPE
     ask() { ETCDCTL_API=3 "$client" --endpoints $socket "$@" </dev/null >answer 2>&1; }
     has_settled() { ask get --limit 1 / || ! kill -0 $pid 2>/dev/null; }
@@ -605,5 +605,6 @@ write_state() { # state in Base64
 # Prints the members that the local etcd knows, as JSON. The peer port answers even if there is no quorum.
 known_members() ( # volume, token, peer port
     enter_volume "$1" && cd "pki/$2/peers" &&
-        curl --silent --show-error --fail --max-time 5 --noproxy '*' --cacert ca.crt --cert me.crt --key me.key "https://127.0.0.1:$3/members"
+        curl --silent --show-error --fail --http1.1 --max-time 5 --noproxy '*' --cacert ca.crt --cert me.crt --key me.key \
+            "https://127.0.0.1:$3/members"
 )

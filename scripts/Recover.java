@@ -21,6 +21,7 @@ import cluster.Facts;
 import cluster.NameOptions;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.QuorumJudgement;
 import cluster.VolumeSummary;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -257,9 +258,16 @@ public final class Recover extends OpsCommand {
 
     private String resolveCluster() {
         Facts seen = session().queries().facts();
-        List<String> clusters = names().clusters(seen);
+        List<String> clusters = names().clusters(seen, !hasOnlyNodes(seen));
         names().mustHaveTrace(survey().withRecords(seen, clusters), clusters.get(0));
         return clusters.get(0);
+    }
+
+    /** Running nodes show that the account and the region are right, even without any volume. */
+    private boolean hasOnlyNodes(Facts seen) {
+        String cluster = namedCluster();
+        return !QuorumJudgement.clusters(seen).contains(cluster)
+                && !survey().withRecords(seen, List.of(cluster)).runningNodes(cluster).isEmpty();
     }
 
     private Outcome recover() throws Halt, IOException {

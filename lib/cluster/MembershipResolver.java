@@ -81,14 +81,18 @@ final class MembershipResolver {
     }
 
     private Members fromTagsAndData() {
-        if (listed.isEmpty()) {
-            return fromData().orElseGet(() -> unresolved(Known.UNNAMED, List.of()));
-        }
         List<String> specified =
                 facts.specified().getOrDefault(etcd, List.of()).stream()
                         .map(MemberSpec::name)
                         .sorted()
                         .toList();
+        if (listed.isEmpty()) {
+            Members otherwise =
+                    specified.isEmpty()
+                            ? unresolved(Known.UNNAMED, List.of())
+                            : resolved(specified, "the cluster spec");
+            return fromData().orElse(otherwise);
+        }
         if (!specified.isEmpty() && mayBeLatest(specified, listed)) {
             return resolved(specified, "the cluster spec");
         }

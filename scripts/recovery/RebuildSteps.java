@@ -104,10 +104,13 @@ record RebuildSteps(
         }
     }
 
+    /** A set that is taken after any member was switched does not lead back. */
     private void savePresent() throws Halt {
-        boolean isFirst = seen.now().rebuilds().stream().noneMatch(this::hasSwitchedMember);
+        boolean isBeforeSwitch =
+                seen.now().rebuilds().stream().noneMatch(this::hasSwitchedMember)
+                        && incident.rebuilds().finished.isEmpty();
         String set = volumes.startSet(seen.now());
-        if (isFirst || incident.rebuilds().returnSet.isEmpty()) {
+        if (isBeforeSwitch || incident.rebuilds().returnSet.isEmpty()) {
             incident.update(log -> log.returnSet = set);
         }
     }

@@ -76,7 +76,7 @@ abstract class OnNodesFixture {
         for (String tool : List.of("aws", "jq", "curl")) {
             assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");
         }
-        World world = Worlds.named(name);
+        World world = RecoverFixture.withFullSpec(Worlds.named(name), "");
         Settings settings = Settings.defaults().snapshotTakes(Duration.ofSeconds(1));
         PracticeCluster started =
                 PracticeCluster.withEtcd(

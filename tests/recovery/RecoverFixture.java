@@ -48,6 +48,18 @@ abstract class RecoverFixture {
         return Worlds.volumeId(C, "main", member);
     }
 
+    /** The world with a cluster spec that names the nodes' instance groups, and these lines. */
+    static World withFullSpec(World world, String ofEachMember) {
+        World.StoredObject spec =
+                world.objects().stream().filter(o -> o.key().endsWith(".spec")).findAny().get();
+        String text =
+                spec.text()
+                        .replace("control-plane-", "control-plane-" + world.region())
+                        .replace("      name:", ofEachMember + "      name:");
+        return world.withoutObjects(spec.url())
+                .plus(new World.StoredObject(spec.bucket(), spec.key(), text, spec.at()));
+    }
+
     static World.StoredObject backupOfNow() {
         return backupAt(Instant.now());
     }

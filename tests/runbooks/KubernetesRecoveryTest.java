@@ -58,6 +58,21 @@ class KubernetesRecoveryTest {
                             kubectl create configmap map-\\$n --from-literal=value=v\\$n -o name || exit
                         done" | wc -l
                     }\
+                    """,
+                    "api() { on_node $(nodes eu-central-1a) kubectl \"$@\"; }",
+                    "maps() { api get configmaps -o name | xargs; }",
+                    "MAPS=/api/v1/namespaces/default/configmaps",
+                    "version_of_maps() { api get --raw $MAPS | jq -r .metadata.resourceVersion; }",
+                    """
+                    watch_from() {
+                        api get --raw "'$MAPS?watch=1&timeoutSeconds=10&resourceVersion=$1'"
+                    }\
+                    """,
+                    """
+                    go_back() {
+                        plan=$(./jbang recover --to $1 | jq -r .plan_id) &&
+                            ./jbang recover --to $1 --yes --plan $plan -o table
+                    }\
                     """);
 
     @TempDir private Path folder;
@@ -74,7 +89,39 @@ class KubernetesRecoveryTest {
         loseTwoVolumesAnd(() -> typed("recover", "./jbang recover --yes -o table", "api_is_ready"));
     }
 
+    /** A controller that resumes its watch must be told to list again. */
+    @Test
+    void after_going_back_a_watch_from_before_is_too_old() throws Throwable {
+        withKubernetes(
+                () -> {
+                    List<List<String>> answers =
+                            typed(
+                                    "going-back",
+                                    "wait_until 600 api_is_ready",
+                                    "create 1 2 && ./jbang snapshot-all --quiet -o line --set one",
+                                    "create 3 4 && seen=$(version_of_maps)",
+                                    "go_back one && watch_from $seen",
+                                    "maps",
+                                    "./jbang verify-snapshots --start -o line",
+                                    "seen=$(version_of_maps) && go_back one && watch_from $seen",
+                                    "[ $(version_of_maps) -gt $seen ] && maps");
+                    assertTrue(answers.get(3).toString().contains("too old resource version"));
+                    assertEquals(List.of("configmap/map-1 configmap/map-2"), answers.get(4));
+                    assertTrue(answers.get(6).toString().contains("too old resource version"));
+                    assertEquals(answers.get(4), answers.get(7));
+                });
+    }
+
     private void loseTwoVolumesAnd(Executable recovery) throws Throwable {
+        withKubernetes(
+                () -> {
+                    loseQuorum();
+                    recovery.execute();
+                    readEverythingBack();
+                });
+    }
+
+    private void withKubernetes(Executable test) throws Throwable {
         Path manager = EtcdManagers.needs(EtcdManagers.NEWEST);
         assumeTrue(RealServices.lacks().isEmpty(), RealServices.lacks());
         assumeTrue(
@@ -94,9 +141,7 @@ class KubernetesRecoveryTest {
             environment =
                     new CommandRunner(cluster.cloud(), world, cluster.environment(Worlds.CLUSTER))
                             .settings();
-            loseQuorum();
-            recovery.execute();
-            readEverythingBack();
+            test.execute();
         }
         before.assertNothingAdded();
     }

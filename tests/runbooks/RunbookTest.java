@@ -168,6 +168,9 @@ class RunbookTest {
                     "etcd " + part.version() + " is not on the PATH");
             return manager;
         } catch (TestAbortedException lacks) {
+            if (part.commands().stream().anyMatch(c -> c.text().contains("jbang recover"))) {
+                throw lacks; // Simulated nodes have no shell.
+            }
             System.err.println(part + " runs on simulated nodes: " + lacks.getMessage());
             return Optional.empty();
         }

@@ -1,0 +1,258 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static support.RestoreFixture.C;
+
+import image.Message;
+
+import practice.StateStore;
+import practice.World;
+
+import scripts.recovery.NodeCommands;
+
+import support.RestoreFixture;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Nodes whose volumes hold a state file and data directories. A member serves if a quorum runs with
+ * its token. {@link RebuildOnNodesTest} runs the real functions.
+ */
+final class NodesWithDisks implements NodeCommands {
+    static final String OLD = "old";
+
+    /** The functions that were called and can change something. */
+    final List<String> calls = new ArrayList<>();
+
+    /** By volume, the token in its state file. A volume without one is empty. */
+    final Map<String, String> tokens = new HashMap<>();
+
+    /** By node, lines that it reports in place of its usual ones. */
+    final Map<String, List<String>> reported = new HashMap<>();
+
+    /** By function, what it prints. */
+    final Map<String, String> answers = new HashMap<>(Map.of("restore_support", "bump"));
+
+    final Set<String> failing = new HashSet<>();
+    final List<Long> stagedRevisions = new ArrayList<>();
+    final Set<String> stoppedApiServers = new HashSet<>();
+    long revision = 7;
+    long freeKib = 10 << 20;
+    List<String> knownMembers = List.of("a", "b", "c");
+    Consumer<String> afterCall = function -> {};
+
+    private final Map<String, Set<String>> data = new HashMap<>();
+    private final Set<String> stoppedManagers = new HashSet<>();
+    private final RestoreFixture account;
+
+    NodesWithDisks(RestoreFixture account) {
+        this.account = account;
+        account.cloud().volumes().forEach(volume -> tokens.put(volume.id(), OLD));
+    }
+
+    @Override
+    public synchronized boolean run(
+            Map<String, String> variables, List<String> call, Consumer<String> output) {
+        List<String> words = call.get(0).equals("wait_until") ? call.subList(2, call.size()) : call;
+        String function = words.get(0).equals("on_node") ? words.get(2) : words.get(0);
+        List<String> nodes = words.stream().filter(word -> word.startsWith("i-")).toList();
+        String etcd = variables.get("ETCD").isEmpty() ? "main" : variables.get("ETCD");
+        Optional.ofNullable(answers.get(function)).ifPresent(output);
+        if (failing.contains(function)) {
+            output.accept(function + " went wrong");
+            return false;
+        }
+        if (function.equals("describe_node")) {
+            describe(nodes.get(0), output);
+            return true;
+        }
+        if (function.equals("known_members")) {
+            output.accept(members(etcd, words.get(5)));
+            return true;
+        }
+        boolean holdsApiServers = !variables.getOrDefault("HOLD_API_SERVERS", "").isEmpty();
+        if (act(function, words, nodes, etcd, holdsApiServers)) {
+            calls.add(function);
+            afterCall.accept(function);
+        }
+        boolean needsLeader = function.startsWith("wait_for") || function.equals("start_quorum");
+        return !needsLeader || nodes.stream().anyMatch(node -> serves(node, etcd));
+    }
+
+    /** Returns whether the function can change something. */
+    private boolean act(
+            String function, List<String> words, List<String> nodes, String etcd, boolean holds) {
+        switch (function) {
+            case "stop_api_servers" -> stoppedApiServers.addAll(nodes);
+            case "start_api_servers" -> stoppedApiServers.removeAll(nodes);
+            case "pause_etcd" -> nodes.forEach(node -> stop(node, etcd));
+            case "stop_etcd" -> nodes.forEach(node -> detach(node, etcd));
+            case "start_etcd", "start_quorum" -> nodes.forEach(node -> start(node, etcd));
+            case "start_all" -> {
+                nodes.forEach(node -> start(node, etcd));
+                fillEmpty(nodes, etcd);
+                stoppedApiServers.removeAll(holds ? List.of() : nodes);
+            }
+            case "stage_database" -> {
+                data.computeIfAbsent(words.get(3), volume -> new HashSet<>()).add(words.get(5));
+                stagedRevisions.add(Long.valueOf(words.get(6)));
+            }
+            case "switch_member" -> {
+                assertTrue(stoppedManagers.contains(nodes.get(0) + etcd), "etcd is stopped");
+                assertTrue(data.get(words.get(3)).contains(words.get(4)), "the data is staged");
+                tokens.put(words.get(3), tokenIn(words.get(5)));
+                revision = Math.max(revision, stagedRevisions.get(stagedRevisions.size() - 1));
+            }
+            case "write_first_state" -> {
+                assertFalse(tokens.containsKey(words.get(3)), "the volume is empty");
+                tokens.put(words.get(3), tokenIn(words.get(4)));
+            }
+            case "wait_for_members" -> {
+                fillEmpty(nodes, etcd);
+                return false;
+            }
+            default -> {
+                return function.equals("keep_backup");
+            }
+        }
+        return true;
+    }
+
+    private static String tokenIn(String state) {
+        Message cluster = new Message(new Message(Base64.getDecoder().decode(state)).bytes(2));
+        return new String(cluster.bytes(5), StandardCharsets.UTF_8);
+    }
+
+    private static String state(String token) {
+        String cluster = "*" + (char) token.length() + token;
+        String version = "\032" + (char) 6 + StateStore.ETCD_VERSION;
+        String state = "\022" + (char) cluster.length() + cluster + version;
+        return Base64.getEncoder().encodeToString(state.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private String members(String etcd, String port) {
+        String peer = "{\"peerURLs\":[\"https://%s-%s.internal.%s:%s\"]}";
+        return knownMembers.stream()
+                .map(member -> peer.formatted(clusterName(etcd), member, C, port))
+                .toList()
+                .toString();
+    }
+
+    private static String clusterName(String etcd) {
+        return etcd.equals("main") ? "etcd" : "etcd-" + etcd;
+    }
+
+    private void fillEmpty(List<String> nodes, String etcd) {
+        Optional<String> serving =
+                nodes.stream().filter(n -> serves(n, etcd)).findFirst().flatMap(n -> token(n, etcd));
+        for (String node : nodes) {
+            serving.ifPresent(t -> held(node, etcd).ifPresent(v -> tokens.putIfAbsent(v.id(), t)));
+        }
+    }
+
+    private void describe(String node, Consumer<String> out) {
+        List.of("identified=yes", "booted=yes", "runtime=ctr").forEach(out);
+        boolean runsApi = !stoppedApiServers.contains(node);
+        out.accept("api_server=" + (runsApi ? "12" : ""));
+        out.accept("api_ready=" + (runsApi && serves(node, "main") ? "yes" : ""));
+        List<String> empty = new ArrayList<>();
+        for (String etcd : List.of("main", "events")) {
+            out.accept(etcd + ".manager=" + (stoppedManagers.contains(node + etcd) ? "" : "33"));
+            out.accept(etcd + ".store=" + StateStore.backups(C, etcd));
+            out.accept(etcd + ".cluster-name=" + clusterName(etcd));
+            out.accept(etcd + ".dns-suffix=.internal." + C);
+            for (String flag : List.of("peer-urls", "client-urls", "quarantine-client-urls")) {
+                out.accept(etcd + "." + flag + "=https://__name__:2380");
+            }
+            held(node, etcd).ifPresent(volume -> describe(volume.id(), empty, out));
+            if (token(node, etcd).isPresent()) {
+                out.accept(etcd + ".process=34");
+                out.accept(
+                        "%s.status=[{\"Status\":{\"header\":{\"revision\":%d}}}]"
+                                .formatted(etcd, revision));
+                out.accept(etcd + ".serves=" + (serves(node, etcd) ? "yes" : ""));
+            }
+        }
+        out.accept("empty_volumes=" + String.join(" ", empty));
+        reported.getOrDefault(node, List.of()).forEach(out);
+    }
+
+    private void describe(String volume, List<String> empty, Consumer<String> out) {
+        out.accept(volume + ".state=" + (tokens.containsKey(volume) ? state(tokens.get(volume)) : ""));
+        out.accept(volume + ".free_kib=" + freeKib);
+        out.accept(volume + ".tokens=" + String.join(" ", data.getOrDefault(volume, Set.of())));
+        if (!tokens.containsKey(volume)) {
+            empty.add(volume);
+        }
+    }
+
+    /** The token of the member that runs on this node. */
+    private Optional<String> token(String node, String etcd) {
+        return held(node, etcd)
+                .filter(volume -> !stoppedManagers.contains(node + etcd))
+                .map(volume -> tokens.get(volume.id()));
+    }
+
+    private boolean serves(String node, String etcd) {
+        Optional<String> token = token(node, etcd);
+        List<World.Instance> all = account.cloud().instances();
+        long voters = all.stream().filter(other -> token(other.id(), etcd).equals(token)).count();
+        return token.isPresent() && voters > all.size() / 2;
+    }
+
+    /** A reboot starts all pods. */
+    void rebootAll() {
+        stoppedManagers.clear();
+        stoppedApiServers.clear();
+    }
+
+    private void stop(String node, String etcd) {
+        stoppedApiServers.add(node);
+        stoppedManagers.add(node + etcd);
+    }
+
+    private void detach(String node, String etcd) {
+        stop(node, etcd);
+        held(node, etcd).ifPresent(v -> account.ec2().detachVolume(r -> r.volumeId(v.id())));
+        account.cloud().clock().advance(Duration.ofSeconds(10));
+    }
+
+    private void start(String node, String etcd) {
+        stoppedManagers.remove(node + etcd);
+        String zone = account.now().instance(node).zone();
+        String device = etcd.equals("main") ? "/dev/xvdy" : "/dev/xvdz";
+        for (World.Volume volume : volumes(etcd)) {
+            boolean isFree = volume.attachedTo().isEmpty();
+            if (isFree && volume.zone().equals(zone) && held(node, etcd).isEmpty()) {
+                account.ec2()
+                        .attachVolume(r -> r.volumeId(volume.id()).instanceId(node).device(device));
+                account.cloud().clock().advance(Duration.ofSeconds(10));
+                if (!volume.snapshotId().isEmpty()) {
+                    tokens.putIfAbsent(volume.id(), OLD);
+                }
+            }
+        }
+    }
+
+    private Optional<World.Volume> held(String node, String etcd) {
+        return volumes(etcd).stream().filter(v -> v.attachedTo().equals(node)).findFirst();
+    }
+
+    List<World.Volume> volumes(String etcd) {
+        return account.cloud().volumes().stream()
+                .filter(volume -> volume.tags().containsKey("k8s.io/etcd/" + etcd))
+                .toList();
+    }
+}

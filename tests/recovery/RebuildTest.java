@@ -1,0 +1,359 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static support.RestoreFixture.C;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.StateStore;
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** recover without a snapshot set, recover --to and the revision bump, with simulated nodes. */
+@Tag("ci")
+class RebuildTest extends DisksFixture {
+    private static final World SURVIVOR = THREE.without(main("b")).without(main("c"));
+    private static final World NO_VOLUME = SURVIVOR.without(main("a"));
+    private static final World.StoredObject DATA = object("/main/.*/etcd.backup.gz");
+    private static final String BACKUP = DATA.key().split("/")[4];
+    private static final String NODE_A = Worlds.instanceId(C, "a");
+
+    private static World.StoredObject object(String keyEnd) {
+        return THREE.objects().stream().filter(o -> o.key().matches(".*" + keyEnd)).findAny().get();
+    }
+
+    private static World with(World world, World.StoredObject old, String text) {
+        return world.withoutObjects(old.url())
+                .plus(new World.StoredObject(old.bucket(), old.key(), text, old.at()));
+    }
+
+    private Set<String> tokensOfMain() {
+        return disks.volumes("main").stream()
+                .map(volume -> disks.tokens.get(volume.id()))
+                .collect(Collectors.toSet());
+    }
+
+    private void assertRestored() {
+        assertEquals(1, tokensOfMain().size());
+        assertNotEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
+        assertEquals(Set.of(), disks.stoppedApiServers);
+    }
+
+    @Test
+    void exactly_a_quorum_joins_the_survivor_while_the_API_servers_are_off() {
+        start(SURVIVOR);
+        String plan = screen();
+        for (String part : List.of("survivor a", "Not ahead of the survivor", "officially")) {
+            assertTrue(plan.contains(part), part + " in " + plan);
+        }
+        assertNothingChanged();
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertEquals(
+                "keep_backup start_etcd stop_api_servers start_etcd write_first_state"
+                        + " start_api_servers",
+                calls());
+        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
+        assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asText());
+    }
+
+    @Test
+    void blank_volumes_that_look_healthy_to_EC2_are_joined_too() {
+        start(THREE);
+        disks.tokens.keySet().removeAll(List.of(main("b"), main("c")));
+        recover(confirming()).mustEnd("done", 0);
+        assertEquals(List.of(), account.made());
+        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
+    }
+
+    @Test
+    void a_plain_yes_stops_and_leads_to_the_plan() {
+        start(SURVIVOR);
+        Harness.Ran ran = recover("--yes").mustEnd("partial", 21);
+        assertEquals(List.of("DECISION_NEEDED"), ran.errors());
+        assertTrue(ran.next().get(0).contains("recover"), ran.shown());
+        recover("--yes").mustEnd("refused", 20);
+        assertEquals("", calls());
+        assertEquals(List.of(), account.made());
+        recover(confirming()).mustEnd("done", 0);
+    }
+
+    @Test
+    void a_plain_yes_does_not_restore_an_S3_backup() {
+        start(NO_VOLUME);
+        assertEquals(List.of("DECISION_NEEDED"), recover("--yes").errors());
+        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes", "--to", BACKUP).errors());
+        assertEquals("", calls());
+        assertEquals(List.of(), account.made());
+    }
+
+    @Test
+    void a_backup_that_is_ahead_of_the_survivor_is_offered_first() {
+        start(SURVIVOR);
+        disks.revision = 0;
+        Harness.Ran plan = recover().mustEnd("planned", 0);
+        assertTrue(plan.warnings().contains("BACKUP_NEWER"), plan.shown());
+        assertTrue(plan.next().get(0).contains("--to " + BACKUP), plan.shown());
+        recover(confirming()).mustEnd("done", 0);
+        assertTrue(calls().endsWith("switch_member start_etcd start_api_servers"), calls());
+    }
+
+    @Test
+    void a_survivor_that_cannot_be_compared_with_the_backup_gets_a_bump() {
+        start(SURVIVOR);
+        disks.reported.put(NODE_A, List.of("main.status="));
+        assertTrue(recover().warnings().contains("BACKUP_NOT_COMPARED"));
+        recover(confirming()).mustEnd("done", 0);
+        assertRestored();
+    }
+
+    @Test
+    void no_id_is_reused_while_an_old_volume_could_be_mounted() {
+        World.Volume old = THREE.volume(main("b"));
+        start(THREE.without(main("c")).withVolume(main("b"), v -> v.untag("k8s.io/etcd/main")));
+        disks.tokens.remove(old.id());
+        assertEquals(0, recover().json().get("rebuilds").size());
+    }
+
+    @Test
+    void no_id_is_reused_if_the_survivor_knows_other_members() {
+        start(SURVIVOR);
+        disks.knownMembers = List.of("a", "b");
+        assertEquals(List.of("STEP_FAILED"), recover(confirming()).errors());
+        assertFalse(calls().contains("write_first_state"), calls());
+    }
+
+    @Test
+    void a_usable_snapshot_set_is_preferred() {
+        start(LOST);
+        assertEquals(0, recover().mustEnd("planned", 0).json().get("rebuilds").size());
+    }
+
+    @Test
+    void without_any_volume_the_S3_backups_are_restored_to_encrypted_volumes() {
+        World world = withFullSpec(NO_VOLUME, "      encryptedVolume: true\n");
+        for (String member : List.of("a", "b", "c")) {
+            world = world.without(Worlds.volumeId(C, "events", member));
+        }
+        start(world);
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertEquals(List.of("s3_backup", "s3_backup"), ran.texts("rebuilds", "from"));
+        assertEquals(6, account.made().stream().filter(World.Volume::encrypted).count());
+        assertRestored();
+    }
+
+    @Test
+    void a_lone_snapshot_after_the_backup_becomes_the_survivor() {
+        World.Snapshot lone =
+                Stream.of(Worlds.set("night-1", THREE, Instant.now().minusSeconds(600)))
+                        .filter(snapshot -> snapshot.volumeId().equals(main("b")))
+                        .findAny()
+                        .orElseThrow();
+        start(NO_VOLUME.plus(lone));
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertEquals(lone.id(), ran.json().at("/recovery/source").asText(), ran.shown());
+        assertEquals(1, account.made().stream().filter(v -> v.snapshotId().equals(lone.id())).count());
+        assertRestored();
+    }
+
+    @Test
+    void a_truncated_backup_is_refused() {
+        byte[] whole = Base64.getMimeDecoder().decode(StateStore.BACKUP);
+        String cut = Base64.getEncoder().encodeToString(Arrays.copyOf(whole, whole.length - 20));
+        start(with(NO_VOLUME, DATA, cut));
+        Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("refused", 20);
+        assertTrue(ran.err().contains("truncated"), ran.shown());
+        assertNothingChanged();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"from etcd 3.4.13", "lacks etcd", "MiB free", "could not be read"})
+    void going_back_is_refused_before_anything_is_stopped(String reason) {
+        World.StoredObject meta = object("/main/.*meta");
+        String version = reason.contains("3.4") ? "3.4.13" : "3.5.1";
+        start(with(HEALTHY, meta, meta.text().replace(StateStore.ETCD_VERSION, version)));
+        disks.answers.put("restore_support", reason.contains("lacks") ? "nothing" : "bump");
+        disks.freeKib = reason.contains("free") ? 1000 : disks.freeKib;
+        String name = reason.contains("read") ? "s1" : BACKUP;
+        Harness.Ran ran = recover("--to", name).mustEnd("refused", 20);
+        assertTrue(ran.err().contains(reason), ran.shown());
+        assertNothingChanged();
+    }
+
+    @Test
+    void an_unknown_name_leads_to_the_list() {
+        start(HEALTHY);
+        Harness.Ran ran = recover("--to", "last-week").mustEnd("refused", 20);
+        assertTrue(ran.next().get(0).contains("list-snapshots"), ran.shown());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--set s1", "--set s1 --etcd main"})
+    void restore_volume_on_a_healthy_cluster_leads_to_going_back(String options) {
+        start(HEALTHY);
+        Harness.Ran ran = account.restore(options.split(" ")).mustEnd("refused", 20);
+        assertTrue(ran.next().get(0).contains(" recover --cluster " + C + " --to s1"), ran.shown());
+        assertFalse(ran.shown().contains("lost member"), ran.shown());
+    }
+
+    @Test
+    void going_back_saves_the_present_data_and_names_the_way_to_it() {
+        start(HEALTHY);
+        assertTrue(screen("--to", BACKUP).contains("Discards the data of a, b, c"));
+        Harness.Ran ran = recover(confirming("--to", BACKUP)).mustEnd("done", 0);
+        String saved = ran.json().get("return_set").asText();
+        assertTrue(ran.json().at("/undo/0").asText().contains("--to " + saved), ran.shown());
+        assertEquals(
+                6,
+                account.cloud().snapshots().stream()
+                        .filter(snapshot -> saved.equals(snapshot.tags().get("etcd-ops/set")))
+                        .filter(snapshot -> snapshot.tags().containsKey("etcd-ops/keep-until"))
+                        .count());
+        assertRestored();
+    }
+
+    @Test
+    void going_back_again_needs_a_new_plan_and_raises_the_revision_again() {
+        start(HEALTHY);
+        disks.revision = 4_000_000_000_000_000L;
+        String[] command = confirming("--to", BACKUP);
+        recover(command).mustEnd("done", 0);
+        long first = disks.revision;
+        assertTrue(first > 4_000_000_000_000_000L);
+        assertEquals(List.of("PLAN_DIFFERS"), recover(command).errors());
+        recover(confirming("--to", BACKUP)).mustEnd("done", 0);
+        assertTrue(disks.revision > first);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "keep_backup",
+                "stop_api_servers",
+                "pause_etcd",
+                "switch_member",
+                "start_etcd",
+                "start_api_servers"
+            })
+    void going_back_continues_after_a_kill(String function) {
+        start(HEALTHY);
+        String[] command = confirming("--to", BACKUP);
+        killAfter(function, command);
+        assertTrue(recover(command).mustEnd("done", 0).json().get("return_set").isTextual());
+        assertRestored();
+        assertEquals(6, disks.calls.stream().filter("switch_member"::equals).count(), calls());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"start_etcd", "stop_api_servers", "write_first_state"})
+    void a_rejoin_continues_after_a_kill(String function) {
+        start(SURVIVOR);
+        killAfter(function, confirming());
+        recover("--yes").mustEnd("done", 0);
+        assertEquals(2, account.made().size());
+        assertEquals(1, disks.calls.stream().filter("write_first_state"::equals).count());
+    }
+
+    @Test
+    void an_old_cluster_that_came_back_during_the_switch_is_saved_again() {
+        start(HEALTHY);
+        String[] command = confirming("--to", BACKUP);
+        killAfter("switch_member", command);
+        disks.rebootAll();
+        int snapshots = account.cloud().snapshots().size();
+        recover(command).mustEnd("done", 0);
+        assertEquals(snapshots + 12, account.cloud().snapshots().size());
+        assertRestored();
+    }
+
+    @Test
+    void the_way_to_the_replaced_data_survives_a_kill_between_main_and_events() {
+        start(HEALTHY);
+        String[] command = confirming("--to", BACKUP);
+        killAfter("start_etcd", command);
+        List<String> sets =
+                account.cloud().snapshots().stream().map(s -> s.tags().get("etcd-ops/set")).toList();
+        String saved = recover(command).mustEnd("done", 0).json().get("return_set").asText();
+        assertTrue(sets.contains(saved), saved + " is among " + sets);
+    }
+
+    @Test
+    void an_abandoned_run_does_not_take_a_serving_cluster_back_later() {
+        start(HEALTHY);
+        killAfter("stop_api_servers", confirming("--to", BACKUP));
+        recover("--yes").mustEnd("done", 0);
+        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
+    }
+
+    private void startWithOnlyASnapshotSet() {
+        Instant yesterday = Instant.now().minus(Duration.ofDays(1));
+        start(NO_VOLUME.plus(Worlds.set("night-1", THREE, yesterday)));
+    }
+
+    @Test
+    void a_restored_snapshot_set_is_bumped_before_an_API_server_starts() {
+        startWithOnlyASnapshotSet();
+        disks.afterCall =
+                function -> {
+                    if (function.equals("start_quorum") || function.equals("start_all")) {
+                        assertEquals(3, disks.stoppedApiServers.size(), calls());
+                    }
+                };
+        Harness.Ran ran = recover("--yes").mustEnd("done", 0);
+        assertFalse(ran.json().at("/recovery/revision_goes_back").asBoolean());
+        assertRestored();
+    }
+
+    @Test
+    void without_a_program_for_the_bump_the_plan_says_so() {
+        startWithOnlyASnapshotSet();
+        disks.answers.put("restore_support", "restore");
+        assertTrue(screen().contains("The nodes cannot bump it"));
+        Harness.Ran ran = recover("--yes").mustEnd("done", 0);
+        assertTrue(ran.next().toString().contains("restart the API servers"), ran.shown());
+        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
+    }
+
+    @Test
+    void a_bump_that_cannot_be_staged_does_not_keep_the_API_down() {
+        startWithOnlyASnapshotSet();
+        disks.failing.add("stage_database");
+        Harness.Ran ran = recover("--yes").mustEnd("done", 0);
+        assertTrue(ran.warnings().contains("REVISION"), ran.shown());
+        assertTrue(ran.json().at("/recovery/revision_goes_back").asBoolean());
+    }
+
+    @Test
+    void a_bump_continues_after_a_kill() {
+        startWithOnlyASnapshotSet();
+        killAfter("switch_member", "--yes");
+        recover("--yes").mustEnd("done", 0);
+        assertRestored();
+    }
+
+    @Test
+    void the_IAM_policy_allows_a_rebuild() {
+        start(NO_VOLUME);
+        String ofNodes =
+                "{\"Effect\":\"Allow\",\"Action\":\"ec2:AttachVolume\",\"Resource\":\"*\"}";
+        account.cloud().policy(recover("--iam-policy").out().replaceFirst("\\[", "[" + ofNodes + ","));
+        assertFalse(recover(confirming()).mustEnd("done", 0).shown().contains("not authorized"));
+    }
+}
