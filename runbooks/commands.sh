@@ -726,7 +726,7 @@ remove_lost_member() ( # node
     healthy=${serving%% *}
     listed=$(on_node "$healthy" etcdctl member list) || exit
     # A member has no name until it has started, so this never finds one that etcd-manager is adding.
-    id=$(printf '%s\n' "$listed" | awk -F ', ' -v name="$name" '$3 == name { print $1 }')
+    id=$(printf '%s\n' "$listed" | member_id "$name")
     [ -n "$id" ] || { echo "$etcd: waiting for etcd-manager to add member $member" && exit; }
     wanted=$(echo "$member_tag" | awk -F , '{ print NF }')
     registered=$(printf '%s\n' "$listed" | grep -c ', started, ')
@@ -738,6 +738,36 @@ remove_lost_member() ( # node
     on_node "$healthy" etcdctl member remove "$id" >/dev/null && listed=$(on_node "$healthy" etcdctl member list) || exit
     case $listed in *"$id, "*) keep "etcd still lists $id after its removal" ;; esac
     echo "$etcd: removed the lost member $member ($id)"
+)
+
+# Removes a member from etcd, if it is listed. Its own etcd-manager must be stopped, or it may have joined again under this name.
+remove_member() ( # serving node, member name such as etcd-a
+    listed=$(on_node "$1" etcdctl member list) || exit
+    id=$(printf '%s\n' "$listed" | member_id "$2")
+    [ -z "$id" ] || on_node "$1" etcdctl member remove "$id"
+)
+
+member_id() { # member name; reads the output of etcdctl member list
+    awk -F ', ' -v name="$1" '$3 == name { print $1 }'
+}
+
+# Defragments these members one at a time, each only while all of them serve.
+defragment() ( # node...
+    are_named "$@" || exit
+    for node; do wait_until 300 on_nodes answers_read "$@" >/dev/null && on_node "$node" defragment_here || exit; done
+    wait_until 300 on_nodes answers_read "$@" >/dev/null
+)
+
+# Copies the end of each node's etcd log, and the kubelet's journal, to $EVIDENCE.
+save_logs() ( # node...
+    are_named "$@" && make_evidence_folder || exit
+    umask 077
+    time=$(date -u +%H%M%S)
+    for node; do
+        on_node "$node" 'tail -c 20000000 "$(log_file)"' >"$EVIDENCE/$node-${ETCD:-main}-$time.log" || exit
+        journal=$EVIDENCE/$node-kubelet-$time.log
+        on_node "$node" journalctl -u kubelet -n 5000 --no-pager >"$journal" 2>/dev/null || rm -f "$journal"
+    done
 )
 
 # Prints the etcd tag, such as c/a,b,c, if this node holds exactly one volume of etcd $ETCD and that volume is empty.

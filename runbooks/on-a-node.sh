@@ -88,15 +88,20 @@ find_etcd() {
     fail "etcd $ETCD is not listening on port $port"
 }
 
-# The etcdctl beside the running etcd, with the certificates of the API server. nodeup puts these into /srv/kubernetes
+# Sets $pki and $client to the folder and the name of the API server's certificate. nodeup puts it into /srv/kubernetes
 # (ContainerOS: /etc/srv/kubernetes), until kops 1.21 into /etc/kubernetes/pki.
-etcdctl() {
-    find_etcd || return
+find_client_certificate() {
     client=etcd-client
     for pki in /srv/kubernetes/kube-apiserver /etc/srv/kubernetes/kube-apiserver /etc/kubernetes/pki/kube-apiserver; do
         [ ! -e $pki/etcd-ca.crt ] || break
     done
     [ "$ETCD" != cilium ] || { pki=/etc/kubernetes/pki/cilium && client=etcd-client-cilium; }
+}
+
+# The etcdctl beside the running etcd, with the certificates of the API server.
+etcdctl() {
+    find_etcd || return
+    find_client_certificate
     bin=/proc/$PID/root$(dirname "$(readlink "/proc/$PID/exe")")
     export ETCDCTL_ENDPOINTS="$URL" # no options: etcdctl ends when it finds a setting in both places
     case $URL in https*) export ETCDCTL_CACERT="$pki/etcd-ca.crt" ETCDCTL_CERT="$pki/$client.crt" ETCDCTL_KEY="$pki/$client.key" ;; esac
@@ -441,6 +446,8 @@ describe_here() ( # [--no-wait], etcd cluster...
     [ "${1:-}" != --no-wait ] || { waits=no && shift; }
     echo "identified=$(check_identity 2>/dev/null && echo yes)"
     echo "booted=$(has_booted && echo yes)"
+    echo "time=$(date +%s)"
+    echo "kubelet=$(systemctl is-active kubelet 2>/dev/null)"
     echo "runtime=$(find_runtime 2>/dev/null && echo "$RUNTIME")"
     echo "empty_volumes=$(empty_volumes | xargs)"
     for folder in $(mount_points 'vol-[^ /]*'); do describe_volume "$folder"; done
@@ -464,7 +471,42 @@ describe_volume() ( # mount point
     echo "$volume.state=$state"
     echo "$space" | awk -v volume="$volume" '{ print volume ".used_kib=" $3; print volume ".free_kib=" $4 }'
     echo "$volume.tokens=$(timeout 10 find data etcd-ops/staged -mindepth 1 -maxdepth 1 2>/dev/null | sed 's|.*/||' | xargs)"
+    describe_certificates "$volume" pki/*/peers/me.crt pki/*/clients/server.crt
 )
+
+# Certificates are public, and not every image has openssl, so the caller reads their dates.
+describe_certificates() ( # prefix, file...
+    prefix=$1 && shift
+    for file; do
+        [ ! -s "$file" ] || echo "$prefix.certificate.$file=$(sed -n '/^-----END/q; /^-----/!p' "$file" | tr -d '\r\n')"
+    done
+)
+
+# Prints line by line, because several members are described at once.
+describe_lines() { # name
+    cut -c 1-1500 | while IFS= read -r line; do printf '%s=%s\n' "$1" "$line"; done
+}
+
+# Prints the warnings and errors since etcd-manager last started etcd, or since its own start. It restarts a failed etcd every 10 s,
+# so for an etcd that is only seconds old, the start before it is included.
+latest_start() (
+    age=$(for pid in $(etcd_process); do ps -o etimes= -p "$pid"; done | head -n 1)
+    tail -c 4000000 "$(log_file)" 2>/dev/null | tr -d '\000' | awk -v age="${age:-0}" '
+        /^etcd-manager$/ { first = previous = count; has_ended = 0; next }
+        /] starting etcd with state / { previous = has_ended ? first : count; first = count; has_ended = 0; next }
+        /] etcd process exited .datadir|error running etcd: / { has_ended = 1; lines[++count] = $0; next }
+        /^I[0-9][0-9][0-9][0-9] |^{"level":"(info|debug)"|^[ \t]|^$|^goroutine |^created by |^[^ ]*\(.*\)$/ { next }
+        { lines[++count] = $0 }
+        END {
+            from = (has_ended || age + 0 >= 10) ? first : previous
+            for (n = from + 1; n <= count; n++) if (n <= from + 30 || n > count - 30) print lines[n]
+        }'
+)
+
+kubelet_errors() {
+    timeout 10 journalctl -u kubelet --since -10min -o cat --no-pager 2>/dev/null |
+        grep -E "^E[0-9]{4} .*etcd-(manager-)?$ETCD" | tail -n 1
+}
 
 manager_flag() { # name
     grep -hos -e "--$1=[^ ]*" $MANIFESTS/etcd-"$ETCD"*.manifest $ASIDE/etcd-"$ETCD"*.manifest | sed -n '1s/^[^=]*=//p'
@@ -478,15 +520,27 @@ describe_member() (
     done
     echo "$ETCD.manager=$(echo "$managers" | head -n 1)"
     echo "$ETCD.process=$(echo "$process" | head -n 1)"
+    echo "$ETCD.manifest=$(has_manifest $MANIFESTS "etcd-$ETCD" && echo yes)"
+    for pid in $process; do echo "$ETCD.quota=$(variable_of "$pid" ETCD_QUOTA_BACKEND_BYTES)"; done
+    find_client_certificate
+    describe_certificates "$ETCD" "$pki/$client.crt" /etc/kubernetes/pki/etcd-manager-"$ETCD"/*-ca.crt
+    describe_service && exit
+    latest_start | describe_lines "$ETCD.log"
+    [ -n "$managers" ] || kubelet_errors | describe_lines "$ETCD.kubelet_log"
+)
+
+# Succeeds if the member serves.
+describe_service() (
     reported=$(etcdctl endpoint status --write-out json 2>/dev/null)
     echo "$ETCD.status=$reported"
-    case $waits:$reported in no:*'"etcdserver: no leader"'*) echo "$ETCD.read_skipped=yes" && exit ;; esac
+    case $waits:$reported in no:*'"etcdserver: no leader"'*) echo "$ETCD.read_skipped=yes" && exit 1 ;; esac
     error=$(answers_read 2>&1) && echo "$ETCD.serves=yes" && exit
     echo "$ETCD.serves="
     # If etcd has started or exited in the meantime, that explains the error.
     if find_etcd 2>/dev/null && [ "$(etcd_process)" = "$process" ]; then
         printf '%s.error=%s\n' "$ETCD" "$(printf %s "${error:-etcdctl failed without a message}" | tr '\n' ' ')"
     fi
+    exit 1
 )
 
 # Prints a line if etcd is not serving yet and has read at least 1 MiB from disk within ten seconds.
@@ -500,9 +554,12 @@ mib_read() { # process
     awk '$1 == "read_bytes:" { print int($2 / 1048576) }' "/proc/$1/io"
 }
 
+log_file() {
+    case $ETCD in main) echo /var/log/etcd.log ;; *) echo "/var/log/etcd-$ETCD.log" ;; esac
+}
+
 log_here() { # lines
-    case $ETCD in main) log=etcd ;; *) log=etcd-$ETCD ;; esac
-    tail -n "${1:-20}" "/var/log/$log.log"
+    tail -n "${1:-20}" "$(log_file)"
 }
 
 # Prints the log lines in which etcd-manager moved the member's data to data-trashcan (v3.0.20260707, pkg/etcd/etcdserver.go).
@@ -607,4 +664,35 @@ known_members() ( # volume, token, peer port
     enter_volume "$1" && cd "pki/$2/peers" &&
         curl --silent --show-error --fail --http1.1 --max-time 5 --noproxy '*' --cacert ca.crt --cert me.crt --key me.key \
             "https://127.0.0.1:$3/members"
+)
+
+# Moves a member's data to where etcd-manager does not look. The state file goes last: without it, etcd-manager reports no error.
+set_aside() ( # volume
+    enter_volume "$1" && running=$(pod_processes "etcd-manager-$ETCD") || exit
+    [ -z "$running" ] || fail "etcd $ETCD is running, so its data was not moved" || exit
+    kept=etcd-ops/damaged-$(date -u +%Y%m%d-%H%M%S)
+    for name in data data-trashcan state; do
+        [ ! -e $name ] || { mkdir -p "$kept" && mv $name "$kept/"; } || exit
+    done
+    sync && is_empty_volume . || fail "$1 is not empty" || exit
+    [ ! -d "$kept" ] || echo "$INSTANCE: the damaged data is kept in $PWD/$kept"
+)
+
+# Discards the history before a revision. Current keys stay.
+compact_here() ( # revision
+    answer=$(etcdctl --command-timeout 30m compact --physical "$1" 2>&1) ||
+        case $answer in *'has been compacted'*) ;; *) fail "cannot compact $ETCD: $answer" || exit ;; esac
+    echo "$ETCD is compacted up to revision $1"
+)
+
+defragment_here() (
+    answer=$(etcdctl --command-timeout 30m defrag 2>&1) || fail "cannot defragment $ETCD: $answer" || exit
+    echo "$(node_name): $ETCD is defragmented"
+)
+
+# A lease is a write that counts against the quota, and leaves no key behind.
+disarm_here() (
+    etcdctl alarm disarm >/dev/null && etcdctl lease grant 5 >/dev/null && alarms=$(etcdctl alarm list) || exit
+    [ -z "$alarms" ] || fail "$ETCD still has an alarm: $alarms" || exit
+    echo "$ETCD accepts writes again"
 )

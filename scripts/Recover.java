@@ -48,6 +48,7 @@ import report.RowText;
 import report.Rows;
 import report.TerminalText;
 
+import scripts.recovery.Causes;
 import scripts.recovery.ClusterLock;
 import scripts.recovery.ClusterShell;
 import scripts.recovery.CommandsFile;
@@ -55,6 +56,7 @@ import scripts.recovery.Databases;
 import scripts.recovery.Diagnosis;
 import scripts.recovery.Examiner;
 import scripts.recovery.Halt;
+import scripts.recovery.HungNodes;
 import scripts.recovery.Incident;
 import scripts.recovery.NodeCommands;
 import scripts.recovery.NodeQueries;
@@ -97,7 +99,7 @@ import java.util.function.Consumer;
             "1:internal error, or JBang could not build the script",
             "2:usage error",
             "20:a check failed, a decision is needed, or etcd has no leader; nothing was changed",
-            "21:the recovery stopped partway, or a member does not respond",
+            "21:the recovery stopped partway, a member does not respond, or an alarm is active",
             "22:AWS API error",
             "130:interrupted; re-run the command to continue"
         },
@@ -118,6 +120,14 @@ public final class Recover extends OpsCommand {
             description =
                     "go back to this snapshot set or S3 backup from list-snapshots, losing all later writes; needs a terminal or --plan")
     private Optional<String> target = Optional.empty();
+
+    @Option(
+            names = "--stop-node",
+            paramLabel = "INSTANCE",
+            converter = InstanceId.class,
+            description =
+                    "have EC2 force-stop this hung control-plane node first; repeatable; needs a terminal or --plan")
+    private List<String> stopNodes = new ArrayList<>();
 
     @Option(
             names = "--init-rate",
@@ -141,6 +151,7 @@ public final class Recover extends OpsCommand {
     private Map<String, List<String>> logs = Map.of();
     private boolean isPlanShown;
     private boolean isApplying;
+    private boolean hasSavedLogs;
 
     public Recover() {
         givenNodes = Optional.empty();
@@ -194,12 +205,17 @@ public final class Recover extends OpsCommand {
                         progress,
                         stop(),
                         initRate);
-        runner = new StepRunner(examiner, first, incident, shell, nodes, volumes, progress);
+        runner = new StepRunner(examiner, first, incident, shell, nodes, volumes, hungNodes(), progress);
+    }
+
+    private HungNodes hungNodes() {
+        return new HungNodes(session().queries(), new Ec2Writer(session().connection()));
     }
 
     /** A script that passes only --yes must stop where it stopped before there were rebuilds. */
     private Examiner.Request request() {
-        return new Examiner.Request(target, target.isPresent() || !plan.isYes() || plan.isNamed());
+        boolean isNewUsage = target.isPresent() || !stopNodes.isEmpty();
+        return new Examiner.Request(target, isNewUsage || !plan.isYes() || plan.isNamed(), stopNodes);
     }
 
     private Outcome recoverOrExplain() {
@@ -273,15 +289,19 @@ public final class Recover extends OpsCommand {
     private Outcome recover() throws Halt, IOException {
         Diagnosis now = runner.now();
         now.checkTarget();
+        checkStopNodes();
         if (incident.hasBegun() && !plan.isYes() && now.isUp()) {
             closeIncident();
         }
+        saveLogs();
         Ec2Writer writer = new Ec2Writer(session().connection());
-        checks = new ArrayList<>(new Preflight(now, !hasWork(), nodes, writer).run());
-        runner.checkRebuilds().ifPresent(checks::add);
+        boolean isDrill = !hasWork() && new Causes(now).isEmpty();
+        checks = new ArrayList<>(new Preflight(now, isDrill, nodes, writer).run());
+        checks.addAll(runner.furtherChecks());
         Optional<Preflight.Check> failed =
                 checks.stream().filter(c -> c.isRequired() && !c.failures().isEmpty()).findFirst();
-        if (!hasWork() && now.isEveryMemberKnown() && !now.silent().isEmpty()) {
+        boolean isDown = now.isEveryMemberKnown() && !now.silent().isEmpty() || now.hasAlarm();
+        if (!hasWork() && isDown) {
             throw new Halt(ProblemCode.ETCD_SILENT, now.silence());
         }
         if (failed.isPresent()) {
@@ -299,15 +319,38 @@ public final class Recover extends OpsCommand {
         if (!plan.isYes() && !isConfirmedOnTerminal()) {
             now.backupAhead().ifPresent(name -> report().next(goingBackTo(name)));
             report().next(confirmation());
-            return Outcome.PLANNED;
+            return now.isRepair() ? unrepaired() : Outcome.PLANNED;
         }
         // --yes alone accepts the data loss of a first plan, but no sign of newer data.
         boolean hasSeenPlan = isCurrent || !plan.isYes();
-        boolean needsReview = !now.risks().isEmpty() || now.hasRebuilds();
-        if (!hasSeenPlan && (incident.hasBegun() || needsReview)) {
+        if (!hasSeenPlan && (incident.hasBegun() || now.needsReview())) {
             runner.checkConfirmed();
         }
         return apply(hasSeenPlan || !incident.hasBegun());
+    }
+
+    /** Monitoring must not see exit 0 for this state just because a repair can be planned. */
+    private Outcome unrepaired() {
+        report().add(Problem.error(ProblemCode.ETCD_SILENT, "", runner.now().silence()));
+        return runner.now().hasLeaders() ? Outcome.DEGRADED : Outcome.LOST;
+    }
+
+    /** In a recovery that has begun, the node may have been replaced already. */
+    private void checkStopNodes() throws Halt {
+        Diagnosis now = runner.now();
+        for (String id : incident.hasBegun() ? List.<String>of() : stopNodes) {
+            if (now.facts().nodes(now.cluster()).stream().noneMatch(node -> node.id().equals(id))) {
+                throw new Halt(
+                        ProblemCode.CHECK_FAILED,
+                        id + " is not a control-plane node of " + now.cluster() + ".");
+            }
+        }
+    }
+
+    private void saveLogs() {
+        if (!new Causes(runner.now()).isEmpty()) {
+            hasSavedLogs |= nodes.saveLogs(runner.now(), incident.folder());
+        }
     }
 
     private void compareData() throws Halt {
@@ -343,9 +386,10 @@ public final class Recover extends OpsCommand {
         Diagnosis now = runner.now();
         return !now.steps().isEmpty()
                 || now.hasRebuilds()
+                || !now.toStop().isEmpty()
                 || !now.emptyMembers().isEmpty()
                 || incident.hasBegun() && !incident.isFinished()
-                || now.silent().isEmpty() && !now.runsAllApiServers();
+                || now.silent().isEmpty() && !now.hasAlarm() && !now.runsAllApiServers();
     }
 
     private Outcome apply(boolean isNewConfirmation) throws Halt, IOException {
@@ -455,6 +499,11 @@ public final class Recover extends OpsCommand {
                     case LOSS_NOT_CONFIRMED -> confirmation();
                     case QUORUM_ANSWERS -> "kubectl get namespaces";
                     case NO_SNAPSHOT -> listing();
+                    case QUOTA_TOO_SMALL ->
+                            "# Read "
+                                    + Launcher.pathOf("runbooks/quota-exceeded.md", console().env())
+                                    + ", Raise the quota";
+                    case ETCD_SILENT, CHECK_FAILED -> afterDiagnosis();
                     default -> commands().same(List.of());
                 };
         if (halt.code() == ProblemCode.DECISION_NEEDED && isRebuildWithheld()) {
@@ -478,6 +527,25 @@ public final class Recover extends OpsCommand {
         return new Foreseen(outcome, problem, halt.getMessage(), report().next().get(0));
     }
 
+    /** What helps against the cause. Without a finding, the command is simply repeated. */
+    private String afterDiagnosis() {
+        List<String> hung = stopNodes.isEmpty() ? hungNodes().suggested(runner.now()) : List.of();
+        List<String> options = new ArrayList<>();
+        for (String node : hung) {
+            ProblemCode code = ProblemCode.NODE_HUNG;
+            String summary = node + " accepts no login, and fails EC2's status checks.";
+            report().add(Problem.warning(code, node, summary, "Have EC2 stop it, with --stop-node."));
+            options.addAll(List.of("--stop-node", node));
+        }
+        Causes causes = new Causes(runner.now());
+        boolean isRepairWithheld = !request().offersRebuilds() && causes.mayBeRepaired();
+        String again = commands().same(options);
+        if (!hung.isEmpty() || isRepairWithheld || runner.now().hasRebuilds()) {
+            return again;
+        }
+        return causes.runbook(console().env()).orElse(again);
+    }
+
     /** Whether recover would plan a rebuild if it were run without --yes. */
     private boolean isRebuildWithheld() {
         return !request().offersRebuilds() && runner.now().asksForBackup();
@@ -495,6 +563,7 @@ public final class Recover extends OpsCommand {
         try {
             if (isApplying) {
                 runner.refresh();
+                saveLogs();
             }
             logs = nodes.lastLogLines(runner.now());
         } catch (AwsFailure failure) {
@@ -529,6 +598,7 @@ public final class Recover extends OpsCommand {
         if (!incident.isFinished() && hasWork()) {
             report.planId(now.planId());
         }
+        new Causes(now).problems().forEach(report::add);
         checks.forEach(check -> check.problems().forEach(report::add));
         now.risks().forEach(report::add);
         now.notes().forEach(report::add);
@@ -545,7 +615,7 @@ public final class Recover extends OpsCommand {
     }
 
     private RecoverView view() {
-        return new RecoverView(runner, incident, checks, logs);
+        return new RecoverView(runner, incident, checks, logs, hasSavedLogs);
     }
 
     @Override
@@ -561,6 +631,9 @@ public final class Recover extends OpsCommand {
         next.removeAll(report().undo());
         List<Row> undo = report().undo().stream().map(Row::line).toList();
         RowText text = new RowText(out, console().hasColour(), console().width());
+        if (!hasWork() && !new Causes(runner.now()).isEmpty()) {
+            next.removeIf(line -> line.startsWith("# Read ")); // It is shown with the cause.
+        }
         if (!next.isEmpty()) {
             text.print(new Rows("Next", next.stream().map(Row::line).toList()));
         }
@@ -573,6 +646,12 @@ public final class Recover extends OpsCommand {
         RowText text = new RowText(out, console().hasColour(), console().width());
         text.headline(report);
         view().blocks(report, isApplying, isApplying || hasWork()).forEach(text::print);
+    }
+
+    static final class InstanceId extends TextForm {
+        InstanceId() {
+            super("i-[0-9a-f]{8,17}", "is not an instance ID such as i-0123456789abcdef0");
+        }
     }
 
     /** The name of a snapshot set or of an S3 backup. */

@@ -25,13 +25,17 @@ public record Instance(
         return new Instance(id, "running", zone, rootDevice, account, tags, launchedAt);
     }
 
+    public Instance stopped() {
+        return new Instance(id, "stopped", zone, rootDevice, account, tags, launchedAt);
+    }
+
     /** Whether it runs or could be started again. */
     public boolean isThere() {
         return !state.equals("terminated") && !state.equals("shutting-down");
     }
 
     /** Nothing of it can run before somebody starts it again. */
-    boolean isOff() {
+    public boolean isOff() {
         return state.equals("stopped") || state.equals("terminated");
     }
 }

@@ -32,6 +32,7 @@ import software.amazon.awssdk.services.ec2.model.DescribeLockedSnapshotsResponse
 import software.amazon.awssdk.services.ec2.model.DescribeSnapshotsResponse;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.InitializationStatusDetails;
+import software.amazon.awssdk.services.ec2.model.InstanceStatusSummary;
 import software.amazon.awssdk.services.ec2.model.Reservation;
 import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.VolumeAttachment;
@@ -238,6 +239,21 @@ public final class Ec2Queries {
                     .filters(filter("volume-status.status", List.of("impaired"))));
             return new Page<>(reply.volumeStatuses().stream().map(v -> text(v.volumeId())).toList(), reply.nextToken());
         });
+    }
+
+    /** Those of these instances whose system or instance status check fails. */
+    public List<String> impairedInstances(List<String> ids) {
+        return paged("describing the status of " + String.join(", ", ids), token -> {
+            var reply = ec2.describeInstanceStatus(r -> r.instanceIds(ids).nextToken(token));
+            List<String> page = reply.instanceStatuses().stream()
+                    .filter(status -> isImpaired(status.systemStatus()) || isImpaired(status.instanceStatus()))
+                    .map(status -> text(status.instanceId())).toList();
+            return new Page<>(page, reply.nextToken());
+        });
+    }
+
+    private static boolean isImpaired(InstanceStatusSummary check) {
+        return check != null && "impaired".equals(check.statusAsString());
     }
 
     /** How many percent of its data each volume has loaded that was made from a snapshot. Nothing if AWS does not tell. */

@@ -121,6 +121,15 @@ public final class Ec2Writer {
         dryRun("DetachVolume of " + volume, () -> ec2.detachVolume(r -> r.dryRun(true).volumeId(volume)));
     }
 
+    public void tryStop(String instance) {
+        dryRun("StopInstances of " + instance, () -> ec2.stopInstances(r -> r.dryRun(true).instanceIds(instance)));
+    }
+
+    /** With Force, EC2 cuts the power if the instance does not shut down. Repeating the call does no harm. */
+    public void forceStop(String instance) {
+        Retries.asked(stop(), () -> made("stopping " + instance, () -> ec2.stopInstances(r -> r.instanceIds(instance).force(true))));
+    }
+
     public void tryTag(String volume, Map<String, String> tags) {
         dryRun("CreateTags on " + volume, () -> ec2.createTags(r -> r.dryRun(true).resources(volume).tags(list(tags))));
     }

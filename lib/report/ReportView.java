@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 /**
  * What people see of a report, as rows: what is sick comes first and is explained, what is healthy
@@ -271,7 +272,12 @@ public record ReportView(Report report, boolean isVerbose) {
 
     /** The problems, without the warning that precedes the next commands. */
     public List<Rows> problems() {
+        return problemsExcept(problem -> false);
+    }
+
+    public List<Rows> problemsExcept(Predicate<Problem> isShownElsewhere) {
         List<Problem> problems = new ArrayList<>(report.problems());
+        problems.removeIf(isShownElsewhere);
         report.danger().ifPresent(problems::remove);
         problems.removeIf(p -> p.is(ProblemCode.SET_KEPT)); // The retention table shows these.
         List<String> general = new ArrayList<>();

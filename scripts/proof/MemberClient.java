@@ -19,6 +19,8 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 import javax.net.ssl.SSLContext;
 
@@ -69,6 +71,14 @@ public final class MemberClient {
     public long hash(long revision) throws IOException {
         Map<String, Object> upTo = Map.of("revision", revision);
         return ask("GET", peers + "/members/hashkv", upTo, LONG).path("hash").asLong();
+    }
+
+    /** The active alarms, such as NOSPACE. They are part of the data, so a restore keeps them. */
+    SortedSet<String> alarms() throws IOException {
+        SortedSet<String> alarms = new TreeSet<>();
+        JsonNode reply = ask("POST", clients + "/v3/maintenance/alarm", Map.of(), QUICK);
+        reply.path("alarms").forEach(alarm -> alarms.add(alarm.path("alarm").asText()));
+        return alarms;
     }
 
     /** Is told of a key, and of the revision at which it was last written. */

@@ -50,8 +50,14 @@ public record Proof(
     /**
      * @param objects of Kubernetes, by kind
      * @param renewedAt when the newest lease was renewed; empty where there is none
+     * @param alarms those that are active, such as NOSPACE
      */
-    public record ServedKeys(long count, Map<String, Long> objects, Optional<Instant> renewedAt) {}
+    public record ServedKeys(
+            long count, Map<String, Long> objects, Optional<Instant> renewedAt, List<String> alarms) {}
+
+    public List<String> alarms() {
+        return served.map(s -> s.keys.alarms).orElse(List.of());
+    }
 
     public boolean isProved() {
         return served.isPresent();

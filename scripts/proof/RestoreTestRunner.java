@@ -417,7 +417,7 @@ public final class RestoreTestRunner {
                     lease[0].isEmpty()
                             ? Optional.empty()
                             : MemberClient.LeaseTime.of(client.value(lease[0]));
-            return new ServedKeys(keys[0], objects, renewed);
+            return new ServedKeys(keys[0], objects, renewed, List.copyOf(client.alarms()));
         }
 
         @Override

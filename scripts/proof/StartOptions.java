@@ -81,6 +81,11 @@ public final class StartOptions {
                 report.add(
                         Problem.error(ProblemCode.NOT_PROVED, asked.data.etcd(), proof.because()));
             }
+            for (String alarm : proof.alarms()) {
+                ProblemCode code = ProblemCode.ALARM_ACTIVE;
+                String summary = "The data has the alarm " + alarm + ", so etcd would refuse writes.";
+                report.add(Problem.warning(code, asked.data.etcd(), summary, code.remedy()));
+            }
         } catch (EtcdPrograms.MissingEtcd missing) {
             throw new Foreseen(
                     Outcome.UNKNOWN,

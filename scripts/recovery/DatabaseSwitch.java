@@ -127,13 +127,15 @@ record DatabaseSwitch(
         }
     }
 
-    /** A plan that discards nothing may have taken an unmounted volume for empty. */
+    /** The plan may have taken an unmounted volume for empty. */
     private void checkNoUnexpectedData() throws Halt {
-        if (!rebuild.restoresBackup() || !rebuild.discarded().isEmpty()) {
-            return;
-        }
         for (MemberDisk disk : seen.disks(rebuild)) {
-            if (disk.is(Kind.MEMBER) && !disk.state().token().startsWith(tokenPrefix())) {
+            boolean isExpected =
+                    !rebuild.restoresBackup()
+                            || rebuild.discarded().contains(disk.member())
+                            || disk.state().token().startsWith(tokenPrefix());
+            // A serving quorum fills a new volume with the data that is discarded anyway.
+            if (disk.is(Kind.MEMBER) && !isExpected && seen.now().serving(seen.etcd(rebuild)).isEmpty()) {
                 incident.update(log -> log.abandon(rebuild));
                 throw new Halt(
                         ProblemCode.STEP_FAILED,
@@ -151,7 +153,7 @@ record DatabaseSwitch(
             switched(seen.etcd(rebuild), seen.now(), incident).forEach(d -> old.remove(d.nodeId()));
             // A member that has just answered a linearizable read has every write.
             nodes.awaitLeader(rebuild.etcd(), old.subList(0, 1));
-            checks.checkSpace(rebuild, seen.now().databaseBytes(rebuild.etcd()));
+            RebuildChecks.checkSpace(rebuild, 2 * seen.now().databaseBytes(rebuild.etcd()), seen.now());
             Path file = newFile();
             nodes.fetchDatabase(rebuild.etcd(), old.get(0), file);
             return file;

@@ -2,6 +2,7 @@ package scripts.recovery;
 
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.Instance;
 import cluster.Plan;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  * @param apiNodes the nodes that run only an API server
  * @param stateStore empty if neither the user nor a node names one
  * @param risks signs of newer data than the steps restore, which a person must accept
+ * @param toStop the nodes after --stop-node. Everything else describes the state without them
  * @param recovery the steps for the etcd clusters that are not rebuilt
  */
 public record Diagnosis(
@@ -48,7 +50,8 @@ public record Diagnosis(
         List<Problem> problems,
         List<Problem> risks,
         Recovery recovery,
-        RebuildPlan plan) {
+        RebuildPlan plan,
+        List<Instance> toStop) {
 
     /** The same state with other steps. */
     Diagnosis with(RebuildPlan rebuilding, Recovery others, List<Problem> allRisks) {
@@ -63,11 +66,37 @@ public record Diagnosis(
                 problems,
                 allRisks,
                 others,
-                rebuilding);
+                rebuilding,
+                toStop);
     }
 
     List<Rebuild> rebuilds() {
         return plan.rebuilds();
+    }
+
+    /** With the launch time, a confirmation does not apply to the node's next boot. */
+    List<String> stopKeys() {
+        return toStop.stream().map(node -> "stop " + node.id() + " " + node.launchedAt()).toList();
+    }
+
+    /** Whether the plan has a step that a plain --yes does not confirm. */
+    public boolean needsReview() {
+        return hasRebuilds() || !toStop.isEmpty() || !risks.isEmpty();
+    }
+
+    boolean hasAlarm(String etcd, String name) {
+        return nodes.stream().anyMatch(node -> node.hasAlarm(etcd, name));
+    }
+
+    /** Whether any etcd cluster refuses writes because of an alarm. */
+    public boolean hasAlarm() {
+        return etcds.stream().anyMatch(e -> hasAlarm(e.etcd(), "NOSPACE") || hasAlarm(e.etcd(), "CORRUPT"));
+    }
+
+    /** Whether the plan repairs damaged members or the quota, and nothing else is wrong. */
+    public boolean isRepair() {
+        boolean areVolumesHealthy = etcds.stream().allMatch(etcd -> etcd.isAtHome(facts));
+        return areVolumesHealthy && hasRebuilds() && new Causes(this).mayBeRepaired();
     }
 
     public boolean hasRebuilds() {
@@ -214,6 +243,7 @@ public record Diagnosis(
         }
         recoveryPoints().forEach(point -> lines.add(point.etcd() + " " + point.loss()));
         rebuilds().forEach(rebuild -> lines.add(rebuild.key() + " " + rebuild.loss()));
+        lines.addAll(stopKeys());
         risks.forEach(risk -> lines.add(key(risk)));
         return Plan.fingerprint(lines);
     }
@@ -285,6 +315,9 @@ public record Diagnosis(
             String where = " does not respond on " + String.join(", ", quiet);
             parts.add(etcd.etcd() + (serving(etcd).isEmpty() ? " has no leader" : where));
         }
+        if (parts.isEmpty()) {
+            parts.add("refuses writes");
+        }
         return "The volumes look healthy, but etcd " + String.join(" and ", parts) + ".";
     }
 
@@ -306,6 +339,7 @@ public record Diagnosis(
     public boolean isUp() {
         return steps().isEmpty()
                 && !hasRebuilds()
+                && !hasAlarm()
                 && silent().isEmpty()
                 && allNodes().stream().allMatch(Node::isApiServerReady);
     }

@@ -4,6 +4,7 @@ import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.Instance;
 import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -70,8 +71,9 @@ public final class Examiner {
      *
      * @param target the recovery point after --to
      * @param offersRebuilds false for a plain --yes, which only continues a confirmed rebuild
+     * @param stopNodes the instances after --stop-node
      */
-    public record Request(Optional<String> target, boolean offersRebuilds) {}
+    public record Request(Optional<String> target, boolean offersRebuilds, List<String> stopNodes) {}
 
     public Examiner(
             ClusterStateLoader loader,
@@ -106,6 +108,10 @@ public final class Examiner {
         Report findings = new Report("recover", console.time());
         ClusterStateLoader loader = template.reportingTo(findings);
         ClusterState state = read(loader);
+        List<Instance> toStop = new ArrayList<>(state.facts().runningNodes(cluster));
+        toStop.removeIf(node -> !request.stopNodes().contains(node.id()));
+        toStop.removeIf(node -> incident.rebuilds().stopped.contains(node.id()));
+        state = afterStop(state, toStop);
         Facts facts = state.facts();
         Collection<String> etcds = QuorumJudgement.etcds(state.index(), cluster);
         List<Node> nodes = queries.describe(facts.runningNodes(cluster), etcds);
@@ -152,8 +158,19 @@ public final class Examiner {
                         problems,
                         risks,
                         recovery,
-                        RebuildPlan.NONE);
+                        RebuildPlan.NONE,
+ toStop);
         return withRebuilds(now, planning, changes, incident);
+    }
+
+    /** The plan shows what follows the stop, so that one confirmation covers both. */
+    private static ClusterState afterStop(ClusterState state, List<Instance> nodes) {
+        if (nodes.isEmpty()) {
+            return state;
+        }
+        Map<String, Instance> instances = new HashMap<>(state.facts().instances());
+        nodes.forEach(node -> instances.put(node.id(), node.stopped()));
+        return new ClusterState(new Clusters(state.facts().withInstances(instances)), state.store());
     }
 
     /**
@@ -162,7 +179,8 @@ public final class Examiner {
     private Facts withRebuilt(Facts facts, List<Node> nodes, Incident incident) {
         Map<String, Instant> served = new HashMap<>(facts.served());
         Map<String, Content> contents = new HashMap<>(facts.contents());
-        for (String etcd : incident.rebuilds().finished.keySet()) {
+        for (Rebuild done : incident.rebuilds().done()) {
+            String etcd = done.etcd();
             if (nodes.stream().allMatch(node -> node.serves(etcd))) {
                 served.put(etcd, console.time().instant());
                 contents.keySet().removeIf(id -> facts.volume(id).orElseThrow().isTaggedFor(etcd));

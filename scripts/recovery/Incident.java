@@ -195,6 +195,7 @@ public final class Incident {
         state.volumes.clear();
         plan.risks().forEach(risk -> state.acceptedRisks.add(Diagnosis.key(risk)));
         plan.rebuilds().forEach(rebuild -> state.rebuilds.accepted.add(rebuild.key()));
+        state.rebuilds.acceptedStops.addAll(plan.stopKeys());
         plan.recoveryPoints().forEach(point -> state.confirmed.put(point.etcd(), Point.of(point)));
         for (BackupStore store : plan.stores()) {
             store.newestAt()
@@ -234,11 +235,13 @@ public final class Incident {
     /** Why the steps from here need another confirmation. */
     public Optional<String> unconfirmed(Diagnosis now) {
         for (Rebuild rebuild : now.rebuilds()) {
-            if (rebuild.loss() != DataLoss.NONE
-                    && !state.rebuilds.accepted.contains(rebuild.key())) {
-                return Optional.of(
-                        "The plan for " + rebuild.etcd() + " can lose data, and is not confirmed.");
+            boolean isBump = rebuild.origin() == Rebuild.Origin.RUNNING_CLUSTER;
+            if (!isBump && !state.rebuilds.accepted.contains(rebuild.key())) {
+                return Optional.of("The plan for " + rebuild.etcd() + " needs your confirmation.");
             }
+        }
+        if (!state.rebuilds.acceptedStops.containsAll(now.stopKeys())) {
+            return Optional.of("Stopping a node needs your confirmation.");
         }
         for (RecoveryPoint point : now.recoveryPoints()) {
             Point accepted = state.confirmed.get(point.etcd());
@@ -369,7 +372,7 @@ public final class Incident {
         state.restored.forEach((etcd, point) -> points.put(etcd, result(now, etcd, point)));
         List<Rebuild> rebuilds = new ArrayList<>(state.rebuilds.finished.values());
         rebuilds.addAll(now.rebuilds());
-        rebuilds.removeIf(rebuild -> rebuild.origin() == Rebuild.Origin.RUNNING_CLUSTER);
+        rebuilds.removeIf(Rebuild::keepsData);
         rebuilds.forEach(rebuild -> points.put(rebuild.etcd(), rebuild.point(now.cluster())));
         for (RecoveryPoint planned : now.recoveryPoints()) {
             if (planned.loss() != DataLoss.NONE || !points.containsKey(planned.etcd())) {

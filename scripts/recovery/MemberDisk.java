@@ -30,25 +30,32 @@ record MemberDisk(String member, Kind kind, Optional<Volume> volume, Optional<No
         EMPTY,
         /** etcd-manager starts a member from it. */
         MEMBER,
+        /** etcd keeps exiting because of its data. */
+        DAMAGED,
         /** It is not empty, but its state file names no cluster. */
         LEFTOVERS
     }
 
     static List<MemberDisk> of(EtcdCluster etcd, Diagnosis now) {
-        return etcd.members().stream().map(member -> of(member, now)).toList();
+        return etcd.members().stream().map(member -> of(etcd.etcd(), member, now)).toList();
     }
 
-    private static MemberDisk of(EtcdCluster.Member member, Diagnosis now) {
+    private static MemberDisk of(String etcd, EtcdCluster.Member member, Diagnosis now) {
         if (member.claims().isEmpty()) {
             return new MemberDisk(member.name(), Kind.MISSING, Optional.empty(), Optional.empty());
         }
         Volume volume = member.claims().get(0).volume();
         Optional<Node> node = now.holderOf(volume).filter(holder -> holder.hasMounted(volume));
-        Kind kind = node.map(holder -> kind(holder, volume)).orElse(Kind.UNMOUNTED);
+        Kind kind = node.map(holder -> kind(new MemberHealth(etcd, member.name(), holder, volume))).orElse(Kind.UNMOUNTED);
         return new MemberDisk(member.name(), kind, Optional.of(volume), node);
     }
 
-    private static Kind kind(Node node, Volume volume) {
+    private static Kind kind(MemberHealth member) {
+        Node node = member.node();
+        Volume volume = member.volume();
+        if (member.exitsOnDamage() && !node.hasMountedEmpty(volume)) {
+            return Kind.DAMAGED;
+        }
         if (node.hasMountedEmpty(volume)) {
             return Kind.EMPTY;
         }
@@ -99,6 +106,6 @@ record MemberDisk(String member, Kind kind, Optional<Volume> volume, Optional<No
     }
 
     boolean starts(String token) {
-        return is(Kind.MEMBER) && state().token().equals(token);
+        return state().token().equals(token);
     }
 }

@@ -7,11 +7,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * What a running control-plane node says about itself.
@@ -21,6 +24,9 @@ import java.util.OptionalLong;
  */
 record Node(Instance instance, Map<String, String> values, Optional<String> failure) {
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** etcd 3.5.35, server/etcdserver/quota.go. kops sets no other. */
+    private static final long DEFAULT_QUOTA = 2L << 30;
 
     /** The state of one etcd member. */
     enum State {
@@ -36,7 +42,9 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
         Map<String, String> values = new HashMap<>();
         for (String line : output.lines()) {
             String[] pair = line.split("=", 2);
-            if (pair.length == 2) {
+            if (pair.length == 2 && pair[0].endsWith(".log")) {
+                values.merge(pair[0], pair[1], (earlier, later) -> earlier + "\n" + later);
+            } else if (pair.length == 2) {
                 values.put(pair[0], pair[1]);
             }
         }
@@ -118,6 +126,66 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
         return number(volume.id() + ".free_kib") * 1024;
     }
 
+    long usedBytes(Volume volume) {
+        return number(volume.id() + ".used_kib") * 1024;
+    }
+
+    /** By the node's clock, which decides whether a certificate has expired. */
+    Instant time() {
+        return Instant.ofEpochSecond(number("time"));
+    }
+
+    boolean runsKubelet() {
+        return value("kubelet").equals(Optional.of("active"));
+    }
+
+    /** Whether the manifest of etcd-manager is where the kubelet reads it. */
+    boolean hasManifest(String etcd) {
+        return value(etcd + ".manifest").isPresent();
+    }
+
+    /** Empty while the member serves. */
+    StartLog startLog(String etcd) {
+        return new StartLog(value(etcd + ".log").orElse("").lines().toList());
+    }
+
+    StartLog kubeletLog(String etcd) {
+        return new StartLog(value(etcd + ".kubelet_log").stream().toList());
+    }
+
+    /** Of the member's certificates, its CAs' and that of the API server's client. */
+    Optional<Certificate> firstToExpire(String etcd, Volume volume) {
+        String ofMember = volume.id() + ".certificate.pki/" + managerState(volume).token() + "/";
+        return values.keySet().stream()
+                .filter(name -> name.startsWith(etcd + ".certificate.") || name.startsWith(ofMember))
+                .flatMap(name -> Certificate.parse(name, values.get(name)).stream())
+                .min(Comparator.comparing(Certificate::expiresAt).thenComparing(Certificate::path));
+    }
+
+    long quotaBytes(String etcd) {
+        long configured = number(etcd + ".quota");
+        return configured > 0 ? configured : DEFAULT_QUOTA;
+    }
+
+    /** An alarm of any member applies to the whole etcd cluster. */
+    boolean hasAlarm(String etcd, String name) {
+        return alarms(etcd, name).findAny().isPresent();
+    }
+
+    /** Whether the alarm names this member. An alarm without a member id concerns them all. */
+    boolean hasRaised(String etcd, String name) {
+        String own = "memberID:" + status(etcd).at("/header/member_id").asText() + " ";
+        return alarms(etcd, name).anyMatch(a -> a.startsWith(own) || !a.startsWith("memberID:"));
+    }
+
+    private Stream<String> alarms(String etcd, String name) {
+        return status(etcd)
+                .path("errors")
+                .valueStream()
+                .map(JsonNode::asText)
+                .filter(error -> error.contains("alarm:" + name));
+    }
+
     private long number(String name) {
         return value(name).filter(text -> text.matches("\\d{1,15}")).map(Long::valueOf).orElse(0L);
     }
@@ -129,6 +197,11 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
 
     long databaseBytes(String etcd) {
         return status(etcd).path("dbSize").asLong();
+    }
+
+    /** The size that the database has after a defragmentation. */
+    long liveBytes(String etcd) {
+        return status(etcd).path("dbSizeInUse").asLong();
     }
 
     /** Why it is unknown whether the running member has a quorum. */

@@ -104,6 +104,26 @@ record NodeActions(NodeCommands commands, Path evidence, Progress progress) {
         run(List.of(etcd), onVolume(member, "switch_member", token, state));
     }
 
+    void setAside(String etcd, MemberDisk member) throws Halt {
+        run(List.of(etcd), onVolume(member, "set_aside"));
+    }
+
+    void removeMember(String etcd, String servingNode, String name) throws Halt {
+        run(List.of(etcd), List.of("remove_member", servingNode, name));
+    }
+
+    void compact(String etcd, String node, long revision) throws Halt {
+        run(List.of(etcd), List.of("on_node", node, "compact_here", Long.toString(revision)));
+    }
+
+    void defragment(String etcd, List<String> nodesInOrder) throws Halt {
+        run(List.of(etcd), call(nodesInOrder, "defragment"));
+    }
+
+    void disarm(String etcd, String node) throws Halt {
+        run(List.of(etcd), List.of("on_node", node, "disarm_here"));
+    }
+
     void fetchDatabase(String etcd, String node, Path to) throws Halt {
         run(List.of(etcd), List.of("fetch_database", to.toString(), node));
     }

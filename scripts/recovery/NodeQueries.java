@@ -10,6 +10,7 @@ import cluster.Volume;
 
 import ec2.Ec2Queries;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The read-only questions that recover asks the nodes. A check returns why it failed. */
 public final class NodeQueries {
@@ -93,6 +95,20 @@ public final class NodeQueries {
             }
         }
         return logs;
+    }
+
+    /** Copies the logs of each etcd cluster that has a finding. Returns whether all were saved. */
+    public boolean saveLogs(Diagnosis now, Path evidence) {
+        List<String> reachable =
+                now.nodes().stream().filter(n -> n.failure().isEmpty()).map(Node::id).toList();
+        String etcds =
+                new Causes(now)
+                        .findings().stream()
+                                .map(MemberHealth.Finding::etcd)
+                                .distinct()
+                                .collect(Collectors.joining(" "));
+        Map<String, String> variables = Map.of("ETCD", etcds, "EVIDENCE", evidence.toString());
+        return commands.run(variables, call(reachable, "save_logs"), line -> {});
     }
 
     Optional<String> checkTools() {

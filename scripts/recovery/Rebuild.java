@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How one etcd cluster gets its data back on the nodes, without restoring a quorum of volumes. The
+ * How one etcd cluster is rebuilt or repaired on the nodes, without restoring a quorum of volumes. The
  * incident file stores it, so it has only plain values.
  *
  * @param survivors the members whose data is kept
@@ -33,7 +33,11 @@ record Rebuild(
         SNAPSHOT_SET,
         S3_BACKUP,
         /** The cluster's own data is restored again, to bump its revision. */
-        RUNNING_CLUSTER
+        RUNNING_CLUSTER,
+        /** Damaged members are replaced, and get their data from the others. */
+        QUORUM,
+        /** The cluster's own data, without its history, so that it fits the quota. */
+        COMPACTION
     }
 
     /**
@@ -48,17 +52,19 @@ record Rebuild(
     }
 
     static Rebuild bumping(String etcd) {
-        return new Rebuild(
-                etcd,
-                Origin.RUNNING_CLUSTER,
-                Data.CURRENT,
-                List.of(),
-                List.of(),
-                DataLoss.NONE,
-                "");
+        return keepingData(etcd, Origin.RUNNING_CLUSTER, List.of());
     }
 
-    /** Whether empty members join the survivors. Otherwise every member gets a new database. */
+    static Rebuild keepingData(String etcd, Origin origin, List<String> damaged) {
+        return new Rebuild(etcd, origin, Data.CURRENT, List.of(), damaged, DataLoss.NONE, "");
+    }
+
+    /** Whether it starts from a serving quorum, and keeps every key. */
+    boolean keepsData() {
+        return loss == DataLoss.NONE;
+    }
+
+    /** Whether empty members join the survivors. */
     boolean rejoins() {
         return origin == Origin.SURVIVORS || origin == Origin.LONE_SNAPSHOT;
     }
@@ -81,7 +87,7 @@ record Rebuild(
 
     Optional<Source> source() {
         return switch (origin) {
-            case SURVIVORS, RUNNING_CLUSTER -> Optional.empty();
+            case SURVIVORS, RUNNING_CLUSTER, QUORUM, COMPACTION -> Optional.empty();
             case LONE_SNAPSHOT -> source(Source.Kind.SNAPSHOT);
             case SNAPSHOT_SET -> source(Source.Kind.SNAPSHOT_SET);
             case S3_BACKUP -> source(Source.Kind.S3_BACKUP);

@@ -33,6 +33,9 @@ record RebuildChecks(RebuildSources sources, NodeQueries nodes, Diagnosis now) {
                 if (rebuild.restoresBackup() && !DatabaseSwitch.canResume(etcd, now, incident)) {
                     checkBackup(rebuild);
                 }
+                if (!rebuild.restoresBackup() && !rebuild.discarded().isEmpty()) { // The damaged data stays.
+                    checkSpace(rebuild, now.databaseBytes(rebuild.etcd()), now);
+                }
             } catch (Halt failed) {
                 failures.add(failed.getMessage());
             }
@@ -58,7 +61,7 @@ record RebuildChecks(RebuildSources sources, NodeQueries nodes, Diagnosis now) {
         if (nodes.restoreSupport(rebuild.etcd(), version, now) == RestoreSupport.NOTHING) {
             throw failure("A node lacks etcd " + version + ", or the program that restores it.");
         }
-        checkSpace(rebuild, data.bytes());
+        checkSpace(rebuild, 2 * data.bytes(), now);
         return data;
     }
 
@@ -66,14 +69,14 @@ record RebuildChecks(RebuildSources sources, NodeQueries nodes, Diagnosis now) {
         return version.isEmpty() ? "of an unknown version" : version;
     }
 
-    /** The received file and the restored copy exist at the same time. */
-    void checkSpace(Rebuild rebuild, long databaseBytes) throws Halt {
-        long needed = 2 * databaseBytes + RESERVE;
+    /** A restore needs twice the database: the received file, and the restored copy. */
+    static void checkSpace(Rebuild rebuild, long bytes, Diagnosis now) throws Halt {
+        long needed = bytes + RESERVE;
         for (MemberDisk disk : MemberDisk.of(now.etcd(rebuild.etcd()), now)) {
             Optional<Long> free = disk.node().map(node -> node.freeBytes(disk.volume().get()));
             if (free.isPresent() && free.get() < needed) {
                 throw failure(
-                        "%s (%s/%s) has %d MiB free, but the restore needs %d MiB."
+                        "%s (%s/%s) has %d MiB free, but needs %d MiB."
                                 .formatted(
                                         disk.volumeId(),
                                         rebuild.etcd(),

@@ -1,6 +1,8 @@
 package scripts.recovery;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,8 +13,22 @@ final class RebuildLog {
     /** The keys of the rebuilds that the operator has confirmed. */
     public Set<String> accepted = new TreeSet<>();
 
+    /** The keys of those whose volumes were snapshotted. */
+    public Set<String> saved = new TreeSet<>();
+
     public Map<String, Rebuild> begun = new LinkedHashMap<>();
     public Map<String, Rebuild> finished = new LinkedHashMap<>();
+
+    /** The finished rebuilds that kept the data, in order. */
+    public List<Rebuild> repairs = new ArrayList<>();
+
+    /** The volumes whose damaged data was moved. */
+    public Set<String> setAside = new TreeSet<>();
+
+    /** The nodes that the operator has confirmed to stop, and those that were stopped. */
+    public Set<String> acceptedStops = new TreeSet<>();
+
+    public Set<String> stopped = new TreeSet<>();
 
     /** The token under which the latest database was staged. */
     public Map<String, String> tokens = new LinkedHashMap<>();
@@ -39,15 +55,27 @@ final class RebuildLog {
     void begin(Rebuild rebuild) {
         if (!rebuild.equals(begun.put(rebuild.etcd(), rebuild))) {
             tokens.remove(rebuild.etcd());
-            bumped.remove(rebuild.etcd());
+            if (!rebuild.keepsData()) {
+                bumped.remove(rebuild.etcd());
+            }
         }
     }
 
     void finish(Rebuild rebuild) {
         abandon(rebuild);
-        if (rebuild.origin() != Rebuild.Origin.RUNNING_CLUSTER) {
+        setAside.clear();
+        if (rebuild.keepsData()) {
+            repairs.add(rebuild);
+        } else {
             finished.put(rebuild.etcd(), rebuild);
         }
+    }
+
+    /** The finished rebuilds of both kinds. */
+    List<Rebuild> done() {
+        List<Rebuild> done = new ArrayList<>(finished.values());
+        done.addAll(repairs);
+        return done;
     }
 
     /** Another rebuild of this etcd cluster needs a new confirmation. */
@@ -55,5 +83,6 @@ final class RebuildLog {
         begun.remove(rebuild.etcd());
         tokens.remove(rebuild.etcd());
         accepted.remove(rebuild.key());
+        saved.remove(rebuild.key());
     }
 }

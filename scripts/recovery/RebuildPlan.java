@@ -17,6 +17,10 @@ record RebuildPlan(
     static final RebuildPlan NONE =
             new RebuildPlan(List.of(), List.of(), List.of(), Optional.empty());
 
+    boolean replacesData(String etcd) {
+        return rebuilds.stream().anyMatch(each -> each.etcd().equals(etcd) && !each.keepsData());
+    }
+
     boolean covers(String etcd) {
         return rebuilds.stream().anyMatch(rebuild -> rebuild.etcd().equals(etcd));
     }

@@ -8,6 +8,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.Snapshot;
+import cluster.SnapshotRecord;
 import cluster.Unread;
 
 import scripts.recovery.MemberDisk.Kind;
@@ -109,7 +110,32 @@ final class RebuildPlanner {
         boolean isOpen = target.isPresent() && (finished == null || !isTo(finished, target));
         Optional<Rebuild> named = isOpen ? goBack(etcd, target.get()) : Optional.empty();
         return named.or(() -> begun.filter(rebuild -> isStillDue(rebuild, etcd)))
+                .or(() -> repair(etcd))
                 .or(() -> fromWhatIsLeft(etcd));
+    }
+
+    /** For a serving quorum whose volumes need no other step. */
+    private Optional<Rebuild> repair(EtcdCluster etcd) {
+        List<String> serving = now.serving(etcd);
+        boolean isClear = etcd.isAtHome(now.facts()) && now.isEveryMemberKnown();
+        if (!isClear || serving.size() < etcd.quorum()) {
+            return Optional.empty();
+        }
+        List<String> damaged = names(damaged(MemberDisk.of(etcd, now)));
+        if (!damaged.isEmpty()) {
+            return Optional.of(Rebuild.keepingData(etcd.etcd(), Origin.QUORUM, damaged));
+        }
+        boolean needsCompaction =
+                now.hasAlarm(etcd.etcd(), "NOSPACE")
+                        && !now.hasAlarm(etcd.etcd(), "CORRUPT")
+                        && serving.containsAll(now.holders(etcd));
+        return needsCompaction
+                ? Optional.of(Rebuild.keepingData(etcd.etcd(), Origin.COMPACTION, List.of()))
+                : Optional.empty();
+    }
+
+    private static List<MemberDisk> damaged(List<MemberDisk> disks) {
+        return disks.stream().filter(disk -> disk.is(Kind.DAMAGED)).toList();
     }
 
     /** Only --to replaces data that is being served, even if an earlier run was about to. */
@@ -158,10 +184,14 @@ final class RebuildPlanner {
                 now.isEveryMemberKnown()
                         && MemberDisk.doubt(etcd).isEmpty()
                         && disks.stream().noneMatch(disk -> disk.is(Kind.LEFTOVERS));
-        if (!isLost || !isClear || !lacksSnapshotSet(etcd, disks)) {
+        // The usual steps see nothing wrong with damaged volumes that have not been inspected.
+        boolean isOnlyDamaged = etcd.isAtHome(now.facts()) && !damaged(disks).isEmpty();
+        if (!isLost || !isClear || !isOnlyDamaged && !lacksSnapshotSet(etcd, disks)) {
             return Optional.empty();
         }
-        return survivors.isEmpty() ? fromNewestCopy(etcd, disks) : rejoining(etcd, survivors);
+        return survivors.isEmpty()
+                ? fromNewestCopy(etcd, disks)
+                : rejoining(etcd, survivors, damaged(disks));
     }
 
     /** For a volume that no node has mounted this is a guess. It is checked once one has. */
@@ -178,7 +208,7 @@ final class RebuildPlanner {
         Map<String, Content> contents = new HashMap<>(now.facts().contents());
         Map<String, Unread> unread = new HashMap<>(now.facts().unread());
         for (MemberDisk disk : disks) {
-            if (disk.is(Kind.EMPTY)) {
+            if (disk.is(Kind.EMPTY, Kind.DAMAGED)) {
                 contents.put(disk.volumeId(), new Content(Content.Kind.BLANK, ""));
                 unread.remove(disk.volumeId());
             }
@@ -194,7 +224,7 @@ final class RebuildPlanner {
         return step instanceof QuestionStep asked && WITHOUT_SET.contains(asked.question());
     }
 
-    private Optional<Rebuild> rejoining(EtcdCluster etcd, List<MemberDisk> survivors) {
+    private Optional<Rebuild> rejoining(EtcdCluster etcd, List<MemberDisk> survivors, List<MemberDisk> damaged) {
         for (MemberDisk survivor : survivors) {
             if (now.facts().isKnown(survivor.volume().orElseThrow(), Content.Kind.UNFIT)) {
                 return Optional.empty();
@@ -210,7 +240,7 @@ final class RebuildPlanner {
                         Origin.SURVIVORS,
                         Rebuild.Data.CURRENT,
                         names(survivors),
-                        List.of(),
+                        names(damaged),
                         isBehind ? DataLoss.POSSIBLE : DataLoss.NONE_IF_SURVIVOR_CURRENT,
                         token(survivors)));
     }
@@ -220,9 +250,15 @@ final class RebuildPlanner {
         Instant backupAt = backup.map(data -> Instant.ofEpochMilli(data.at())).orElse(Instant.MIN);
         Optional<MemberSnapshot> lone = sources.loneSnapshot(etcd, now, backupAt);
         if (lone.isEmpty()) {
-            return backup.map(data -> restoring(etcd, Origin.S3_BACKUP, data, List.of()));
+            return backup.map(data -> restoring(etcd, Origin.S3_BACKUP, data, damaged(disks)));
         }
         Snapshot snapshot = lone.get().snapshot();
+        long at = snapshot.startAt().toEpochMilli();
+        if (!damaged(disks).isEmpty()) { // Its data is restored next to theirs.
+            String name = SnapshotRecord.of(snapshot).set().orElse(snapshot.id());
+            Rebuild.Data data = new Rebuild.Data(name, at, snapshot.id());
+            return Optional.of(restoring(etcd, Origin.SNAPSHOT_SET, data, damaged(disks)));
+        }
         String member = lone.get().member().member();
         for (MemberDisk disk : disks) {
             boolean isUnread = disk.is(Kind.UNMOUNTED) && !now.facts().isBlank(disk.volumeId());
@@ -230,7 +266,6 @@ final class RebuildPlanner {
                 return Optional.empty(); // The new volume would replace it.
             }
         }
-        long at = snapshot.startAt().toEpochMilli();
         return Optional.of(
                 new Rebuild(
                         etcd.etcd(),

@@ -4,6 +4,8 @@ import cluster.ProblemCode;
 
 import process.Clock;
 
+import scripts.recovery.Rebuild.Origin;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +33,8 @@ record RebuildSteps(
         List<Rebuild> rejoins = all.stream().filter(Rebuild::rejoins).toList();
         List<Rebuild> fresh = restores.stream().filter(r -> !switching(r).canResume()).toList();
         List<Planned> steps = new ArrayList<>();
-        if (rejoins.stream().anyMatch(this::hasUnsavedSurvivor)) {
-            steps.add(new Planned("save the surviving volumes", 60, this::saveSurvivors));
+        if (all.stream().anyMatch(this::mustBeSaved)) {
+            steps.add(new Planned("save the volumes", 30, this::save));
         }
         for (Rebuild rebuild : all) {
             Optional<String> does = RebuildVolumes.description(rebuild, seen.now());
@@ -54,12 +56,42 @@ record RebuildSteps(
             steps.add(step(does, 60, () -> finishSwitch(rebuild)));
         }
         rejoins.forEach(rebuild -> steps.addAll(rejoinSteps(rebuild)));
-        for (Rebuild rebuild : all) {
-            if (rebuild.origin() == Rebuild.Origin.RUNNING_CLUSTER) {
-                steps.add(bump(rebuild.etcd()));
-            }
-        }
+        all.forEach(rebuild -> steps.addAll(stepsThatKeepData(rebuild)));
         return steps;
+    }
+
+    private List<Planned> stepsThatKeepData(Rebuild rebuild) {
+        Repairs repairs = new Repairs(seen, incident, nodes, rebuild);
+        String etcd = rebuild.etcd();
+        return switch (rebuild.origin()) {
+            case RUNNING_CLUSTER -> List.of(bump(etcd));
+            case QUORUM -> {
+                Progress.Action replace =
+                        () -> {
+                            repairs.setDamagedAside();
+                            repairs.awaitMembers();
+                        };
+                String does = "replace " + discarded(rebuild) + ", and keep the old data";
+                yield List.of(step(does, 90, finishing(rebuild, replace)));
+            }
+            case COMPACTION ->
+                    List.of(
+                            step("compact " + etcd + "; this discards only history", 30, repairs::compact),
+                            step("defragment one member at a time", 90, repairs::defragment),
+                            step("disarm the alarm", 10, finishing(rebuild, repairs::disarm)));
+            default -> List.of();
+        };
+    }
+
+    private static String discarded(Rebuild rebuild) {
+        return rebuild.etcd() + "/" + String.join(" and ", rebuild.discarded());
+    }
+
+    private Progress.Action finishing(Rebuild rebuild, Progress.Action last) {
+        return () -> {
+            last.run();
+            incident.update(log -> log.finish(rebuild));
+        };
     }
 
     private List<Planned> rejoinSteps(Rebuild rebuild) {
@@ -69,11 +101,16 @@ record RebuildSteps(
                 () -> {
                     disks().mountAll(rebuild);
                     rejoin.addOthers();
-                    incident.update(log -> log.finish(rebuild));
                 };
-        return List.of(
-                step("rebuild the quorum of " + rebuild.etcd() + around, 60, rejoin::formQuorum),
-                step("add the other members of " + rebuild.etcd(), 60, addOthers));
+        List<Planned> steps = new ArrayList<>();
+        if (!rebuild.discarded().isEmpty()) {
+            Repairs repairs = new Repairs(seen, incident, nodes, rebuild);
+            String does = "set the old data of " + discarded(rebuild) + " aside";
+            steps.add(step(does, 30, repairs::setDamagedAside));
+        }
+        steps.add(step("rebuild the quorum of " + rebuild.etcd() + around, 60, rejoin::formQuorum));
+        steps.add(step("add the other members of " + rebuild.etcd(), 60, finishing(rebuild, addOthers)));
+        return steps;
     }
 
     /** From its first change on, a rebuild is continued and no longer planned. */
@@ -91,16 +128,25 @@ record RebuildSteps(
         return String.join(" and ", rebuilds.stream().map(Rebuild::etcd).toList());
     }
 
-    private boolean hasUnsavedSurvivor(Rebuild rebuild) {
-        return rebuild.origin() == Rebuild.Origin.SURVIVORS
-                && incident.rebuilds().unfinished(rebuild.etcd()).isEmpty();
+    /** The data that a backup replaces is saved later, when it no longer changes. */
+    private boolean mustBeSaved(Rebuild rebuild) {
+        return List.of(Origin.SURVIVORS, Origin.QUORUM, Origin.COMPACTION).contains(rebuild.origin())
+                && !incident.rebuilds().saved.contains(rebuild.key());
     }
 
-    /** The snapshots are read if a survivor must be compared with the S3 backup. */
-    private void saveSurvivors() throws Halt {
-        String set = volumes.startSet(seen.now());
-        if (seen.now().hasNote(ProblemCode.BACKUP_NOT_COMPARED)) {
-            volumes.awaitReads(set, seen.now());
+    /**
+     * The snapshots are read if a survivor must be compared with the S3 backup, which can change the
+     * plan. A repair begins first, because snapshots of damaged data would lead to other steps.
+     */
+    private void save() throws Halt {
+        Diagnosis now = seen.now();
+        if (now.rebuilds().stream().anyMatch(each -> !each.discarded().isEmpty())) {
+            incident.beginRebuilds(now);
+        }
+        String set = volumes.startSet(now);
+        incident.update(log -> now.rebuilds().forEach(each -> log.saved.add(each.key())));
+        if (now.hasNote(ProblemCode.BACKUP_NOT_COMPARED)) {
+            volumes.awaitReads(set, now);
         }
     }
 

@@ -29,15 +29,20 @@ public record RecoverView(
         StepRunner runner,
         Incident incident,
         List<Preflight.Check> checks,
-        Map<String, List<String>> logs) {
+        Map<String, List<String>> logs,
+        boolean hasSavedLogs) {
     /** The steps that every recovery ends with usually take this long. */
     private static final Duration FINISHING = Duration.ofMinutes(2);
 
     /** Everything between the headline and the next command. */
     public List<Rows> blocks(Report report, boolean hasApplied, boolean hasWork) {
         ReportView common = new ReportView(report, false);
-        List<Rows> blocks = new ArrayList<>(common.first());
-        if (blocks.isEmpty() && hasWork) {
+        Causes causes = new Causes(runner.now());
+        CauseView causeView = new CauseView(causes);
+        String next = hasWork || report.next().isEmpty() ? "" : report.next().get(0);
+        List<Rows> blocks = new ArrayList<>(causeView.blocks(runner.now().hasRebuilds(), next));
+        blocks.addAll(common.first());
+        if (common.first().isEmpty() && hasWork) {
             boolean isOpen = runner.now().endsWithQuestion();
             String loss =
                     isOpen
@@ -45,8 +50,14 @@ public record RecoverView(
                             : "None. These steps do not restore snapshots.";
             blocks.add(new Rows("", List.of(Row.labelled("Data loss", loss))));
         }
-        blocks.addAll(etcds());
-        blocks.add(hasApplied ? result() : checkResults());
+        blocks.addAll(etcds(causes));
+        if (hasApplied) {
+            blocks.add(result());
+        } else if (causes.isEmpty()) {
+            blocks.add(checkResults());
+        } else if (hasSavedLogs) {
+            blocks.add(new Rows("", List.of(Row.labelled("Logs", incident.folder().toString()))));
+        }
         if (incident.hasBegun() && !runner.stopped().lines().isEmpty()) {
             blocks.add(
                     new Rows(
@@ -56,15 +67,17 @@ public record RecoverView(
         if (hasWork && !incident.isFinished()) {
             blocks.add(plannedSteps());
         }
-        blocks.addAll(logLines());
-        for (Rows problems : common.problems()) {
+        if (causes.isEmpty()) {
+            blocks.addAll(logLines());
+        }
+        for (Rows problems : common.problemsExcept(causeView::shows)) {
             blocks.add(incident.isFinished() ? new Rows("Follow-up", problems.rows()) : problems);
         }
         return blocks;
     }
 
     /** For each etcd cluster, its volumes and what etcd says on each node. */
-    private List<Rows> etcds() {
+    private List<Rows> etcds(Causes causes) {
         List<Rows> blocks = new ArrayList<>();
         for (EtcdCluster etcd : runner.now().etcds()) {
             List<Row> nodes = runner.now().nodes().stream().map(node -> row(node, etcd)).toList();
@@ -72,6 +85,10 @@ public record RecoverView(
                     "%d/%d usable volumes (%d needed)"
                             .formatted(etcd.counted(), etcd.members().size(), etcd.quorum());
             Row head = Row.of(etcd.etcd()).and(Tone.of(etcd.verdict()), volumes);
+            if (!causes.isEmpty() && !causes.concern(etcd) && !runner.now().silent().contains(etcd)) {
+                blocks.add(new Rows("", List.of(head.and("serving"))));
+                continue;
+            }
             List<Row> below = nodes.isEmpty() ? List.of(Row.of("No node is running.")) : nodes;
             blocks.add(new Rows("", List.of(head.with(below))));
         }
@@ -218,12 +235,13 @@ public record RecoverView(
         json.put("new_set", runner.newSet().orElse(null));
         json.put("return_set", incident.returnSet().orElse(null));
         ArrayNode rebuilds = json.putArray("rebuilds");
-        List<Rebuild> all = new ArrayList<>(incident.rebuilds().finished.values());
+        List<Rebuild> all = incident.rebuilds().done();
         all.addAll(runner.now().rebuilds());
         for (Rebuild rebuild : all) {
             rebuilds.addObject().put("etcd", rebuild.etcd()).put("from", word(rebuild.origin()));
         }
-        json.put("evidence", incident.hasBegun() ? incident.folder().toString() : null);
+        new CauseView(new Causes(runner.now())).fill(json.putArray("causes"));
+        json.put("evidence", incident.hasBegun() || hasSavedLogs ? incident.folder().toString() : null);
     }
 
     private ObjectNode addNode(ArrayNode nodes, Node node) {

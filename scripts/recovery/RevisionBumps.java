@@ -18,7 +18,7 @@ record RevisionBumps(Diagnosis now, Incident incident, NodeQueries nodes) {
             boolean goesBack =
                     point.revisionGoesBack() || incident.rebuilds().inDoubt.contains(etcd);
             boolean isIncluded =
-                    now.rebuilds().stream().anyMatch(r -> r.etcd().equals(etcd) && !r.rejoins());
+                    isBumping(etcd) || now.rebuilds().stream().anyMatch(r -> r.etcd().equals(etcd) && r.restoresBackup());
             if (goesBack && !isIncluded && !isBumped(etcd) && mayBump(etcd)) {
                 due.add(etcd);
             }
@@ -26,8 +26,12 @@ record RevisionBumps(Diagnosis now, Incident incident, NodeQueries nodes) {
         return due;
     }
 
+    private boolean isBumping(String etcd) {
+        return now.rebuilds().contains(Rebuild.bumping(etcd));
+    }
+
     private boolean isBumped(String etcd) {
-        boolean goesBackAgain = now.restoresQuorum(etcd) || now.plan().covers(etcd);
+        boolean goesBackAgain = now.restoresQuorum(etcd) || now.plan().replacesData(etcd) || isBumping(etcd);
         return incident.rebuilds().bumped.contains(etcd) && !goesBackAgain;
     }
 

@@ -44,7 +44,7 @@ sealed interface SafetyCopy {
     /** Empty unless the steps restore or rebuild the quorum of this etcd cluster. */
     static List<SafetyCopy> neededFor(EtcdCluster etcd, Diagnosis now) {
         boolean isRestored = now.restoresQuorum(etcd.etcd());
-        if (!isRestored && !now.plan().covers(etcd.etcd())) {
+        if (!isRestored && !now.plan().replacesData(etcd.etcd())) {
             return List.of();
         }
         List<SafetyCopy> copies = new ArrayList<>();

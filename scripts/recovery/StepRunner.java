@@ -1,6 +1,7 @@
 package scripts.recovery;
 
 import cluster.EtcdCluster;
+import cluster.Instance;
 import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -42,6 +43,7 @@ public final class StepRunner {
     private final NodeActions nodes;
     private final VolumeActions volumes;
     private final RebuildSteps rebuilding;
+    private final HungNodes hungNodes;
     private final Progress progress;
     private final Map<String, Integer> leaderWaits = new HashMap<>();
     private List<PlannedChange> justDone = List.of();
@@ -58,7 +60,9 @@ public final class StepRunner {
             NodeCommands shell,
             NodeQueries queries,
             VolumeActions volumes,
+            HungNodes hungNodes,
             Progress progress) {
+        this.hungNodes = hungNodes;
         this.seen = new Observations(examiner, incident, first);
         this.incident = incident;
         this.queries = queries;
@@ -79,10 +83,18 @@ public final class StepRunner {
     /** The remaining steps, as the plan lists them. */
     List<String> plan() {
         List<String> plan = new ArrayList<>();
+        stoppingNodes().ifPresent(plan::add);
         uncopied().forEach(etcd -> plan.add(copying(etcd)));
         rebuilding.list().forEach(step -> plan.add(step.does()));
         plan.addAll(planAfterRebuilds());
         return plan;
+    }
+
+    private Optional<String> stoppingNodes() {
+        List<String> ids = now().toStop().stream().map(Instance::id).toList();
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of("have EC2 force-stop " + String.join(" and ", ids));
     }
 
     private List<String> planAfterRebuilds() {
@@ -121,10 +133,16 @@ public final class StepRunner {
         return bumps().warnings();
     }
 
-    /** Empty if nothing is rebuilt. It reads the backups. */
-    public Optional<Preflight.Check> checkRebuilds() {
-        RebuildChecks checks = new RebuildChecks(rebuilding.sources(), queries, now());
-        return now().hasRebuilds() ? Optional.of(checks.run(incident)) : Optional.empty();
+    /** The checks that only some plans need. They read the backups. */
+    public List<Preflight.Check> furtherChecks() {
+        List<Preflight.Check> checks = new ArrayList<>();
+        if (!now().toStop().isEmpty()) {
+            checks.add(hungNodes.check(now()));
+        }
+        if (now().hasRebuilds()) {
+            checks.add(new RebuildChecks(rebuilding.sources(), queries, now()).run(incident));
+        }
+        return checks;
     }
 
     private String finishing() {
@@ -166,7 +184,7 @@ public final class StepRunner {
     /** Throws if these steps must not begin. It is checked before every step. */
     public void check() throws Halt {
         boolean asks = !now().steps().isEmpty() && now().steps().get(0) instanceof QuestionStep;
-        if (asks && !now().hasRebuilds()) {
+        if (asks && !now().hasRebuilds() && now().toStop().isEmpty()) {
             throw new Halt(ProblemCode.DECISION_NEEDED, "Decide: " + now().steps().get(0).does());
         }
         for (Step step : now().steps()) {
@@ -183,6 +201,9 @@ public final class StepRunner {
 
     public void run() throws Halt {
         progress.begin();
+        if (stoppingNodes().isPresent()) {
+            progress.step(stoppingNodes().get(), plan().size() - 1, this::stopNodes);
+        }
         saveCopies();
         // The confirmation and the copies can take minutes. Only saving is safe on an old state.
         if (now().hasRebuilds()) {
@@ -219,6 +240,14 @@ public final class StepRunner {
         finish();
     }
 
+    private void stopNodes() throws Halt {
+        seen.recheck();
+        checkConfirmed();
+        hungNodes.stop(now(), progress);
+        incident.update(log -> now().toStop().forEach(node -> log.stopped.add(node.id())));
+        refresh();
+    }
+
     /** Each step checks that the rebuilds are still those which were confirmed. */
     private void rebuild() throws Halt {
         List<String> planned = keys();
@@ -228,7 +257,7 @@ public final class StepRunner {
             seen.recheck();
             checkConfirmed();
             List<String> open = new ArrayList<>(planned);
-            incident.rebuilds().finished.values().forEach(done -> open.remove(done.key()));
+            incident.rebuilds().done().forEach(done -> open.remove(done.key()));
             if (!keys().containsAll(open)) {
                 throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
             }
@@ -266,7 +295,7 @@ public final class StepRunner {
     public void checkConfirmed() throws Halt {
         Optional<String> unconfirmed = incident.unconfirmed(now());
         if (unconfirmed.isPresent()) {
-            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, unconfirmed.get() + " Restore anyway?");
+            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, unconfirmed.get() + " Continue?");
         }
     }
 
@@ -282,7 +311,7 @@ public final class StepRunner {
     }
 
     private String copying(EtcdCluster etcd) {
-        String what = now().plan().covers(etcd.etcd()) ? "keep the newest" : "copy data and";
+        String what = now().plan().replacesData(etcd.etcd()) ? "keep the newest" : "copy data and";
         return what + " S3 backup of " + etcd.etcd();
     }
 
@@ -370,6 +399,9 @@ public final class StepRunner {
             progress.unplanned(
                     "check the API servers again", () -> nodes.awaitApiServers(apiServers()));
             refresh();
+        }
+        if (now().hasAlarm()) {
+            throw new Halt(ProblemCode.ETCD_SILENT, "etcd is up, but an alarm blocks all writes.");
         }
         incident.finish();
     }

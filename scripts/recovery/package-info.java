@@ -1,6 +1,10 @@
 //FILES runbooks/commands.sh=../../runbooks/commands.sh
 //FILES runbooks/on-a-node.sh=../../runbooks/on-a-node.sh
 //SOURCES BackupComparison.java
+//SOURCES Cause.java
+//SOURCES CauseView.java
+//SOURCES Causes.java
+//SOURCES Certificate.java
 //SOURCES ClusterLock.java
 //SOURCES ClusterShell.java
 //SOURCES CommandsFile.java
@@ -11,10 +15,12 @@
 //SOURCES EtcdctlError.java
 //SOURCES Examiner.java
 //SOURCES Halt.java
+//SOURCES HungNodes.java
 //SOURCES Incident.java
 //SOURCES Lines.java
 //SOURCES ManagerState.java
 //SOURCES MemberDisk.java
+//SOURCES MemberHealth.java
 //SOURCES MemberUrls.java
 //SOURCES Node.java
 //SOURCES NodeActions.java
@@ -33,10 +39,12 @@
 //SOURCES RebuildVolumes.java
 //SOURCES RecoverView.java
 //SOURCES Rejoin.java
+//SOURCES Repairs.java
 //SOURCES RestoreSupport.java
 //SOURCES Retag.java
 //SOURCES RevisionBumps.java
 //SOURCES SafetyCopy.java
+//SOURCES StartLog.java
 //SOURCES StepRunner.java
 //SOURCES StoppedPrograms.java
 //SOURCES VolumeActions.java

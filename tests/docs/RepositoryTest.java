@@ -171,7 +171,7 @@ public class RepositoryTest {
             if (name.equals("Ec2Writer.java")) {
                 List<String> withoutDryRuns = all("\\bec2\\s*\\.(\\w+)\\((?!r -> r\\.dryRun\\(true\\))", code);
                 assertEquals(List.of(), withoutDryRuns.stream()
-                        .filter(c -> !c.matches("(create|copy|lock)\\w+|deleteTags|deleteSnapshot")).toList());
+                        .filter(c -> !c.matches("(create|copy|lock)\\w+|deleteTags|deleteSnapshot|stopInstances")).toList());
             } else if (name.equals("Ec2Queries.java")) {
                 assertEquals(List.of(), calls.stream().filter(c -> !c.matches("(describe|list)\\w+")).toList());
             } else if (!name.equals("Connection.java")) {

@@ -53,13 +53,7 @@ class RecoverOnNodesTest extends OnNodesFixture {
     @Test
     void an_expired_client_certificate_is_not_taken_for_a_lost_quorum() throws Exception {
         start("single-master");
-        shell(
-                """
-                on_node $(nodes) 'cd /srv/kubernetes/kube-apiserver &&
-                    ca=/etc/kubernetes/pki/etcd-manager-main/etcd-clients-ca &&
-                    openssl req -config /dev/null -new -key etcd-client.key -subj /CN=etcd-client |
-                    openssl x509 -req -CA $ca.crt -CAkey $ca.key -days -1 -out etcd-client.crt'
-                """);
+        shell("reissue_client_certificate $(nodes) -1");
         assertTrue(
                 recover("--yes")
                         .mustEnd("refused", 20)

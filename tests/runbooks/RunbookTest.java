@@ -43,6 +43,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -66,6 +67,9 @@ class RunbookTest {
                     "apt-get install jq",
                     "curl",
                     "apt-get install curl");
+
+    /** Simulated nodes have no shell. */
+    private static final Pattern NEEDS_SHELL = Pattern.compile("jbang recover|mount_points");
 
     @TempDir Path folder;
 
@@ -168,8 +172,8 @@ class RunbookTest {
                     "etcd " + part.version() + " is not on the PATH");
             return manager;
         } catch (TestAbortedException lacks) {
-            if (part.commands().stream().anyMatch(c -> c.text().contains("jbang recover"))) {
-                throw lacks; // Simulated nodes have no shell.
+            if (part.commands().stream().map(c -> c.text()).anyMatch(NEEDS_SHELL.asPredicate())) {
+                throw lacks;
             }
             System.err.println(part + " runs on simulated nodes: " + lacks.getMessage());
             return Optional.empty();

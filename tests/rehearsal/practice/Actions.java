@@ -79,6 +79,7 @@ final class Actions {
         add("AttachVolume", account.attachments::attach, List.of("DryRun"), "VolumeId", "InstanceId", "Device");
         add("DetachVolume", account.attachments::detach, List.of("DryRun"), "VolumeId", "InstanceId", "Device",
                 "Force");
+        add("DescribeInstanceStatus", new InstanceStatuses(account)::describe, LISTING, "InstanceId.N");
         add("DescribeVolumeStatus", new VolumeStatuses(account)::describe, LISTING, "VolumeId.N");
         // UserData: accepted and not used; the programs on practice instances read none.
         add("RunInstances", lifecycle::run, MADE_TAGS, "ImageId", "InstanceType", "MinCount", "MaxCount", "ClientToken",

@@ -146,7 +146,7 @@ public final class Settings implements Cloneable {
         return s;
     }
 
-    /** EC2 calls this volume impaired, and has switched its reads and writes off. */
+    /** EC2 calls this volume or instance impaired. A volume then has its reads and writes switched off. */
     public Settings impaired(String volume) {
         Settings s = copy();
         s.impaired = Stream.concat(impaired.stream(), Stream.of(volume)).collect(Collectors.toSet());

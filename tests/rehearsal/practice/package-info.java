@@ -20,6 +20,7 @@
 //SOURCES Images.java
 //SOURCES Initializations.java
 //SOURCES InstanceLifecycle.java
+//SOURCES InstanceStatuses.java
 //SOURCES Instances.java
 //SOURCES Journal.java
 //SOURCES KeyService.java

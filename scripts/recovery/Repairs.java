@@ -1,0 +1,113 @@
+package scripts.recovery;
+
+import cluster.EtcdCluster;
+import cluster.ProblemCode;
+
+import scripts.recovery.MemberDisk.Kind;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Repairs an etcd cluster that has all its volumes. Each method can be repeated. */
+record Repairs(Observations seen, Incident incident, NodeActions nodes, Rebuild rebuild) {
+    private static final long MIB = 1 << 20;
+
+    /** Moves the damaged data out of etcd-manager's sight, so that the volumes count as empty. */
+    void setDamagedAside() throws Halt {
+        String etcd = rebuild.etcd();
+        boolean hasQuorum = rebuild.origin() == Rebuild.Origin.QUORUM;
+        List<String> stopped = new ArrayList<>();
+        for (MemberDisk disk : seen.disks(rebuild)) {
+            if (!rebuild.discarded().contains(disk.member()) || !isDue(disk)) {
+                continue;
+            }
+            List<String> serving = hasQuorum ? servingWithout(disk) : List.of();
+            seen.stopped().stopping(List.of(disk.nodeId()), List.of(etcd), seen.now());
+            nodes.pauseEtcd(etcd, List.of(disk.nodeId()));
+            nodes.setAside(etcd, disk);
+            if (hasQuorum) {
+                // etcd adds no member while another one is down, so all are removed first.
+                List<MemberUrls> urls = MemberUrls.of(seen.etcd(rebuild), seen.now());
+                String name = urls.get(seen.disks(rebuild).indexOf(disk)).name();
+                nodes.removeMember(etcd, serving.get(0), name);
+            }
+            incident.update(log -> log.setAside.add(disk.volumeId()));
+            stopped.add(disk.nodeId());
+        }
+        for (MemberDisk disk : seen.disks(rebuild)) {
+            boolean isStopped = disk.node().filter(node -> node.manager(etcd).isEmpty()).isPresent();
+            if (isStopped && !stopped.contains(disk.nodeId())) {
+                stopped.add(disk.nodeId());
+            }
+        }
+        if (!stopped.isEmpty()) {
+            nodes.startEtcd(etcd, stopped);
+        }
+    }
+
+    /** The member must be failing now, unless an interrupted run has stopped it. */
+    private boolean isDue(MemberDisk disk) {
+        if (disk.node().isEmpty()) {
+            return false;
+        }
+        boolean isStopped = disk.node().get().manager(rebuild.etcd()).isEmpty();
+        return disk.is(Kind.DAMAGED)
+                || isStopped && !incident.rebuilds().setAside.contains(disk.volumeId());
+    }
+
+    private List<String> servingWithout(MemberDisk disk) throws Halt {
+        EtcdCluster etcd = seen.etcd(rebuild);
+        List<String> serving = new ArrayList<>(seen.now().serving(etcd));
+        serving.remove(disk.nodeId());
+        if (serving.size() < etcd.quorum()) {
+            incident.update(log -> log.abandon(rebuild));
+            throw new Halt(
+                    ProblemCode.STEP_FAILED,
+                    etcd.etcd() + " has lost its quorum. Run recover again for a new plan.");
+        }
+        return serving;
+    }
+
+    void awaitMembers() throws Halt {
+        nodes.awaitMembers(rebuild.etcd(), holders());
+    }
+
+    void compact() throws Halt {
+        long revision = seen.now().revision(rebuild.etcd()).orElse(0);
+        if (revision == 0) {
+            throw new Halt(ProblemCode.STEP_FAILED, "No member reports its revision.");
+        }
+        nodes.compact(rebuild.etcd(), holders().get(0), revision);
+    }
+
+    /** A member answers nobody meanwhile, so the leader is last. */
+    void defragment() throws Halt {
+        List<Node> members = new ArrayList<>(seen.now().nodes());
+        members.removeIf(node -> !holders().contains(node.id()));
+        members.sort(Comparator.comparing(node -> node.state(rebuild.etcd()) == Node.State.LEADER));
+        long live = members.stream().mapToLong(node -> node.liveBytes(rebuild.etcd())).max().orElse(0);
+        RebuildChecks.checkSpace(rebuild, live, seen.now());
+        nodes.defragment(rebuild.etcd(), members.stream().map(Node::id).toList());
+    }
+
+    /** If the live data does not fit, the next write would raise the alarm again. */
+    void disarm() throws Halt {
+        for (Node node : seen.now().nodes()) {
+            long size = node.databaseBytes(rebuild.etcd());
+            long quota = node.quotaBytes(rebuild.etcd());
+            if (size >= quota) {
+                incident.update(log -> log.abandon(rebuild));
+                throw new Halt(
+                        ProblemCode.QUOTA_TOO_SMALL,
+                        "The live data of %s needs %d MiB, but its quota is %d MiB."
+                                .formatted(rebuild.etcd(), size / MIB, quota / MIB));
+            }
+        }
+        nodes.disarm(rebuild.etcd(), holders().get(0));
+    }
+
+    private List<String> holders() {
+        return seen.now().holders(seen.etcd(rebuild));
+    }
+}
