@@ -90,9 +90,8 @@ final class MemberGroups {
         Map<String, Snapshot> newest = new HashMap<>();
         for (Snapshot snapshot : ledger.clusters().records(ledger.cluster())) {
             SnapshotRecord record = SnapshotRecord.of(snapshot);
-            // A copy records the zone that copy-snapshots chose, not where the member ran.
-            boolean isCopy = snapshot.tags().containsKey(OwnTags.COPY_OF);
-            if (!isCopy && record.member().isPresent() && record.zone().isPresent()) {
+            boolean isGuessed = SnapshotRecord.isZoneGuessed(snapshot);
+            if (!isGuessed && record.member().isPresent() && record.zone().isPresent()) {
                 newest.merge(
                         record.member().get(),
                         snapshot,

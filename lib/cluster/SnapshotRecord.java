@@ -29,7 +29,7 @@ public record SnapshotRecord(
     private static final Set<String> WHOLE = Set.of(OwnTags.SET, OwnTags.CLUSTER, OwnTags.ETCD, OwnTags.MEMBER, OwnTags.MEMBERS,
             OwnTags.ZONE, OwnTags.SOURCE_VOLUME);
     private static final Set<String> BESIDE = Set.of(OwnTags.STATE, OwnTags.SOURCE_START_AT, OwnTags.MAYBE_EMPTY, OwnTags.AT_REST,
-            OwnTags.KEEP_UNTIL);
+            OwnTags.KEEP_UNTIL, OwnTags.COPY_OF);
     private static final Predicate<String> IS_SET_NAME = Pattern.compile(SET_NAME).asMatchPredicate();
 
     public static SnapshotRecord of(Snapshot snapshot) {
@@ -102,6 +102,11 @@ public record SnapshotRecord(
     /** The record comes first: a copied snapshot names no volume of ours (CopySnapshot: "an arbitrary volume ID"). */
     public static String sourceVolume(Snapshot snapshot) {
         return snapshot.tags().getOrDefault(OwnTags.SOURCE_VOLUME, snapshot.volume());
+    }
+
+    /** A copy records the zone that copy-snapshots chose, not one in which the member has run. */
+    public static boolean isZoneGuessed(Snapshot snapshot) {
+        return snapshot.tags().containsKey(OwnTags.COPY_OF);
     }
 
     /** Of the data, by what was recorded. The version stands in commands that we print, so it must look like one. */

@@ -7,10 +7,13 @@ import cluster.Instance;
 import cluster.Ledger;
 import cluster.Membership;
 import cluster.OwnTags;
+import cluster.Reason;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Trace;
 import cluster.Volume;
+
+import restore.RestoreRequest.MemberSource;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,12 +34,14 @@ final class NodeZones {
     private final Ledger ledger;
     private final Facts facts;
     private final EtcdCluster status;
+    private final Map<String, MemberSource> sources = new HashMap<>();
     private final Map<String, String> pinned = new HashMap<>();
 
-    NodeZones(Ledger ledger, EtcdCluster status) {
+    NodeZones(Ledger ledger, EtcdCluster status, List<MemberSource> sources) {
         this.ledger = ledger;
         this.facts = ledger.facts();
         this.status = status;
+        sources.forEach(source -> this.sources.put(source.member(), source));
     }
 
     /** A resumed restore keeps the zone that it chose before. */
@@ -44,8 +49,73 @@ final class NodeZones {
         created.tag(OwnTags.MEMBER).ifPresent(member -> pinned.put(member, created.zone()));
     }
 
-    /** The zone of the member's running node, even if its instance group has moved. */
+    /**
+     * The zone in which the member's node runs or will run, if more than its snapshot shows that.
+     * Nothing in etcd's data depends on the zone.
+     */
     Optional<String> ofNode(String member) {
+        return ofRunningNode(member)
+                .or(() -> Optional.ofNullable(sources.get(member)).flatMap(this::sinceSnapshot));
+    }
+
+    /** Whether the zone is only a guess of copy-snapshots, and all nodes are in other zones. */
+    boolean isWrongGuess(MemberSource source) {
+        boolean hasAllNodes = facts.nodes(ledger.cluster()).size() >= sources.size();
+        return source.snapshot().filter(SnapshotRecord::isZoneGuessed).isPresent()
+                && hasAllNodes
+                && !facts.hasNodeIn(ledger.cluster(), source.zone());
+    }
+
+    /** The zone in which the member was recreated after its snapshot, or in a backup region. */
+    private Optional<String> sinceSnapshot(MemberSource source) {
+        if (source.snapshot().isEmpty() || source.zone().isEmpty()) {
+            return Optional.empty();
+        }
+        Snapshot snapshot = source.snapshot().get();
+        List<Volume> volumes = currentVolumesOf(source.member());
+        List<String> zones = volumes.stream().map(Volume::zone).distinct().toList();
+        Optional<String> zone = zones.size() == 1 ? Optional.of(zones.get(0)) : Optional.empty();
+        if (SnapshotRecord.isZoneGuessed(snapshot)) {
+            return zone.or(() -> specifiedInRegionOf(source));
+        }
+        // A volume that was already elsewhere at the time of the snapshot may be mis-tagged.
+        boolean isRecreated =
+                volumes.stream().allMatch(volume -> volume.createdAt().isAfter(snapshot.startAt()));
+        return zone.filter(now -> isRecreated && !isAwaitedOnlyIn(source.zone(), now));
+    }
+
+    private boolean isAwaitedOnlyIn(String zone, String other) {
+        return status.isAwaitedIn(zone, facts) && !status.isAwaitedIn(other, facts);
+    }
+
+    /**
+     * The member's volumes that show its zone. Retired ones count if there are no others, because
+     * the first stage of a restore also retires the volumes of the second stage's members.
+     */
+    private List<Volume> currentVolumesOf(String member) {
+        List<Volume> volumes = volumesOf(member);
+        volumes.removeIf(volume -> isStrayClone(volume) || Trace.of(volume).isRolledBack());
+        for (EtcdCluster.Claim claim : status.claims()) {
+            if (claim.has(Reason.Code.WRONG_ZONE)) {
+                volumes.remove(claim.volume());
+            }
+        }
+        List<Volume> inService = volumes.stream().filter(v -> !Trace.of(v).isRetired()).toList();
+        return inService.isEmpty() ? volumes : inService;
+    }
+
+    /** The instance groups of a recreated cluster may still be named after the lost region. */
+    private Optional<String> specifiedInRegionOf(MemberSource source) {
+        return ledger.specifiedZone(status.etcd(), source.member())
+                .filter(zone -> regionOf(zone).equals(regionOf(source.zone())));
+    }
+
+    private static String regionOf(String zone) {
+        return zone.substring(0, zone.length() - 1);
+    }
+
+    /** The zone of the member's running node, even if its instance group has moved. */
+    private Optional<String> ofRunningNode(String member) {
         SortedSet<String> zones = ledger.zonesOfNode(status.etcd(), member);
         if (zones.isEmpty()) {
             zones = ofAttachedVolumes(member);
@@ -113,7 +183,7 @@ final class NodeZones {
             if (other.zone().isEmpty()) {
                 continue;
             }
-            String region = other.zone().substring(0, other.zone().length() - 1);
+            String region = regionOf(other.zone());
             if (!other.zone().equals(region + letterOf(other.name()))
                     || letterOf(member).length() != 1) {
                 return new TreeSet<>();

@@ -52,7 +52,7 @@ final class RestorePlan {
         this.ledger = ledger;
         this.status = status;
         this.request = request;
-        this.zones = new NodeZones(ledger, status);
+        this.zones = new NodeZones(ledger, status, request.sources());
         request.inStage().forEach(source -> created.put(source, createdFor(source)));
         created.values().forEach(volume -> volume.ifPresent(zones::pinTo));
         this.newVolumes = new NewVolumes(ledger, zones, status, request, created);

@@ -4,6 +4,7 @@ import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Membership;
 import cluster.NameOptions;
+import cluster.OwnTags;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
@@ -258,6 +259,19 @@ final class VolumeGuards {
             checkNodeZone(source.member());
             return;
         }
+        if (plan.zones().isWrongGuess(source)) {
+            refuse(
+                    ProblemCode.ZONE_UNKNOWN,
+                    source.member(),
+                    "copy-snapshots chose "
+                            + source.zone()
+                            + " for member "
+                            + source.member()
+                            + ", but no control-plane node is there",
+                    "add --state-store, so that the cluster spec shows the member's node. "
+                            + retag(source));
+            return;
+        }
         SortedSet<String> known = plan.zones().ofVolumes(source.member());
         if (known.size() == 1
                 && !known.contains(source.zone())
@@ -269,8 +283,18 @@ final class VolumeGuards {
                             + source.zone()
                             + ", but the member's volumes are in "
                             + known.first(),
-                    "the member changed zones. Use a newer snapshot set");
+                    "check the volumes' tags, and the member's zone: kops get instancegroups. "
+                            + retag(source));
         }
+    }
+
+    /** --zone applies to a single member, so it cannot be used with a snapshot set. */
+    private static String retag(MemberSource source) {
+        return "To restore in another zone: aws ec2 create-tags --resources "
+                + source.snapshot().orElseThrow().id()
+                + " --tags Key="
+                + OwnTags.ZONE
+                + ",Value=ZONE";
     }
 
     private void checkNodeZone(String member) {
