@@ -129,7 +129,8 @@ final class Origins {
      * were empty were filled by that quorum.
      */
     boolean haveServed(Instant time, int members) {
-        return origins.size() == members
+        return !origins.isEmpty()
+                && origins.size() == members
                 && origins.stream().allMatch(o -> o.volume.isAttachedSince(time));
     }
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
+import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
@@ -117,6 +118,17 @@ class DeletedClusterTest {
         try (Cloud cloud = start(Worlds.named("one-volume-gone"))) {
             Harness.Ran ran = Harness.in(cloud).verifySnapshots("--cluster", C);
             assertTrue(ran.out().contains("if you removed c intentionally"), ran.shown());
+        }
+    }
+
+    @Test
+    void a_backup_does_not_make_missing_volumes_count_as_recreated() {
+        try (Cloud cloud = start(deleted())) {
+            Harness.Ran ran =
+                    Harness.in(cloud).verify("--cluster", C, "--state-store", StateStore.URL);
+            ran.mustEnd("lost", 20);
+            assertTrue(ran.texts("problems", "code").contains("BACKUPS"), ran.shown());
+            assertFalse(ran.texts("problems", "code").contains("MADE_ANEW"), ran.shown());
         }
     }
 
