@@ -230,7 +230,8 @@ class RunbookFormTest {
 
     /** Each of these makes blank volumes with all live tags where volumes are missing or not found. */
     @ParameterizedTest
-    @ValueSource(strings = {"quorum-lost", "single-master", "events-quorum-lost", "roll-back-a-restore", "volumes-not-mounted"})
+    @ValueSource(strings = {"quorum-lost", "single-master", "events-quorum-lost", "roll-back-a-restore", "volumes-not-mounted",
+        "cluster-deleted"})
     void a_page_for_a_lost_quorum_forbids_what_makes_blank_volumes_before_its_first_command(String name) {
         String text = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));
         String before = text.substring(0, text.indexOf("```sh"));
