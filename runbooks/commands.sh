@@ -828,6 +828,7 @@ launch_node() { # zone
     if [ -z "$groups" ]; then
         echo "No control-plane Auto Scaling group found in $1" >&2
         echo "# Check whether the group was moved or deleted. See $page" >&2
+        echo "# If the whole cluster was deleted, see runbooks/cluster-deleted.md, Procedure" >&2
         return 1
     fi
     for group in $(printf '%s\n' "$groups" | sed -n 's/[[:space:]]0$//p'); do # those without an instance

@@ -275,6 +275,7 @@ class RunbookCommandsTest {
         assertEquals(code, ended.code(), ended.err());
         assertTrue(ended.err().startsWith(said), ended.err());
         assertTrue(ended.err().contains("volumes-not-mounted.md, No node in the zone of a volume"), ended.err());
+        assertEquals(groups.isEmpty(), ended.err().contains("cluster-deleted.md, Procedure"), ended.err());
     }
 
     /** {@code stop_etcd $(nodes)} comes without a node when AWS does not answer. */
