@@ -495,7 +495,7 @@ latest_start() (
         /^etcd-manager$/ { first = previous = count; has_ended = 0; next }
         /] starting etcd with state / { previous = has_ended ? first : count; first = count; has_ended = 0; next }
         /] etcd process exited .datadir|error running etcd: / { has_ended = 1; lines[++count] = $0; next }
-        /^I[0-9][0-9][0-9][0-9] |^{"level":"(info|debug)"|^[ \t]|^$|^goroutine |^created by |^[^ ]*\(.*\)$/ { next }
+        /^I[0-9][0-9][0-9][0-9] |^[{]"level":"(info|debug)"|^[ \t]|^$|^goroutine |^created by |^[^ ]*\(.*\)$/ { next }
         { lines[++count] = $0 }
         END {
             from = (has_ended || age + 0 >= 10) ? first : previous

@@ -85,7 +85,9 @@ public final class ListSnapshots extends OpsCommand {
 
     @Mixin private BackupStores stores;
 
-    @Option(names = "--all", description = "list every S3 backup (default: the latest and the kept ones)")
+    @Option(
+            names = "--all",
+            description = "list every S3 backup (default: the latest and the kept ones)")
     private boolean listsAll;
 
     /** Empty until everything was read, so that a failure does not look like a lack of backups. */

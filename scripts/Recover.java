@@ -205,7 +205,9 @@ public final class Recover extends OpsCommand {
                         progress,
                         stop(),
                         initRate);
-        runner = new StepRunner(examiner, first, incident, shell, nodes, volumes, hungNodes(), progress);
+        runner =
+                new StepRunner(
+                        examiner, first, incident, shell, nodes, volumes, hungNodes(), progress);
     }
 
     private HungNodes hungNodes() {
@@ -215,7 +217,8 @@ public final class Recover extends OpsCommand {
     /** A script that passes only --yes must stop where it stopped before there were rebuilds. */
     private Examiner.Request request() {
         boolean isNewUsage = target.isPresent() || !stopNodes.isEmpty();
-        return new Examiner.Request(target, isNewUsage || !plan.isYes() || plan.isNamed(), stopNodes);
+        return new Examiner.Request(
+                target, isNewUsage || !plan.isYes() || plan.isNamed(), stopNodes);
     }
 
     private Outcome recoverOrExplain() {
@@ -534,7 +537,9 @@ public final class Recover extends OpsCommand {
         for (String node : hung) {
             ProblemCode code = ProblemCode.NODE_HUNG;
             String summary = node + " accepts no login, and fails EC2's status checks.";
-            report().add(Problem.warning(code, node, summary, "Have EC2 stop it, with --stop-node."));
+            report().add(
+                            Problem.warning(
+                                    code, node, summary, "Have EC2 stop it, with --stop-node."));
             options.addAll(List.of("--stop-node", node));
         }
         Causes causes = new Causes(runner.now());

@@ -55,7 +55,9 @@ public record Inventory(
         List<SnapshotSet> own = SnapshotSets.of(cluster, List.copyOf(facts.snapshots().values()));
         List<Backup> all = new ArrayList<>(ofSets(own, Kind.SNAPSHOT_SET, isSelected));
         all.addAll(ofSets(OtherToolRuns.of(cluster, facts), Kind.OTHER_TOOL, isSelected));
-        all.addAll(ofStores(stores.stream().filter(s -> isSelected.test(s.etcd())).toList(), listsAll));
+        all.addAll(
+                ofStores(
+                        stores.stream().filter(s -> isSelected.test(s.etcd())).toList(), listsAll));
         all.sort(Comparator.comparing(Backup::at).reversed().thenComparing(Backup::name));
         return all;
     }

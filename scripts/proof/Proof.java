@@ -53,7 +53,10 @@ public record Proof(
      * @param alarms those that are active, such as NOSPACE
      */
     public record ServedKeys(
-            long count, Map<String, Long> objects, Optional<Instant> renewedAt, List<String> alarms) {}
+            long count,
+            Map<String, Long> objects,
+            Optional<Instant> renewedAt,
+            List<String> alarms) {}
 
     public List<String> alarms() {
         return served.map(s -> s.keys.alarms).orElse(List.of());

@@ -83,7 +83,8 @@ public final class StartOptions {
             }
             for (String alarm : proof.alarms()) {
                 ProblemCode code = ProblemCode.ALARM_ACTIVE;
-                String summary = "The data has the alarm " + alarm + ", so etcd would refuse writes.";
+                String summary =
+                        "The data has the alarm " + alarm + ", so etcd would refuse writes.";
                 report.add(Problem.warning(code, asked.data.etcd(), summary, code.remedy()));
             }
         } catch (EtcdPrograms.MissingEtcd missing) {

@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
  * checked. The log patterns apply only to the latest start of a member that is not serving.
  */
 enum Cause {
-    /** No etcd-manager process exists. The evidence is in the kubelet's journal or the pod's log. */
+    /**
+     * No etcd-manager process exists. The evidence is in the kubelet's journal or the pod's log.
+     */
     POD_NOT_RUNNING(
             ProblemCode.POD_NOT_RUNNING,
             "The etcd-manager pod is not running",

@@ -17,8 +17,8 @@ import java.util.Map;
 
 /** Shows the causes at the top of the screen, each once, and as JSON. */
 record CauseView(Causes causes) {
-    /** What is left of 80 columns next to a label. */
-    private static final int EVIDENCE_WIDTH = 64;
+    /** Two rows next to a label, at 80 columns. */
+    private static final int EVIDENCE_WIDTH = 115;
 
     /**
      * @param hasPlan whether steps follow, so that no runbook is needed
@@ -49,7 +49,8 @@ record CauseView(Causes causes) {
 
     private static Rows block(Cause cause, List<Finding> all, String next) {
         List<String> members = all.stream().map(f -> f.etcd() + "/" + f.member()).toList();
-        String what = "%s: %s (%s)".formatted(cause.sentence(), String.join(", ", members), cause.code());
+        String what =
+                "%s: %s (%s)".formatted(cause.sentence(), String.join(", ", members), cause.code());
         return new Rows(
                 "",
                 List.of(
@@ -69,7 +70,10 @@ record CauseView(Causes causes) {
 
     /** Whether the blocks say all that this problem would. */
     boolean shows(Problem problem) {
+        boolean hasExpired =
+                causes.findings().stream().anyMatch(f -> f.cause() == Cause.CERTIFICATE_EXPIRED);
         return !causes.isEmpty() && problem.is(ProblemCode.ETCD_SILENT)
+                || hasExpired && problem.resource().equals("etcdctl")
                 || causes.findings().stream().anyMatch(found -> problem.is(found.cause().code()));
     }
 

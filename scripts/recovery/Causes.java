@@ -43,7 +43,13 @@ public final class Causes {
         for (EtcdCluster.Member member : etcd.running(now.facts())) {
             now.holderOf(member.volume().orElseThrow())
                     .filter(node -> node.failure().isEmpty())
-                    .map(node -> new MemberHealth(etcd.etcd(), member.name(), node, member.volume().get()))
+                    .map(
+                            node ->
+                                    new MemberHealth(
+                                            etcd.etcd(),
+                                            member.name(),
+                                            node,
+                                            member.volume().get()))
                     .ifPresent(members::add);
         }
         return members;
@@ -64,7 +70,8 @@ public final class Causes {
             }
         }
         boolean isCorrupt = now.nodes().stream().anyMatch(n -> n.hasAlarm(etcd.etcd(), "CORRUPT"));
-        boolean isExplained = isCorrupt && findings.stream().anyMatch(f -> f.cause() == Cause.DAMAGED);
+        boolean isExplained =
+                isCorrupt && findings.stream().anyMatch(f -> f.cause() == Cause.DAMAGED);
         if (waiting.size() + now.serving(etcd).size() >= etcd.quorum() && !isExplained) {
             waiting.forEach(member -> findings.add(member.isolation()));
         }

@@ -27,6 +27,9 @@ record Certificate(String path, Instant expiresAt) {
 
     String describe(Instant now) {
         String verb = expiresAt.isAfter(now) ? " expires on " : " expired on ";
-        return path.substring(path.lastIndexOf('/') + 1) + verb + TimeText.minute(expiresAt) + " UTC";
+        return path.substring(path.lastIndexOf('/') + 1)
+                + verb
+                + TimeText.minute(expiresAt)
+                + " UTC";
     }
 }

@@ -135,7 +135,9 @@ record DatabaseSwitch(
                             || rebuild.discarded().contains(disk.member())
                             || disk.state().token().startsWith(tokenPrefix());
             // A serving quorum fills a new volume with the data that is discarded anyway.
-            if (disk.is(Kind.MEMBER) && !isExpected && seen.now().serving(seen.etcd(rebuild)).isEmpty()) {
+            if (disk.is(Kind.MEMBER)
+                    && !isExpected
+                    && seen.now().serving(seen.etcd(rebuild)).isEmpty()) {
                 incident.update(log -> log.abandon(rebuild));
                 throw new Halt(
                         ProblemCode.STEP_FAILED,
@@ -153,7 +155,8 @@ record DatabaseSwitch(
             switched(seen.etcd(rebuild), seen.now(), incident).forEach(d -> old.remove(d.nodeId()));
             // A member that has just answered a linearizable read has every write.
             nodes.awaitLeader(rebuild.etcd(), old.subList(0, 1));
-            RebuildChecks.checkSpace(rebuild, 2 * seen.now().databaseBytes(rebuild.etcd()), seen.now());
+            RebuildChecks.checkSpace(
+                    rebuild, 2 * seen.now().databaseBytes(rebuild.etcd()), seen.now());
             Path file = newFile();
             nodes.fetchDatabase(rebuild.etcd(), old.get(0), file);
             return file;

@@ -90,7 +90,8 @@ public record Diagnosis(
 
     /** Whether any etcd cluster refuses writes because of an alarm. */
     public boolean hasAlarm() {
-        return etcds.stream().anyMatch(e -> hasAlarm(e.etcd(), "NOSPACE") || hasAlarm(e.etcd(), "CORRUPT"));
+        return etcds.stream()
+                .anyMatch(e -> hasAlarm(e.etcd(), "NOSPACE") || hasAlarm(e.etcd(), "CORRUPT"));
     }
 
     /** Whether the plan repairs damaged members or the quota, and nothing else is wrong. */

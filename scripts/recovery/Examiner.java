@@ -73,7 +73,8 @@ public final class Examiner {
      * @param offersRebuilds false for a plain --yes, which only continues a confirmed rebuild
      * @param stopNodes the instances after --stop-node
      */
-    public record Request(Optional<String> target, boolean offersRebuilds, List<String> stopNodes) {}
+    public record Request(
+            Optional<String> target, boolean offersRebuilds, List<String> stopNodes) {}
 
     public Examiner(
             ClusterStateLoader loader,
@@ -159,7 +160,7 @@ public final class Examiner {
                         risks,
                         recovery,
                         RebuildPlan.NONE,
- toStop);
+                        toStop);
         return withRebuilds(now, planning, changes, incident);
     }
 
@@ -170,7 +171,8 @@ public final class Examiner {
         }
         Map<String, Instance> instances = new HashMap<>(state.facts().instances());
         nodes.forEach(node -> instances.put(node.id(), node.stopped()));
-        return new ClusterState(new Clusters(state.facts().withInstances(instances)), state.store());
+        return new ClusterState(
+                new Clusters(state.facts().withInstances(instances)), state.store());
     }
 
     /**

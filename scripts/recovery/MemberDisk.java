@@ -46,7 +46,9 @@ record MemberDisk(String member, Kind kind, Optional<Volume> volume, Optional<No
         }
         Volume volume = member.claims().get(0).volume();
         Optional<Node> node = now.holderOf(volume).filter(holder -> holder.hasMounted(volume));
-        Kind kind = node.map(holder -> kind(new MemberHealth(etcd, member.name(), holder, volume))).orElse(Kind.UNMOUNTED);
+        Kind kind =
+                node.map(holder -> kind(new MemberHealth(etcd, member.name(), holder, volume)))
+                        .orElse(Kind.UNMOUNTED);
         return new MemberDisk(member.name(), kind, Optional.of(volume), node);
     }
 

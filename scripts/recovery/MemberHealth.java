@@ -53,10 +53,20 @@ record MemberHealth(String etcd, String member, Node node, Volume volume) {
 
     /** For a member that does not serve although a quorum is running. */
     Finding isolation() {
-        Optional<Finding> peers = inLog(Cause.CERTIFICATE_EXPIRED);
-        return peers.or(() -> inLog(Cause.PEERS_UNREACHABLE))
+        return inLog(Cause.PEERS_UNREACHABLE)
                 .filter(any -> node.runs(etcd))
+                .map(this::unlessPeerHasExpired)
                 .orElseGet(this::unknown);
+    }
+
+    /**
+     * Only the latest attempt counts: a client's expired certificate is logged in the same words.
+     */
+    private Finding unlessPeerHasExpired(Finding unreachable) {
+        return Cause.CERTIFICATE_EXPIRED
+                .evidenceIn(new StartLog(List.of(unreachable.evidence())))
+                .map(line -> finding(Cause.CERTIFICATE_EXPIRED, line))
+                .orElse(unreachable);
     }
 
     Finding unknown() {

@@ -157,7 +157,10 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
     Optional<Certificate> firstToExpire(String etcd, Volume volume) {
         String ofMember = volume.id() + ".certificate.pki/" + managerState(volume).token() + "/";
         return values.keySet().stream()
-                .filter(name -> name.startsWith(etcd + ".certificate.") || name.startsWith(ofMember))
+                .filter(
+                        name ->
+                                name.startsWith(etcd + ".certificate.")
+                                        || name.startsWith(ofMember))
                 .flatMap(name -> Certificate.parse(name, values.get(name)).stream())
                 .min(Comparator.comparing(Certificate::expiresAt).thenComparing(Certificate::path));
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How one etcd cluster is rebuilt or repaired on the nodes, without restoring a quorum of volumes. The
- * incident file stores it, so it has only plain values.
+ * How one etcd cluster is rebuilt or repaired on the nodes, without restoring a quorum of volumes.
+ * The incident file stores it, so it has only plain values.
  *
  * @param survivors the members whose data is kept
  * @param discarded the members whose data is replaced

@@ -33,7 +33,8 @@ record RebuildChecks(RebuildSources sources, NodeQueries nodes, Diagnosis now) {
                 if (rebuild.restoresBackup() && !DatabaseSwitch.canResume(etcd, now, incident)) {
                     checkBackup(rebuild);
                 }
-                if (!rebuild.restoresBackup() && !rebuild.discarded().isEmpty()) { // The damaged data stays.
+                if (!rebuild.restoresBackup()
+                        && !rebuild.discarded().isEmpty()) { // The damaged data stays.
                     checkSpace(rebuild, now.databaseBytes(rebuild.etcd()), now);
                 }
             } catch (Halt failed) {

@@ -224,7 +224,8 @@ final class RebuildPlanner {
         return step instanceof QuestionStep asked && WITHOUT_SET.contains(asked.question());
     }
 
-    private Optional<Rebuild> rejoining(EtcdCluster etcd, List<MemberDisk> survivors, List<MemberDisk> damaged) {
+    private Optional<Rebuild> rejoining(
+            EtcdCluster etcd, List<MemberDisk> survivors, List<MemberDisk> damaged) {
         for (MemberDisk survivor : survivors) {
             if (now.facts().isKnown(survivor.volume().orElseThrow(), Content.Kind.UNFIT)) {
                 return Optional.empty();

@@ -76,7 +76,10 @@ record RebuildSteps(
             }
             case COMPACTION ->
                     List.of(
-                            step("compact " + etcd + "; this discards only history", 30, repairs::compact),
+                            step(
+                                    "compact " + etcd + "; this discards only history",
+                                    30,
+                                    repairs::compact),
                             step("defragment one member at a time", 90, repairs::defragment),
                             step("disarm the alarm", 10, finishing(rebuild, repairs::disarm)));
             default -> List.of();
@@ -109,7 +112,11 @@ record RebuildSteps(
             steps.add(step(does, 30, repairs::setDamagedAside));
         }
         steps.add(step("rebuild the quorum of " + rebuild.etcd() + around, 60, rejoin::formQuorum));
-        steps.add(step("add the other members of " + rebuild.etcd(), 60, finishing(rebuild, addOthers)));
+        steps.add(
+                step(
+                        "add the other members of " + rebuild.etcd(),
+                        60,
+                        finishing(rebuild, addOthers)));
         return steps;
     }
 
@@ -130,13 +137,14 @@ record RebuildSteps(
 
     /** The data that a backup replaces is saved later, when it no longer changes. */
     private boolean mustBeSaved(Rebuild rebuild) {
-        return List.of(Origin.SURVIVORS, Origin.QUORUM, Origin.COMPACTION).contains(rebuild.origin())
+        return List.of(Origin.SURVIVORS, Origin.QUORUM, Origin.COMPACTION)
+                        .contains(rebuild.origin())
                 && !incident.rebuilds().saved.contains(rebuild.key());
     }
 
     /**
-     * The snapshots are read if a survivor must be compared with the S3 backup, which can change the
-     * plan. A repair begins first, because snapshots of damaged data would lead to other steps.
+     * The snapshots are read if a survivor must be compared with the S3 backup, which can change
+     * the plan. A repair begins first, because snapshots of damaged data would lead to other steps.
      */
     private void save() throws Halt {
         Diagnosis now = seen.now();

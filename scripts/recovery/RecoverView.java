@@ -85,7 +85,9 @@ public record RecoverView(
                     "%d/%d usable volumes (%d needed)"
                             .formatted(etcd.counted(), etcd.members().size(), etcd.quorum());
             Row head = Row.of(etcd.etcd()).and(Tone.of(etcd.verdict()), volumes);
-            if (!causes.isEmpty() && !causes.concern(etcd) && !runner.now().silent().contains(etcd)) {
+            if (!causes.isEmpty()
+                    && !causes.concern(etcd)
+                    && !runner.now().silent().contains(etcd)) {
                 blocks.add(new Rows("", List.of(head.and("serving"))));
                 continue;
             }
@@ -241,7 +243,9 @@ public record RecoverView(
             rebuilds.addObject().put("etcd", rebuild.etcd()).put("from", word(rebuild.origin()));
         }
         new CauseView(new Causes(runner.now())).fill(json.putArray("causes"));
-        json.put("evidence", incident.hasBegun() || hasSavedLogs ? incident.folder().toString() : null);
+        json.put(
+                "evidence",
+                incident.hasBegun() || hasSavedLogs ? incident.folder().toString() : null);
     }
 
     private ObjectNode addNode(ArrayNode nodes, Node node) {

@@ -36,7 +36,8 @@ record Repairs(Observations seen, Incident incident, NodeActions nodes, Rebuild 
             stopped.add(disk.nodeId());
         }
         for (MemberDisk disk : seen.disks(rebuild)) {
-            boolean isStopped = disk.node().filter(node -> node.manager(etcd).isEmpty()).isPresent();
+            boolean isStopped =
+                    disk.node().filter(node -> node.manager(etcd).isEmpty()).isPresent();
             if (isStopped && !stopped.contains(disk.nodeId())) {
                 stopped.add(disk.nodeId());
             }
@@ -86,7 +87,8 @@ record Repairs(Observations seen, Incident incident, NodeActions nodes, Rebuild 
         List<Node> members = new ArrayList<>(seen.now().nodes());
         members.removeIf(node -> !holders().contains(node.id()));
         members.sort(Comparator.comparing(node -> node.state(rebuild.etcd()) == Node.State.LEADER));
-        long live = members.stream().mapToLong(node -> node.liveBytes(rebuild.etcd())).max().orElse(0);
+        long live =
+                members.stream().mapToLong(node -> node.liveBytes(rebuild.etcd())).max().orElse(0);
         RebuildChecks.checkSpace(rebuild, live, seen.now());
         nodes.defragment(rebuild.etcd(), members.stream().map(Node::id).toList());
     }

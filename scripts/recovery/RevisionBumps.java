@@ -18,7 +18,9 @@ record RevisionBumps(Diagnosis now, Incident incident, NodeQueries nodes) {
             boolean goesBack =
                     point.revisionGoesBack() || incident.rebuilds().inDoubt.contains(etcd);
             boolean isIncluded =
-                    isBumping(etcd) || now.rebuilds().stream().anyMatch(r -> r.etcd().equals(etcd) && r.restoresBackup());
+                    isBumping(etcd)
+                            || now.rebuilds().stream()
+                                    .anyMatch(r -> r.etcd().equals(etcd) && r.restoresBackup());
             if (goesBack && !isIncluded && !isBumped(etcd) && mayBump(etcd)) {
                 due.add(etcd);
             }
@@ -31,7 +33,8 @@ record RevisionBumps(Diagnosis now, Incident incident, NodeQueries nodes) {
     }
 
     private boolean isBumped(String etcd) {
-        boolean goesBackAgain = now.restoresQuorum(etcd) || now.plan().replacesData(etcd) || isBumping(etcd);
+        boolean goesBackAgain =
+                now.restoresQuorum(etcd) || now.plan().replacesData(etcd) || isBumping(etcd);
         return incident.rebuilds().bumped.contains(etcd) && !goesBackAgain;
     }
 

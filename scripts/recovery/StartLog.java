@@ -27,7 +27,8 @@ record StartLog(List<String> lines) {
                     "^(panic|fatal error|flag provided|[EF]\\d{4} )|error running etcd:"
                             + "|\"level\":\"(error|fatal|panic)\"");
 
-    private static final Pattern KLOG_HEADER = Pattern.compile("^[IWEF]\\d{4} [^]]*] ");
+    private static final Pattern KLOG_HEADER =
+            Pattern.compile("^[IWEF]\\d{4} [^]]*] (error running etcd: )?");
 
     Optional<String> lastMatch(Pattern pattern) {
         return lines.stream()

@@ -41,7 +41,7 @@ class CausesOnNodesTest extends OnNodesFixture {
         takeSet("night-1");
 
         shell("reissue_client_certificate " + C + " -1");
-        observe("certificate-expired", "CERTIFICATE_EXPIRED");
+        observe("certificate-expired", "CERTIFICATE_EXPIRED CERTIFICATE_EXPIRED");
         shell("reissue_client_certificate " + C + " 20");
 
         String manifest = "/etc/kubernetes/manifests/etcd-main*.manifest";
@@ -64,7 +64,7 @@ class CausesOnNodesTest extends OnNodesFixture {
         String routes = "for a in $(addresses $(holder a) $(holder b)); do on_node %s %s $a; done";
         shell(routes.formatted(C, "ip route add blackhole"));
         awaitLog("prober detected unhealthy");
-        observe("peers-unreachable", "PEERS_UNREACHABLE");
+        observe("peers-unreachable", "PEERS_UNREACHABLE PEERS_UNREACHABLE");
         shell(routes.formatted(C, "ip route del blackhole") + " && " + SERVES);
 
         shell("fill_volume c");
@@ -91,7 +91,8 @@ class CausesOnNodesTest extends OnNodesFixture {
         awaitLog("invalid database");
         observe("one-damaged", "MEMBER_DAMAGED");
         repair("degraded", 21);
-        assertEquals("db", shell("on_volume c 'ls etcd-ops/damaged-*/data/*/member/snap' | tail -n 1"));
+        assertEquals(
+                "db", shell("on_volume c 'ls etcd-ops/damaged-*/data/*/member/snap' | tail -n 1"));
 
         shell("corrupt b c");
         awaitLog("invalid database");
@@ -133,6 +134,7 @@ class CausesOnNodesTest extends OnNodesFixture {
                     .lines()
                     .filter(line -> line.matches(pattern))
                     .filter(line -> !line.matches(".*(-ca|/server|/me)\\.crt=.*"))
+                    .map(line -> line.replaceFirst(",\"stacktrace\":.*", "}"))
                     .forEach(line -> answers.append(line).append('\n'));
         }
         Path saved = Files.createDirectories(Checkout.root().resolve("target/causes"));

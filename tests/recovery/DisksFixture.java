@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import static support.RestoreFixture.C;
 
+import practice.Settings;
 import practice.World;
 
 import support.Harness;
@@ -18,8 +19,8 @@ abstract class DisksFixture extends RecoverFixture {
     NodesWithDisks disks;
 
     @Override
-    void start(World world) {
-        super.start(world);
+    void start(World world, Settings settings) {
+        super.start(world, settings);
         disks = new NodesWithDisks(account);
     }
 
@@ -32,7 +33,7 @@ abstract class DisksFixture extends RecoverFixture {
     /** The options that apply the plan which these options show. */
     String[] confirming(String... options) {
         List<String> words = new ArrayList<>(List.of(options));
-        words.addAll(List.of("--yes", "--plan", recover(options).mustEnd("planned", 0).planId()));
+        words.addAll(List.of("--yes", "--plan", recover(options).planId()));
         return words.toArray(String[]::new);
     }
 

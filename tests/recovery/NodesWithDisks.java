@@ -45,6 +45,7 @@ final class NodesWithDisks implements NodeCommands {
     /** By function, what it prints. */
     final Map<String, String> answers = new HashMap<>(Map.of("restore_support", "bump"));
 
+    final Set<String> unreachable = new HashSet<>();
     final Set<String> failing = new HashSet<>();
     final List<Long> stagedRevisions = new ArrayList<>();
     final Set<String> stoppedApiServers = new HashSet<>();
@@ -70,6 +71,10 @@ final class NodesWithDisks implements NodeCommands {
         List<String> nodes = words.stream().filter(word -> word.startsWith("i-")).toList();
         String etcd = variables.get("ETCD").isEmpty() ? "main" : variables.get("ETCD");
         Optional.ofNullable(answers.get(function)).ifPresent(output);
+        if (nodes.stream().anyMatch(unreachable::contains)) {
+            output.accept("ssh: connect to host 172.20.0.5 port 22: Connection timed out");
+            return false;
+        }
         if (failing.contains(function)) {
             output.accept(function + " went wrong");
             return false;
@@ -113,18 +118,28 @@ final class NodesWithDisks implements NodeCommands {
                 assertTrue(stoppedManagers.contains(nodes.get(0) + etcd), "etcd is stopped");
                 assertTrue(data.get(words.get(3)).contains(words.get(4)), "the data is staged");
                 tokens.put(words.get(3), tokenIn(words.get(5)));
+                reported.remove(nodes.get(0));
                 revision = Math.max(revision, stagedRevisions.get(stagedRevisions.size() - 1));
             }
             case "write_first_state" -> {
                 assertFalse(tokens.containsKey(words.get(3)), "the volume is empty");
                 tokens.put(words.get(3), tokenIn(words.get(4)));
             }
+            case "set_aside" -> {
+                assertTrue(stoppedManagers.contains(nodes.get(0) + etcd), "etcd is stopped");
+                tokens.remove(words.get(3));
+                reported.remove(nodes.get(0));
+                reported.values().removeIf(lines -> !lines.contains("main.process="));
+            }
+            case "disarm_here" -> reported.clear();
+            case "start_nodes" -> startInstances();
             case "wait_for_members" -> {
                 fillEmpty(nodes, etcd);
                 return false;
             }
             default -> {
-                return function.equals("keep_backup");
+                return Set.of("keep_backup", "remove_member", "compact_here", "defragment")
+                        .contains(function);
             }
         }
         return true;
@@ -156,7 +171,10 @@ final class NodesWithDisks implements NodeCommands {
 
     private void fillEmpty(List<String> nodes, String etcd) {
         Optional<String> serving =
-                nodes.stream().filter(n -> serves(n, etcd)).findFirst().flatMap(n -> token(n, etcd));
+                nodes.stream()
+                        .filter(n -> serves(n, etcd))
+                        .findFirst()
+                        .flatMap(n -> token(n, etcd));
         for (String node : nodes) {
             serving.ifPresent(t -> held(node, etcd).ifPresent(v -> tokens.putIfAbsent(v.id(), t)));
         }
@@ -186,11 +204,16 @@ final class NodesWithDisks implements NodeCommands {
             }
         }
         out.accept("empty_volumes=" + String.join(" ", empty));
-        reported.getOrDefault(node, List.of()).forEach(out);
+        for (String line : reported.getOrDefault(node, List.of())) {
+            boolean isOfStoppedPod =
+                    line.startsWith("main.manager=") && stoppedManagers.contains(node + "main");
+            out.accept(isOfStoppedPod ? "main.manager=" : line);
+        }
     }
 
     private void describe(String volume, List<String> empty, Consumer<String> out) {
-        out.accept(volume + ".state=" + (tokens.containsKey(volume) ? state(tokens.get(volume)) : ""));
+        out.accept(
+                volume + ".state=" + (tokens.containsKey(volume) ? state(tokens.get(volume)) : ""));
         out.accept(volume + ".free_kib=" + freeKib);
         out.accept(volume + ".tokens=" + String.join(" ", data.getOrDefault(volume, Set.of())));
         if (!tokens.containsKey(volume)) {
@@ -210,6 +233,16 @@ final class NodesWithDisks implements NodeCommands {
         List<World.Instance> all = account.cloud().instances();
         long voters = all.stream().filter(other -> token(other.id(), etcd).equals(token)).count();
         return token.isPresent() && voters > all.size() / 2;
+    }
+
+    private void startInstances() {
+        for (World.Instance node : account.cloud().instances()) {
+            if (node.state().equals("stopped")) {
+                account.ec2().startInstances(r -> r.instanceIds(node.id()));
+                unreachable.remove(node.id());
+            }
+        }
+        account.cloud().clock().advance(Duration.ofMinutes(1));
     }
 
     /** A reboot starts all pods. */

@@ -169,7 +169,8 @@ class RebuildTest extends DisksFixture {
         start(NO_VOLUME.plus(lone));
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(lone.id(), ran.json().at("/recovery/source").asText(), ran.shown());
-        assertEquals(1, account.made().stream().filter(v -> v.snapshotId().equals(lone.id())).count());
+        assertEquals(
+                1, account.made().stream().filter(v -> v.snapshotId().equals(lone.id())).count());
         assertRestored();
     }
 
@@ -289,7 +290,9 @@ class RebuildTest extends DisksFixture {
         String[] command = confirming("--to", BACKUP);
         killAfter("start_etcd", command);
         List<String> sets =
-                account.cloud().snapshots().stream().map(s -> s.tags().get("etcd-ops/set")).toList();
+                account.cloud().snapshots().stream()
+                        .map(s -> s.tags().get("etcd-ops/set"))
+                        .toList();
         String saved = recover(command).mustEnd("done", 0).json().get("return_set").asText();
         assertTrue(sets.contains(saved), saved + " is among " + sets);
     }
@@ -353,7 +356,8 @@ class RebuildTest extends DisksFixture {
         start(NO_VOLUME);
         String ofNodes =
                 "{\"Effect\":\"Allow\",\"Action\":\"ec2:AttachVolume\",\"Resource\":\"*\"}";
-        account.cloud().policy(recover("--iam-policy").out().replaceFirst("\\[", "[" + ofNodes + ","));
+        account.cloud()
+                .policy(recover("--iam-policy").out().replaceFirst("\\[", "[" + ofNodes + ","));
         assertFalse(recover(confirming()).mustEnd("done", 0).shown().contains("not authorized"));
     }
 }

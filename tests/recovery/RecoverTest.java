@@ -175,7 +175,7 @@ class RecoverTest extends RecoverFixture {
         start(HEALTHY);
         nodes.mainServes = Optional.of(false);
         assertEquals(List.of("ETCD_SILENT"), recover("--yes").mustEnd("lost", 20).errors());
-        assertEquals(3, recover("-o", "table").out().split("no route to host").length - 1);
+        assertEquals(3, recover().out().split("no route to host").length - 1);
         assertNothingChanged();
     }
 

@@ -137,7 +137,9 @@ class ListSnapshotsTest {
             Harness.Ran ran = tool.list("--etcd", "main").mustEnd("done", 0);
             assertEquals(List.of(newest, "s1", kept), ran.texts(POINTS, "name"));
             assertTrue(
-                    tool.list("--all").texts(POINTS, "name").contains("2026-02-06T09:00:00Z-000003"));
+                    tool.list("--all")
+                            .texts(POINTS, "name")
+                            .contains("2026-02-06T09:00:00Z-000003"));
             assertEquals(List.of(), ran.texts("problems", "code"));
             assertTrue(rows(tool.list("-o", "table")).get(2).endsWith(kept + " ok - S3, kept"));
             assertTrue(

@@ -1,0 +1,278 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static support.RestoreFixture.C;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.Settings;
+import practice.World;
+import practice.Worlds;
+
+import support.Checkout;
+import support.Harness;
+import support.RestoreFixture;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Diagnosis and repairs, from the answers that {@link CausesOnNodesTest} recorded on real nodes.
+ */
+@Tag("ci")
+class CausesTest extends DisksFixture {
+    private static final String NODE_A = Worlds.instanceId(C, "a");
+    private static final String NODE_B = Worlds.instanceId(C, "b");
+    private static final String NODE_C = Worlds.instanceId(C, "c");
+
+    private void replay(String name) throws IOException {
+        replay(HEALTHY, name);
+    }
+
+    private void replay(World world, String name) throws IOException {
+        start(world);
+        List<String> lines = new ArrayList<>();
+        for (String line : recording(name)) {
+            if (line.startsWith("# ")) {
+                lines = new ArrayList<>();
+                disks.reported.put(line.substring(2), lines);
+            } else if (!line.matches("[^=]*(\\.state|\\.tokens|-urls)=.*")) {
+                lines.add(line);
+            }
+        }
+    }
+
+    private static List<String> recording(String name) throws IOException {
+        return Files.readAllLines(
+                Checkout.root().resolve("tests/recovery/causes/" + name + ".txt"));
+    }
+
+    private void edit(String node, String regex, String replacement) {
+        disks.reported.get(node).replaceAll(line -> line.replaceAll(regex, replacement));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            certificate-expired | 20 | CERTIFICATE_EXPIRED  | etcd-client.crt expired on | certificates-expired.md
+            kubelet-stopped     | 21 | POD_NOT_RUNNING      | kubelet is not running     | A pod does not start
+            version-missing     | 21 | ETCD_VERSION_MISSING | unknown etcd version       | before-maintenance.md
+            peers-unreachable   | 21 | PEERS_UNREACHABLE    | dial tcp                   | Peers are unreachable
+            disk-full           | 21 | DISK_FULL            | has 0 of                   | disk-full.md
+            member-removed      | 21 | MEMBER_REMOVED       | permanently removed        | one-member-volume-lost.md
+            unknown             | 21 | CAUSE_UNKNOWN        | unable to parse private    | Rule out other causes
+            one-damaged         | 21 | MEMBER_DAMAGED       | invalid database           | --yes --plan
+            two-damaged         | 20 | MEMBER_DAMAGED       | invalid database           | --yes --plan
+            quota-exceeded      | 21 | QUOTA_EXCEEDED       | alarm NOSPACE              | --yes --plan
+            """)
+    void the_cause_is_named_with_its_evidence_and_the_next_step(
+            String name, int exit, String code, String evidence, String next) throws IOException {
+        replay(name);
+        Harness.Ran ran = recover();
+        assertEquals(exit, ran.code(), ran.shown());
+        assertEquals(Set.of(code), Set.copyOf(ran.texts("causes", "code")));
+        assertTrue(ran.texts("causes", "evidence").get(0).contains(evidence), ran.shown());
+        assertTrue(ran.next().get(0).contains(next), ran.shown());
+        assertTrue(ran.json().get("evidence").isTextual(), "the logs are saved");
+        assertNothingChanged();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"one-damaged, MEMBER_DAMAGED", "disk-full, DISK_FULL"})
+    void the_screen_says_the_cause_once_and_fits_in_30_lines(String name, String code)
+            throws IOException {
+        replay(THREE, name);
+        Harness.Ran ran = recover("-o", "table");
+        List<String> lines = (ran.err() + ran.out()).lines().toList();
+        assertEquals(1, lines.stream().filter(line -> line.contains(code)).count(), ran.shown());
+        assertTrue(ran.out().lines().toList().get(2).startsWith("Cause"), ran.out());
+        assertTrue(lines.size() <= 30, ran.shown());
+    }
+
+    @Test
+    void old_errors_in_the_log_of_a_serving_member_are_no_finding() throws IOException {
+        replay("healthy-with-old-errors");
+        recording("one-damaged").stream()
+                .filter(line -> line.startsWith("main.log="))
+                .forEach(disks.reported.get(NODE_C)::add);
+        assertEquals(List.of(), recover().mustEnd("healthy", 0).texts("causes", "code"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "main.manager=.*, main.manager=, POD_NOT_RUNNING",
+        "free_kib=.*, free_kib=12, DISK_FULL",
+        "etcd process exited, etcd goes on, CAUSE_UNKNOWN"
+    })
+    void a_log_line_alone_condemns_no_member(String regex, String replacement, String code)
+            throws IOException {
+        replay("one-damaged");
+        edit(NODE_C, regex, replacement);
+        Harness.Ran ran = recover().mustEnd("degraded", 21);
+        assertEquals(List.of(code), ran.texts("causes", "code"));
+        assertEquals(0, ran.json().get("rebuilds").size());
+    }
+
+    @Test
+    void an_expired_certificate_is_the_cause_of_an_isolation_only_if_it_is_a_peers()
+            throws IOException {
+        replay("peers-unreachable");
+        String expired = "x509: certificate has expired or is not yet valid";
+        disks.reported
+                .get(NODE_C)
+                .add("main.log=rejected connection on client endpoint: " + expired);
+        assertEquals(List.of("PEERS_UNREACHABLE"), recover().texts("causes", "code"));
+        edit(NODE_C, "dial tcp [^\"]*", expired);
+        assertEquals(List.of("CERTIFICATE_EXPIRED"), recover().texts("causes", "code"));
+    }
+
+    @Test
+    void early_warnings_do_not_change_the_exit_code() throws IOException {
+        replay("nearly-full");
+        edit(NODE_A, "\"dbSize\":\\d+", "\"dbSize\":1800000000");
+        List<String> warnings = recover().mustEnd("healthy", 0).warnings();
+        assertTrue(
+                warnings.containsAll(
+                        List.of("QUOTA_NEAR", "DISK_NEAR_FULL", "CERTIFICATE_EXPIRING")),
+                warnings.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"one-damaged", "two-damaged", "quota-exceeded"})
+    void a_plain_yes_repairs_nothing_and_leads_to_the_plan(String name) throws IOException {
+        replay(name);
+        Harness.Ran ran = recover("--yes");
+        assertEquals(
+                List.of(true, false),
+                List.of(ran.code() >= 20, ran.next().get(0).contains("--yes")));
+        assertTrue(ran.next().get(0).contains(" recover"), ran.shown());
+        assertNothingChanged();
+    }
+
+    @Test
+    void a_damaged_member_is_saved_and_replaced_while_the_others_serve() throws IOException {
+        replay("one-damaged");
+        disks.afterCall = function -> assertFalse(disks.stoppedApiServers.contains(NODE_A));
+        recover(confirming()).mustEnd("done", 0);
+        assertEquals("pause_etcd set_aside remove_member start_etcd start_api_servers", calls());
+        assertEquals(account.before().snapshots().size() + 12, account.now().snapshots().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pause_etcd", "set_aside", "remove_member", "start_etcd"})
+    void a_replacement_continues_after_a_kill(String function) throws IOException {
+        replay("one-damaged");
+        killAfter(function, confirming());
+        recover("--yes").mustEnd("done", 0);
+        assertTrue(calls().matches(".*set_aside.*remove_member.*start_etcd.*"), calls());
+        assertEquals(NodesWithDisks.OLD, disks.tokens.get(main("c")));
+    }
+
+    @Test
+    void damaged_members_without_a_quorum_rejoin_the_intact_one() throws IOException {
+        replay("two-damaged");
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertEquals("[\"b\",\"c\"]", ran.json().at("/recovery/discarded").toString());
+        assertTrue(calls().matches(".*set_aside.*set_aside.*write_first_state.*"), calls());
+    }
+
+    @Test
+    void if_all_members_are_damaged_the_backup_is_restored_next_to_their_data() throws IOException {
+        replay(THREE, "two-damaged");
+        List<String> damaged = disks.reported.get(NODE_C);
+        disks.reported.put(
+                NODE_A, damaged.stream().map(line -> line.replace(main("c"), main("a"))).toList());
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertEquals(List.of("s3_backup"), ran.texts("rebuilds", "from"));
+        assertTrue(ran.json().get("return_set").isTextual());
+    }
+
+    @Test
+    void the_alarm_is_disarmed_only_if_the_live_data_fits() throws IOException {
+        replay("quota-exceeded");
+        Harness.Ran ran = recover(confirming()).mustEnd("partial", 21);
+        assertTrue(ran.errors().contains("QUOTA_TOO_SMALL"), ran.shown());
+        assertTrue(ran.next().get(0).endsWith("Raise the quota"), ran.shown());
+        assertEquals("compact_here defragment", calls());
+
+        List.of(NODE_A, NODE_B, NODE_C).forEach(node -> edit(node, "quota=\\d+", "quota=8000000"));
+        recover(confirming()).mustEnd("done", 0);
+        assertTrue(calls().contains("disarm_here"), calls());
+    }
+
+    private void hang(String... nodes) {
+        Settings settings = RestoreFixture.quick();
+        for (String node : nodes) {
+            settings = settings.impaired(node);
+        }
+        start(HEALTHY, settings);
+        disks.unreachable.addAll(List.of(nodes));
+    }
+
+    @Test
+    void a_hung_node_is_stopped_after_a_confirmation_and_the_recovery_goes_on() {
+        hang(NODE_C);
+        Harness.Ran ran = recover("--yes").mustEnd("refused", 20);
+        assertTrue(ran.next().get(0).endsWith("--stop-node " + NODE_C), ran.shown());
+        assertEquals(
+                List.of("LOSS_NOT_CONFIRMED"), recover("--stop-node", NODE_C, "--yes").errors());
+        assertNothingChanged();
+
+        String ofNodes =
+                "{\"Effect\":\"Allow\",\"Action\":\"ec2:AttachVolume\",\"Resource\":\"*\"}";
+        String policy = recover("--iam-policy", "--stop-node", NODE_C).out();
+        account.cloud().policy(policy.replaceFirst("\\[", "[" + ofNodes + ","));
+        recover(confirming("--stop-node", NODE_C)).mustEnd("done", 0);
+        assertTrue(calls().startsWith("start_nodes"), calls());
+    }
+
+    @Test
+    void a_failed_login_alone_does_not_suggest_a_stop() {
+        hang();
+        disks.unreachable.add(NODE_C);
+        assertFalse(recover().mustEnd("refused", 20).shown().contains("--stop-node"));
+    }
+
+    @Test
+    void no_stop_is_suggested_if_no_node_accepts_the_login() {
+        hang(NODE_A, NODE_B, NODE_C);
+        assertFalse(recover().mustEnd("refused", 20).shown().contains("--stop-node"));
+    }
+
+    @Test
+    void a_node_that_a_serving_quorum_needs_is_not_stopped() {
+        hang(NODE_C);
+        disks.reported.put(NODE_B, List.of("main.serves=", "main.process="));
+        assertFalse(recover().shown().contains("--stop-node"));
+        Harness.Ran ran = recover(confirming("--stop-node", NODE_C)).mustEnd("refused", 20);
+        assertTrue(ran.refusals().contains("CHECK_FAILED stop node"), ran.shown());
+        assertEquals("running", account.now().instance(NODE_C).state());
+    }
+
+    @Test
+    void nodes_that_may_be_a_quorum_by_themselves_are_stopped_only_if_they_are_impaired() {
+        hang();
+        disks.reported.put(NODE_A, List.of("main.serves=", "events.serves="));
+        Harness.Ran ran = recover("--stop-node", NODE_B, "--stop-node", NODE_C);
+        assertTrue(ran.refusals().contains("CHECK_FAILED stop node"), ran.shown());
+    }
+
+    @Test
+    void an_instance_of_another_cluster_is_not_stopped() {
+        hang();
+        Harness.Ran ran = recover("--stop-node", "i-0123456789abcdef0").mustEnd("refused", 20);
+        assertTrue(ran.err().contains("not a control-plane node"), ran.err());
+    }
+}
