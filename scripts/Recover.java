@@ -105,8 +105,7 @@ import java.util.function.Consumer;
         },
         footer = {
             "  ./jbang recover --cluster k8s.mycompany.tld",
-            "  ./jbang recover --cluster k8s.mycompany.tld --to night-1",
-            "  ./jbang recover --cluster k8s.mycompany.tld --yes --plan 3f9a1c2b77aa"
+            "  ./jbang recover --cluster k8s.mycompany.tld --to night-1"
         })
 public final class Recover extends OpsCommand {
     @Mixin private ClusterOptions.WholeCluster clusterOptions;

@@ -176,7 +176,8 @@ class RecoverTest extends RecoverFixture {
         nodes.mainServes = Optional.of(false);
         assertEquals(List.of("ETCD_SILENT"), recover("--yes").mustEnd("lost", 20).errors());
         assertEquals(3, recover().out().split("no route to host").length - 1);
-        assertNothingChanged();
+        assertEquals(List.of(), nodes.calls);
+        assertEquals(List.of(), account.made());
     }
 
     @Test
@@ -247,7 +248,8 @@ class RecoverTest extends RecoverFixture {
         start(THREE.without(main("b")).without(main("c")));
         Harness.Ran ran = recover("--yes").mustEnd("partial", 21);
         assertEquals(List.of("DECISION_NEEDED"), ran.errors());
-        assertTrue(ran.next().get(0).contains("--export"), ran.shown());
+        assertTrue(ran.next().get(0).contains("recover"), "the plan for a rejoin");
+        assertTrue(ran.next().get(1).contains("--export"), ran.shown());
         assertFalse(nodes.calls.contains("stop_etcd"));
     }
 

@@ -26,6 +26,7 @@ final class SimulatedNodes implements NodeCommands {
                     "describe_node",
                     "check_tools",
                     "can_detach",
+                    "save_logs",
                     "on_node",
                     "on_nodes",
                     "wait_until",

@@ -182,8 +182,8 @@ class RunbookFormTest {
         Set<String> used = runbooks().flatMap(page -> page.parts().stream()).flatMap(part -> part.commands().stream())
                 .flatMap(command -> OURS.matcher(command.text()).results()).map(m -> m.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
-        assertEquals(Set.of("fix-tags", "inspect-snapshot", "list-snapshots", "prune-snapshots", "restore-volume", "scheduled",
-                "snapshot-all", "verify-quorum-volumes", "verify-snapshots"), used);
+        assertEquals(Set.of("fix-tags", "inspect-snapshot", "list-snapshots", "prune-snapshots", "recover", "restore-volume",
+                "scheduled", "snapshot-all", "verify-quorum-volumes", "verify-snapshots"), used);
     }
 
     @ParameterizedTest(name = "{0}")

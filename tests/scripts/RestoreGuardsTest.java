@@ -216,7 +216,7 @@ public class RestoreGuardsTest {
         World oneLost = SNAPSHOTTED.without(vol("main", "c"));
         return Stream.of(
                 new Refused("every node runs", SNAPSHOTTED).asked("--set s1 --etcd main")
-                        .with("LIVE_QUORUM main").with(stillAttached("a", "b", "c")).hint("--empty"),
+                        .with("LIVE_QUORUM main").with(stillAttached("a", "b", "c")).hint("recover --to s1"),
                 new Refused("every node runs, and another guard is switched off", SNAPSHOTTED)
                         .asked("--set s1 --etcd main --accept-skew")
                         .with("LIVE_QUORUM main").with(stillAttached("a", "b", "c")),

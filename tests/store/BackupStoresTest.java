@@ -298,7 +298,8 @@ class BackupStoresTest {
 
     @Test
     void the_spec_names_the_members_of_each_etcd_cluster() {
-        assertEquals(Map.of("main", List.of(member("a", ""), member("b", "master-b")), "events", List.of(member("c", ""))),
+        MemberSpec encrypted = new MemberSpec("a", "", VolumeSettings.UNKNOWN, true, "");
+        assertEquals(Map.of("main", List.of(encrypted, member("b", "master-b")), "events", List.of(member("c", ""))),
                 ClusterSpec.parse("""
                 spec:
                   etcdClusters:
