@@ -872,12 +872,13 @@ restart_there() { # etcd or kube-apiserver, node...
 }
 
 # Prints what the members on these nodes say of themselves, as a list in JSON. Those that do not answer are missing.
+# etcdctl 3.6 prints null for a member that does not answer.
 statuses() { # node...
-    on_nodes 'etcdctl endpoint status --write-out json' "$@" | jq -s 'map(.[].Status)'
+    on_nodes 'etcdctl endpoint status --write-out json' "$@" | jq -s 'map(.[]?.Status)'
 }
 
 statuses_at() { # address...
-    for address; do at_address "$address" etcdctl endpoint status --write-out json; done | jq -s 'map(.[].Status)'
+    for address; do at_address "$address" etcdctl endpoint status --write-out json; done | jq -s 'map(.[]?.Status)'
 }
 
 # Succeeds when etcd on all these nodes is one cluster with one leader and the same data. Each member hashes its data up to
@@ -891,7 +892,7 @@ same_data() { # node...
         hashes=$(on_nodes "hash_data $revision" "$@") || :
     fi
     printf '%s\n' "$hashes" | jq -rs --argjson status "$members" \
-        --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'map(.[].HashKV | select(.hash))
+        --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'map(.[]?.HashKV | select(.hash))
         | def different(f): map(f) | unique | length > 1; def fail: "\($etcd): \(.)\n" | halt_error;
         if ($status | length) < $members then "only \($status | length)/\($members) members responded" | fail
         elif length < $members then "only \(length)/\($members) members returned a hash of their data" | fail
