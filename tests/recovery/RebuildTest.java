@@ -2,7 +2,6 @@ package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
@@ -18,43 +17,21 @@ import practice.Worlds;
 
 import support.Harness;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** recover without a snapshot set, recover --to and the revision bump, with simulated nodes. */
 @Tag("ci")
-class RebuildTest extends DisksFixture {
-    private static final World SURVIVOR = THREE.without(main("b")).without(main("c"));
-    private static final World NO_VOLUME = SURVIVOR.without(main("a"));
-    private static final World.StoredObject DATA = object("/main/.*/etcd.backup.gz");
-    private static final String BACKUP = DATA.key().split("/")[4];
+class RebuildTest extends RebuildFixture {
     private static final String NODE_A = Worlds.instanceId(C, "a");
-
-    private static World.StoredObject object(String keyEnd) {
-        return THREE.objects().stream().filter(o -> o.key().matches(".*" + keyEnd)).findAny().get();
-    }
 
     private static World with(World world, World.StoredObject old, String text) {
         return world.withoutObjects(old.url())
                 .plus(new World.StoredObject(old.bucket(), old.key(), text, old.at()));
-    }
-
-    private Set<String> tokensOfMain() {
-        return disks.volumes("main").stream()
-                .map(volume -> disks.tokens.get(volume.id()))
-                .collect(Collectors.toSet());
-    }
-
-    private void assertRestored() {
-        assertEquals(1, tokensOfMain().size());
-        assertNotEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
-        assertEquals(Set.of(), disks.stoppedApiServers);
     }
 
     @Test
@@ -243,71 +220,14 @@ class RebuildTest extends DisksFixture {
         assertTrue(disks.revision > first);
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "keep_backup",
-                "stop_api_servers",
-                "pause_etcd",
-                "switch_member",
-                "start_etcd",
-                "start_api_servers"
-            })
-    void going_back_continues_after_a_kill(String function) {
-        start(HEALTHY);
-        String[] command = confirming("--to", BACKUP);
-        killAfter(function, command);
-        assertTrue(recover(command).mustEnd("done", 0).json().get("return_set").isTextual());
-        assertRestored();
-        assertEquals(6, disks.calls.stream().filter("switch_member"::equals).count(), calls());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"start_etcd", "stop_api_servers", "write_first_state"})
-    void a_rejoin_continues_after_a_kill(String function) {
-        start(SURVIVOR);
-        killAfter(function, confirming());
-        recover("--yes").mustEnd("done", 0);
-        assertEquals(2, account.made().size());
-        assertEquals(1, disks.calls.stream().filter("write_first_state"::equals).count());
-    }
-
+    /** {@link InterruptedRebuildTest} has the other points. */
     @Test
-    void an_old_cluster_that_came_back_during_the_switch_is_saved_again() {
+    void going_back_continues_after_a_kill_between_two_switches() {
         start(HEALTHY);
         String[] command = confirming("--to", BACKUP);
         killAfter("switch_member", command);
-        disks.rebootAll();
-        int snapshots = account.cloud().snapshots().size();
         recover(command).mustEnd("done", 0);
-        assertEquals(snapshots + 12, account.cloud().snapshots().size());
         assertRestored();
-    }
-
-    @Test
-    void the_way_to_the_replaced_data_survives_a_kill_between_main_and_events() {
-        start(HEALTHY);
-        String[] command = confirming("--to", BACKUP);
-        killAfter("start_etcd", command);
-        List<String> sets =
-                account.cloud().snapshots().stream()
-                        .map(s -> s.tags().get("etcd-ops/set"))
-                        .toList();
-        String saved = recover(command).mustEnd("done", 0).json().get("return_set").asText();
-        assertTrue(sets.contains(saved), saved + " is among " + sets);
-    }
-
-    @Test
-    void an_abandoned_run_does_not_take_a_serving_cluster_back_later() {
-        start(HEALTHY);
-        killAfter("stop_api_servers", confirming("--to", BACKUP));
-        recover("--yes").mustEnd("done", 0);
-        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
-    }
-
-    private void startWithOnlyASnapshotSet() {
-        Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-        start(NO_VOLUME.plus(Worlds.set("night-1", THREE, yesterday)));
     }
 
     @Test
@@ -341,14 +261,6 @@ class RebuildTest extends DisksFixture {
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertTrue(ran.warnings().contains("REVISION"), ran.shown());
         assertTrue(ran.json().at("/recovery/revision_goes_back").asBoolean());
-    }
-
-    @Test
-    void a_bump_continues_after_a_kill() {
-        startWithOnlyASnapshotSet();
-        killAfter("switch_member", "--yes");
-        recover("--yes").mustEnd("done", 0);
-        assertRestored();
     }
 
     @Test
