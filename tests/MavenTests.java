@@ -38,7 +38,7 @@ public final class MavenTests {
             Pattern.compile(
                     "Tests run: (\\d+), Failures: (\\d+), Errors: (\\d+), Skipped: (\\d+)$");
 
-    /** Many slow tests wait for etcd most of the time, so more of them run than there are cores. */
+    /** Many tagged tests mostly wait for etcd, so more of them run than there are cores. */
     private static final String WAITING_FORKS = "-DforkCount=1.5C";
 
     private final Path root;
@@ -80,7 +80,7 @@ public final class MavenTests {
         List<String> alone = List.of("-Dgroups=alone", "-DexcludedGroups=", "-DforkCount=1");
         return switch (String.join(" ", args)) {
             case "" -> List.of(List.of());
-            case "--ci" -> List.of(List.of("-Dgroups=ci", "-DexcludedGroups="));
+            case "--ci" -> List.of(List.of("-Dgroups=ci", "-DexcludedGroups=", WAITING_FORKS));
             case "--all" -> List.of(List.of("-DexcludedGroups=alone", WAITING_FORKS), alone);
             case "--rest" ->
                     List.of(
