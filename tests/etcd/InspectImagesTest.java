@@ -253,7 +253,13 @@ class InspectImagesTest {
             Map<String, EtcdImages.Edit> fails = new TreeMap<>();
             fails.put("damaged: the last bytes of the log", v -> {
                 Path log = only(v.resolve(data + "wal"), ".wal");
-                write(log, end(log) - 4, new byte[4]); // more may be whole records, whose loss is no damage
+                int end = end(log);
+                write(log, end - 4, new byte[4]); // more may be whole records, whose loss is no damage
+                // etcd takes a record that ends in a sector of zeros for a torn write, and starts.
+                int lastSector = (end - 1) / 512 * 512;
+                if (lastSector >= end - 4) {
+                    write(log, lastSector, new byte[] {-1});
+                }
             });
             fails.put("damaged: a bit of the log", v -> {
                 Path log = only(v.resolve(data + "wal"), ".wal");
