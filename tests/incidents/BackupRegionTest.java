@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
  * A cluster was recreated in other availability zones than its snapshots record. In a backup
  * region, the recorded zones are only those that copy-snapshots chose.
  */
+@Tag("ci")
 class BackupRegionTest {
     private static final String C = Worlds.CLUSTER;
     private static final String LOST_REGION = "eu-west-1";
