@@ -120,7 +120,8 @@ save_data() ( # [filter, such as gzip]
     folder=$(mktemp -d /var/tmp/etcd.XXXXXX) || exit
     trap 'rm -r "$folder"' EXIT # the copy contains every Secret
     { etcdctl endpoint status && etcdctl snapshot save "$folder/db"; } >"$folder/log" 2>&1 || { cat "$folder/log" >&2 && exit 1; }
-    ${*:-cat} <"$folder/db"
+    [ $# != 0 ] || set -- cat
+    "$@" <"$folder/db"
 )
 
 # Prints the files of this member as an archive. Only for a member without a leader, whose files stand still.
@@ -595,7 +596,8 @@ restore_program() { # version
 restore_support() ( # version
     manager=$(manager_processes | head -n 1)
     [ -n "$manager" ] || { echo unknown && exit; }
-    ls "/proc/$manager/root/opt" | grep -qE "^etcd-v$1(-|\$)" && program=$(restore_program "$1" 2>/dev/null) || { echo nothing && exit; }
+    bundled=$(find "/proc/$manager/root/opt/" -maxdepth 1 '(' -name "etcd-v$1" -o -name "etcd-v$1-*" ')')
+    [ -n "$bundled" ] && program=$(restore_program "$1" 2>/dev/null) || { echo nothing && exit; }
     case $(ETCDCTL_API=3 "$program" snapshot restore --help 2>&1) in *--bump-revision*) echo bump ;; *) echo restore ;; esac
 )
 
