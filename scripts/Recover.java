@@ -228,7 +228,12 @@ public final class Recover extends OpsCommand {
                 report().next(commands().same(List.of()));
                 return Outcome.INTERRUPTED;
             }
-            throw halted(halt);
+            Foreseen failure = halted(halt);
+            if (isExplainedOnScreen(halt)) {
+                report().add(failure.problem());
+                return failure.outcome();
+            }
+            throw failure;
         } catch (AwsFailure failure) {
             throw isApplying ? cutOff(failure) : failure;
         } catch (IOException | UncheckedIOException e) {
@@ -241,6 +246,15 @@ public final class Recover extends OpsCommand {
                 runner.stopped().lines().forEach(line -> say("Still stopped on " + line));
             }
         }
+    }
+
+    /** On a terminal, an error about the symptom would come before the cause. */
+    private boolean isExplainedOnScreen(Halt halt) {
+        boolean isOnScreen = console().outIsTerminal() && console().errIsTerminal();
+        return isOnScreen
+                && !isApplying
+                && halt.code() == ProblemCode.ETCD_SILENT
+                && !new Causes(runner.now()).isEmpty();
     }
 
     private String subject(String cluster) {

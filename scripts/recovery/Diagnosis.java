@@ -319,7 +319,7 @@ public record Diagnosis(
         if (parts.isEmpty()) {
             parts.add("refuses writes");
         }
-        return "The volumes look healthy, but etcd " + String.join(" and ", parts) + ".";
+        return "The volumes are in place, but etcd " + String.join(" and ", parts) + ".";
     }
 
     /** Whether every node could be reached, and could ask its members. */

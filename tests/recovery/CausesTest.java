@@ -102,6 +102,16 @@ class CausesTest extends DisksFixture {
     }
 
     @Test
+    void on_a_terminal_no_error_comes_before_the_cause() throws IOException {
+        replay("disk-full");
+        Harness.Ran ran = harness().onTerminal().recover(disks);
+        assertEquals(21, ran.code(), ran.shown());
+        assertTrue(ran.out().contains("DISK_FULL"), ran.shown());
+        assertFalse(ran.err().contains("Error:"), ran.shown());
+        assertTrue(recover().err().contains("Error:"), "a log still gets the error");
+    }
+
+    @Test
     void old_errors_in_the_log_of_a_serving_member_are_no_finding() throws IOException {
         replay("healthy-with-old-errors");
         recording("one-damaged").stream()

@@ -24,10 +24,14 @@ abstract class DisksFixture extends RecoverFixture {
         disks = new NodesWithDisks(account);
     }
 
+    Harness harness() {
+        Map<String, String> env = Map.of("KOPS_CLUSTER_NAME", C, "HOME", home.toString());
+        return Harness.in(account.cloud()).with(env);
+    }
+
     @Override
     Harness.Ran recover(String... options) {
-        Map<String, String> env = Map.of("KOPS_CLUSTER_NAME", C, "HOME", home.toString());
-        return Harness.in(account.cloud()).with(env).recover(disks, options);
+        return harness().recover(disks, options);
     }
 
     /** The options that apply the plan which these options show. */
