@@ -415,7 +415,7 @@ public final class Recover extends OpsCommand {
             }
             incident.createFolder();
             if (isNewConfirmation) {
-                incident.confirm(runner.now(), console().time().instant());
+                incident.confirm(runner.now(), target, console().time().instant());
             }
             isApplying = true;
             view().access().ifPresent(method -> say("Access: " + method));

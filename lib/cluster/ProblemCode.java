@@ -184,6 +184,8 @@ public enum ProblemCode implements ReportCode {
             "do not bring back an old volume of the lost members afterwards"),
     BACKUP_NOT_COMPARED("it is unknown whether the S3 backup is ahead of the surviving member",
             "recover compares them again after it has saved the survivor; if that fails too, it bumps the revision"),
+    GO_BACK_CANCELLED("an interrupted recover --to has switched no member, and is not continued",
+            "to continue it, repeat the command with the same --to"),
     STEP_FAILED("a recovery step failed", "fix the cause, then re-run recover to resume"),
     STEP_REPEATS("a recovery step keeps repeating", "continue with runbooks/quorum-lost.md, Manual procedure"),
     ETCD_SILENT("the volumes look healthy, but etcd has no leader, an unresponsive member or inconsistent data",

@@ -37,7 +37,7 @@ record DatabaseSwitch(
         return !switched(etcd, now, incident).isEmpty();
     }
 
-    private static List<MemberDisk> switched(EtcdCluster etcd, Diagnosis now, Incident incident) {
+    static List<MemberDisk> switched(EtcdCluster etcd, Diagnosis now, Incident incident) {
         Optional<String> token = incident.rebuilds().token(etcd.etcd());
         return MemberDisk.of(etcd, now).stream()
                 .filter(disk -> token.filter(disk::starts).isPresent())

@@ -95,7 +95,9 @@ public final class Examiner {
 
     /** The state at the start of a run. */
     public Diagnosis examine(Incident incident) {
-        return examine(List.of(), incident);
+        Diagnosis now = examine(List.of(), incident);
+        EarlierRebuilds earlier = new EarlierRebuilds(now, incident, request.target());
+        return earlier.endOutdatedConfirmations() ? examine(List.of(), incident) : now;
     }
 
     RebuildSources sources() {

@@ -189,12 +189,12 @@ public final class Incident {
     }
 
     /** Records the data loss and the risks of this plan as accepted. */
-    public void confirm(Diagnosis plan, Instant now) {
+    public void confirm(Diagnosis plan, Optional<String> target, Instant now) {
         state.confirmedAt = now.toEpochMilli();
         state.plans.add(plan.planId());
         state.volumes.clear();
         plan.risks().forEach(risk -> state.acceptedRisks.add(Diagnosis.key(risk)));
-        plan.rebuilds().forEach(rebuild -> state.rebuilds.accepted.add(rebuild.key()));
+        state.rebuilds.accept(plan.rebuilds(), target);
         state.rebuilds.acceptedStops.addAll(plan.stopKeys());
         plan.recoveryPoints().forEach(point -> state.confirmed.put(point.etcd(), Point.of(point)));
         for (BackupStore store : plan.stores()) {
@@ -215,7 +215,7 @@ public final class Incident {
     void rememberVolumes(Diagnosis now) {
         for (EtcdCluster etcd : now.etcds()) {
             etcd.members().stream()
-                    .filter(EtcdCluster.Member::counted)
+                    .filter(member -> member.counted() || now.plan().covers(etcd.etcd()))
                     .flatMap(member -> member.volume().stream())
                     .forEach(volume -> state.volumes.add(volume.id()));
         }
@@ -255,15 +255,27 @@ public final class Incident {
         }
         boolean mayLoseData =
                 now.recoveryPoints().stream().anyMatch(point -> point.loss() != DataLoss.NONE);
-        for (String volume : state.volumes) {
-            if (mayLoseData && now.facts().volume(volume).isEmpty()) {
-                return Optional.of(volume + " was deleted after you confirmed the plan.");
-            }
+        mayLoseData |= !now.rebuilds().stream().allMatch(Rebuild::keepsData);
+        if (mayLoseData && deletedVolume(now).isPresent()) {
+            return Optional.of(
+                    deletedVolume(now).get() + " was deleted after you confirmed the plan.");
         }
         return now.risks().stream()
                 .filter(risk -> !isAccepted(risk, now))
                 .findFirst()
                 .map(risk -> "Newer data may exist (" + Diagnosis.key(risk) + ").");
+    }
+
+    Optional<String> deletedVolume(Diagnosis now) {
+        return state.volumes.stream().filter(id -> now.facts().volume(id).isEmpty()).findFirst();
+    }
+
+    /** Whether a later S3 backup or a higher revision shows that the etcd cluster has been up. */
+    boolean hasServedSinceConfirmation(String etcd, Diagnosis now) {
+        Instant known = Instant.ofEpochMilli(state.acceptedBackups.getOrDefault(etcd, 0L));
+        Optional<Instant> backup = now.store(etcd).flatMap(BackupStore::newestAt);
+        return backup.filter(known::isBefore).isPresent()
+                || now.revision(etcd).orElse(0) > revisionBefore(etcd).orElse(0L);
     }
 
     private boolean isAccepted(Problem risk, Diagnosis now) {
@@ -324,7 +336,7 @@ public final class Incident {
         return !state.restored.isEmpty() || !state.rebuilds.finished.isEmpty();
     }
 
-    /** For reading. Change it through {@link #update}. */
+    /** A change is saved only with the next confirmation or {@link #update}. */
     RebuildLog rebuilds() {
         return state.rebuilds;
     }

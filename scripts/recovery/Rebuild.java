@@ -73,6 +73,10 @@ record Rebuild(
         return origin == Origin.SNAPSHOT_SET || origin == Origin.S3_BACKUP;
     }
 
+    boolean isTo(Optional<String> target) {
+        return target.equals(Optional.of(data.name()));
+    }
+
     /** What the operator confirms. With the token, a confirmation does not apply a second time. */
     String key() {
         return String.join(

@@ -13,6 +13,12 @@ final class RebuildLog {
     /** The keys of the rebuilds that the operator has confirmed. */
     public Set<String> accepted = new TreeSet<>();
 
+    /** The keys of those that the planner chose, without --to. */
+    public Set<String> chosen = new TreeSet<>();
+
+    /** The etcd clusters that a discontinued rebuild may have left stopped. */
+    public Set<String> toRestart = new TreeSet<>();
+
     /** The keys of those whose volumes were snapshotted. */
     public Set<String> saved = new TreeSet<>();
 
@@ -50,6 +56,18 @@ final class RebuildLog {
 
     Optional<String> token(String etcd) {
         return Optional.ofNullable(tokens.get(etcd));
+    }
+
+    /** A confirmation replaces the earlier ones. */
+    void accept(List<Rebuild> rebuilds, Optional<String> target) {
+        accepted.clear();
+        chosen.clear();
+        for (Rebuild rebuild : rebuilds) {
+            accepted.add(rebuild.key());
+            if (!rebuild.isTo(target)) {
+                chosen.add(rebuild.key());
+            }
+        }
     }
 
     void begin(Rebuild rebuild) {

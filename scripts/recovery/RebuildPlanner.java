@@ -55,23 +55,25 @@ final class RebuildPlanner {
     }
 
     RebuildPlan plan(Examiner.Request request) {
+        Optional<String> target = request.target();
+        EarlierRebuilds earlier = new EarlierRebuilds(now, incident, target);
         if (!request.offersRebuilds() && incident.rebuilds().accepted.isEmpty()) {
-            return planBumpsOnly();
+            return planOnlyBegun(earlier);
         }
         List<Rebuild> rebuilds = new ArrayList<>();
-        Optional<String> target = request.target();
         try {
             for (EtcdCluster etcd : now.etcds()) {
                 plan(etcd, target).ifPresent(rebuilds::add);
             }
             List<Rebuild> all = new ArrayList<>(incident.rebuilds().finished.values());
             all.addAll(rebuilds);
-            if (target.isPresent() && all.stream().noneMatch(r -> isTo(r, target))) {
+            if (target.isPresent() && all.stream().noneMatch(r -> r.isTo(target))) {
                 throw notFound(target.get());
             }
         } catch (Halt refusal) {
             return new RebuildPlan(List.of(), List.of(), List.of(), Optional.of(refusal));
         }
+        notes.addAll(earlier.notes(rebuilds));
         if (rebuilds.stream().anyMatch(Rebuild::rejoins)) {
             notes.add(
                     Problem.warning(
@@ -91,27 +93,23 @@ final class RebuildPlanner {
                 "No snapshot set or S3 backup named " + name + " was found." + unread);
     }
 
-    /** A bump loses nothing, so it is continued without a confirmation. */
-    private RebuildPlan planBumpsOnly() {
-        List<Rebuild> begun = List.copyOf(incident.rebuilds().begun.values());
-        return new RebuildPlan(begun, List.of(), List.of(), Optional.empty());
-    }
-
-    private static boolean isTo(Rebuild rebuild, Optional<String> target) {
-        return target.equals(Optional.of(rebuild.data().name()));
+    /** Of these, only a bump continues without a new confirmation. */
+    private RebuildPlan planOnlyBegun(EarlierRebuilds earlier) {
+        List<Rebuild> begun =
+                incident.rebuilds().begun.values().stream().filter(earlier::isDue).toList();
+        return new RebuildPlan(begun, List.of(), earlier.notes(begun), Optional.empty());
     }
 
     private Optional<Rebuild> plan(EtcdCluster etcd, Optional<String> target) throws Halt {
         Optional<Rebuild> begun = incident.rebuilds().unfinished(etcd.etcd());
-        if (begun.isPresent() && isTo(begun.get(), target)) {
+        if (begun.isPresent() && begun.get().isTo(target)) {
             return begun;
         }
         Rebuild finished = incident.rebuilds().finished.get(etcd.etcd());
-        boolean isOpen = target.isPresent() && (finished == null || !isTo(finished, target));
+        boolean isOpen = target.isPresent() && (finished == null || !finished.isTo(target));
         Optional<Rebuild> named = isOpen ? goBack(etcd, target.get()) : Optional.empty();
-        return named.or(() -> begun.filter(rebuild -> isStillDue(rebuild, etcd)))
-                .or(() -> repair(etcd))
-                .or(() -> fromWhatIsLeft(etcd));
+        Optional<Rebuild> due = begun.filter(new EarlierRebuilds(now, incident, target)::isDue);
+        return named.or(() -> due).or(() -> repair(etcd)).or(() -> fromWhatIsLeft(etcd));
     }
 
     /** For a serving quorum whose volumes need no other step. */
@@ -136,13 +134,6 @@ final class RebuildPlanner {
 
     private static List<MemberDisk> damaged(List<MemberDisk> disks) {
         return disks.stream().filter(disk -> disk.is(Kind.DAMAGED)).toList();
-    }
-
-    /** Only --to replaces data that is being served, even if an earlier run was about to. */
-    private boolean isStillDue(Rebuild begun, EtcdCluster etcd) {
-        return !begun.restoresBackup()
-                || now.serving(etcd).isEmpty()
-                || DatabaseSwitch.hasBegun(etcd, now, incident);
     }
 
     private Optional<Rebuild> goBack(EtcdCluster etcd, String name) throws Halt {

@@ -151,7 +151,10 @@ public final class StepRunner {
                 empty.isEmpty()
                         ? "check etcd"
                         : "replace the lost member " + String.join(" and ", empty);
-        return first + ", wait for the API servers";
+        boolean restarts = now().etcds().stream().anyMatch(etcd -> !leftStopped(etcd).isEmpty());
+        return (restarts ? "start the stopped members, " : "")
+                + first
+                + ", wait for the API servers";
     }
 
     public StoppedPrograms stopped() {
@@ -255,12 +258,13 @@ public final class StepRunner {
         int later = steps.size() + planAfterRebuilds().size();
         for (RebuildSteps.Planned step : steps) {
             seen.recheck();
-            checkConfirmed();
             List<String> open = new ArrayList<>(planned);
             incident.rebuilds().done().forEach(done -> open.remove(done.key()));
             if (!keys().containsAll(open)) {
                 throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
             }
+            checkConfirmed();
+            incident.rememberVolumes(now());
             progress.step(step.does(), --later, step.action());
         }
         refresh();
@@ -419,6 +423,9 @@ public final class StepRunner {
 
     private void startServing() throws Halt {
         for (EtcdCluster etcd : now().etcds()) {
+            if (!leftStopped(etcd).isEmpty()) {
+                nodes.startEtcd(etcd.etcd(), leftStopped(etcd));
+            }
             if (!justCompared.contains(etcd.etcd()) || now().silent().contains(etcd)) {
                 nodes.awaitMembers(etcd.etcd(), now().holders(etcd));
             }
@@ -428,6 +435,18 @@ public final class StepRunner {
         }
         nodes.awaitApiServers(apiServers());
         progress.announce("Ready", "The Kubernetes API is back.");
+    }
+
+    /** The nodes on which a discontinued rebuild has stopped this etcd cluster. */
+    private List<String> leftStopped(EtcdCluster etcd) {
+        String name = etcd.etcd();
+        if (!incident.rebuilds().toRestart.contains(name) || now().plan().covers(name)) {
+            return List.of();
+        }
+        return now().nodes().stream()
+                .filter(node -> node.manager(name).isEmpty())
+                .map(Node::id)
+                .toList();
     }
 
     private List<String> apiServers() {

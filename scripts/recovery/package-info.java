@@ -11,6 +11,7 @@
 //SOURCES DatabaseSwitch.java
 //SOURCES Databases.java
 //SOURCES Diagnosis.java
+//SOURCES EarlierRebuilds.java
 //SOURCES EtcdGuard.java
 //SOURCES EtcdctlError.java
 //SOURCES Examiner.java
