@@ -732,12 +732,23 @@ remove_lost_member() ( # node
     registered=$(printf '%s\n' "$listed" | grep -c ', started, ')
     [ "$registered" -ge "$wanted" ] || keep "another member must join first"
     [ "$(printf '%s\n' "$serving" | wc -l)" -gt $((registered / 2)) ] || keep "fewer members than a quorum respond"
+    leader=$(printf '%s\n' "$serving" "$1 (member $member)" | LC_ALL=C sort -k 3 | sed -n '1s/ .*//p')
+    lacking=$(missing_version "$leader")
+    [ -z "$lacking" ] || keep "etcd-manager on $leader lacks etcd $lacking. See runbooks/restore-troubleshooting.md, A member cannot be added"
 
     # If the volume is still empty after the id was read, the id cannot be that of a member which has joined on it.
     [ "$(empty_member "$1")" = "$member_tag" ] || exit 0
     on_node "$healthy" etcdctl member remove "$id" >/dev/null && listed=$(on_node "$healthy" etcdctl member list) || exit
     case $listed in *"$id, "*) keep "etcd still lists $id after its removal" ;; esac
     echo "$etcd: removed the lost member $member ($id)"
+)
+
+# Prints the configured etcd version if this node is known to lack it. The etcd-manager with the lowest member name leads, and adds
+# no member without that version (v3.0.20260707, pkg/controller/controller.go, verifyEtcdVersion).
+missing_version() ( # node
+    versions=$(on_node "$1" etcd_versions) && [ -n "$versions" ] && store=$(on_node "$1" manager_flag backup-store) || exit 0
+    version=$(aws s3 cp "${store%/}/control/etcd-cluster-spec" - | jq -r '.etcdVersion // empty')
+    printf '%s\n' "$versions" | grep -qxF -e "$version" || echo "$version"
 )
 
 # Removes a member from etcd, if it is listed. Its own etcd-manager must be stopped, or it may have joined again under this name.

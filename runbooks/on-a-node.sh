@@ -450,6 +450,8 @@ describe_here() ( # [--no-wait], etcd cluster...
     echo "time=$(date +%s)"
     echo "kubelet=$(systemctl is-active kubelet 2>/dev/null)"
     echo "runtime=$(find_runtime 2>/dev/null && echo "$RUNTIME")"
+    echo "etcd_versions=$(etcd_versions 2>/dev/null | xargs)"
+    command -v curl >/dev/null || echo "lacks_curl=yes"
     echo "empty_volumes=$(empty_volumes | xargs)"
     for folder in $(mount_points 'vol-[^ /]*'); do describe_volume "$folder"; done
     servers=$(pod_processes kube-apiserver) || exit

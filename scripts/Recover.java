@@ -313,7 +313,7 @@ public final class Recover extends OpsCommand {
         Ec2Writer writer = new Ec2Writer(session().connection());
         boolean isDrill = !hasWork() && new Causes(now).isEmpty();
         checks = new ArrayList<>(new Preflight(now, isDrill, nodes, writer).run());
-        checks.addAll(runner.furtherChecks());
+        checks.addAll(runner.furtherChecks(isDrill));
         Optional<Preflight.Check> failed =
                 checks.stream().filter(c -> c.isRequired() && !c.failures().isEmpty()).findFirst();
         boolean isDown = now.isEveryMemberKnown() && !now.silent().isEmpty() || now.hasAlarm();

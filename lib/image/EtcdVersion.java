@@ -26,6 +26,12 @@ public record EtcdVersion(String text) {
         return parts.matches() ? parts.group(1) + "." + parts.group(2) : "";
     }
 
+    /** Whether this is of the same minor version as the other one, or of the one before it. */
+    public boolean upgradesInPlaceTo(EtcdVersion other) {
+        int distance = other.number() - number();
+        return !minor().isEmpty() && (distance == 0 || distance == 1);
+    }
+
     private int number() {
         Matcher parts = FORM.matcher(text);
         return parts.matches() && parts.group(1).equals("3")

@@ -77,7 +77,7 @@ record DatabaseSwitch(
         checkNoUnexpectedData();
         Path database = database();
         Diagnosis now = seen.now();
-        String version = now.version(rebuild);
+        String version = new RebuildChecks(sources, queries, now).version(rebuild);
         boolean bumps = queries.restoreSupport(rebuild.etcd(), version, now) == RestoreSupport.BUMP;
         if (!bumps && !rebuild.restoresBackup()) {
             throw new Halt(ProblemCode.STEP_FAILED, "The nodes have no program that can do it.");
@@ -97,6 +97,7 @@ record DatabaseSwitch(
         incident.update(
                 log -> {
                     log.tokens.put(rebuild.etcd(), token);
+                    log.versions.put(rebuild.etcd(), version);
                     log.bumped.remove(rebuild.etcd());
                     if (bumps) {
                         log.bumped.add(rebuild.etcd());
@@ -156,7 +157,7 @@ record DatabaseSwitch(
             // A member that has just answered a linearizable read has every write.
             nodes.awaitLeader(rebuild.etcd(), old.subList(0, 1));
             RebuildChecks.checkSpace(
-                    rebuild, 2 * seen.now().databaseBytes(rebuild.etcd()), seen.now());
+                    rebuild.etcd(), 2 * seen.now().databaseBytes(rebuild.etcd()), seen.now());
             Path file = newFile();
             nodes.fetchDatabase(rebuild.etcd(), old.get(0), file);
             return file;
@@ -166,7 +167,7 @@ record DatabaseSwitch(
             return data.path();
         }
         Path file = newFile();
-        nodes.replay(rebuild.etcd(), disks.get(0), seen.now().version(rebuild), data.path(), file);
+        nodes.replay(rebuild.etcd(), disks.get(0), checks.version(rebuild), data.path(), file);
         return file;
     }
 
@@ -196,9 +197,16 @@ record DatabaseSwitch(
                 .toList();
     }
 
+    /** Older incident files do not record it. */
+    private String stagedVersion() {
+        EtcdVersions versions = seen.now().versions(rebuild.etcd());
+        String assumed = rebuild.restoresBackup() ? versions.specified() : versions.current();
+        return incident.rebuilds().versions.getOrDefault(rebuild.etcd(), assumed);
+    }
+
     void switchAndStart() throws Halt {
         String token = incident.rebuilds().token(rebuild.etcd()).orElseThrow();
-        ManagerState state = new ManagerState(token, seen.now().version(rebuild));
+        ManagerState state = new ManagerState(token, stagedVersion());
         String encoded = state.encode(MemberUrls.of(seen.etcd(rebuild), seen.now()));
         List<MemberDisk> unswitched = unswitched();
         for (MemberDisk disk : unswitched) {

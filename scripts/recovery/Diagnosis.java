@@ -132,20 +132,8 @@ public record Diagnosis(
         return etcds.stream().filter(etcd -> etcd.etcd().equals(name)).findFirst().orElseThrow();
     }
 
-    /** The etcd version that kops has configured. Empty if it is unknown. */
-    String specifiedVersion(String etcd) {
-        return store(etcd).map(BackupStore::version).orElse("");
-    }
-
-    /** The etcd version that starts the data of a rebuild. A bump keeps the one that runs. */
-    String version(Rebuild rebuild) {
-        if (rebuild.restoresBackup()) {
-            return specifiedVersion(rebuild.etcd());
-        }
-        return MemberDisk.of(etcd(rebuild.etcd()), this).stream()
-                .map(disk -> disk.state().version())
-                .max(String::compareTo)
-                .orElse("");
+    EtcdVersions versions(String etcd) {
+        return new EtcdVersions(this, etcd);
     }
 
     long databaseBytes(String etcd) {

@@ -8,7 +8,13 @@ import java.util.Optional;
 
 /** A member's name and URLs, as etcd-manager derives them from its flags. */
 record MemberUrls(String name, String peer, String client, String quarantined) {
-    private static final String HOST = "https://__name__:";
+    private static final String OWN_URL = "https://__name__:\\d+";
+
+    /**
+     * All members share one host for Cilium and with APIServerNodes (kops v1.36.2,
+     * etcdmanager/model.go).
+     */
+    private static final String CLIENT_URL = "https://[\\w.-]+:\\d+";
 
     /** In the order of the members. */
     static List<MemberUrls> of(EtcdCluster etcd, Diagnosis now) throws Halt {
@@ -23,12 +29,10 @@ record MemberUrls(String name, String peer, String client, String quarantined) {
     }
 
     private static boolean hasUsualFlags(Node node, String etcd) {
-        for (String flag : List.of("peer-urls", "client-urls", "quarantine-client-urls")) {
-            if (!node.flag(etcd, flag).matches(HOST + "\\d+")) {
-                return false;
-            }
-        }
-        return !node.flag(etcd, "cluster-name").isEmpty()
+        return node.flag(etcd, "peer-urls").matches(OWN_URL)
+                && node.flag(etcd, "quarantine-client-urls").matches(OWN_URL)
+                && node.flag(etcd, "client-urls").matches(CLIENT_URL)
+                && !node.flag(etcd, "cluster-name").isEmpty()
                 && !node.flag(etcd, "etcd-insecure").equals("true");
     }
 

@@ -93,6 +93,19 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
         return value("runtime").isPresent();
     }
 
+    boolean lacksCurl() {
+        return value("lacks_curl").isPresent();
+    }
+
+    /** The versions that etcd-manager can start, oldest first. Empty if it is not running. */
+    List<String> etcdVersions() {
+        return value("etcd_versions").map(all -> List.of(all.split(" "))).orElse(List.of());
+    }
+
+    boolean lacksVersion(String version) {
+        return !etcdVersions().isEmpty() && !etcdVersions().contains(version);
+    }
+
     /** From the manifest of etcd-manager. Empty if there is none. */
     Optional<String> backupStore(String etcd) {
         return value(etcd + ".store").map(url -> url.replaceFirst("/+$", ""));

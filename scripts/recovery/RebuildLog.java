@@ -39,6 +39,9 @@ final class RebuildLog {
     /** The token under which the latest database was staged. */
     public Map<String, String> tokens = new LinkedHashMap<>();
 
+    /** The etcd version for which it was staged. */
+    public Map<String, String> versions = new LinkedHashMap<>();
+
     /** The etcd clusters whose survivor may be behind the S3 backup. */
     public Set<String> inDoubt = new TreeSet<>();
 

@@ -34,12 +34,15 @@ record Rejoin(Observations seen, Incident incident, NodeActions nodes, Rebuild r
     }
 
     /**
-     * The last member is removed and added in the usual way, because etcd-manager may be doing so
-     * already. That is not possible for the others: etcd adds no member while one is down.
+     * The last member is removed and added in the usual way if etcd-manager can add it, because it
+     * may be doing so already. That is not possible for the others: etcd adds no member while one
+     * is down.
      */
     void addOthers() throws Halt {
         List<MemberDisk> empty = ofKind(Kind.EMPTY);
-        for (MemberDisk disk : empty.subList(0, Math.max(0, empty.size() - 1))) {
+        boolean addsMembers = seen.now().versions(rebuild.etcd()).whyNoMemberIsAdded().isEmpty();
+        int takeovers = addsMembers ? Math.max(0, empty.size() - 1) : empty.size();
+        for (MemberDisk disk : empty.subList(0, takeovers)) {
             takeOver(List.of(disk));
             nodes.awaitLeader(rebuild.etcd(), List.of(disk.nodeId()));
         }

@@ -8,6 +8,7 @@ import scripts.recovery.MemberDisk.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Repairs an etcd cluster that has all its volumes. Each method can be repeated. */
 record Repairs(Observations seen, Incident incident, NodeActions nodes, Rebuild rebuild) {
@@ -23,6 +24,10 @@ record Repairs(Observations seen, Incident incident, NodeActions nodes, Rebuild 
                 continue;
             }
             List<String> serving = hasQuorum ? servingWithout(disk) : List.of();
+            Optional<String> obstacle = seen.now().versions(etcd).whyNoMemberIsAdded();
+            if (hasQuorum && obstacle.isPresent()) {
+                throw new Halt(ProblemCode.CHECK_FAILED, obstacle.get());
+            }
             seen.stopped().stopping(List.of(disk.nodeId()), List.of(etcd), seen.now());
             nodes.pauseEtcd(etcd, List.of(disk.nodeId()));
             nodes.setAside(etcd, disk);
@@ -89,7 +94,7 @@ record Repairs(Observations seen, Incident incident, NodeActions nodes, Rebuild 
         members.sort(Comparator.comparing(node -> node.state(rebuild.etcd()) == Node.State.LEADER));
         long live =
                 members.stream().mapToLong(node -> node.liveBytes(rebuild.etcd())).max().orElse(0);
-        RebuildChecks.checkSpace(rebuild, live, seen.now());
+        RebuildChecks.checkSpace(rebuild.etcd(), live, seen.now());
         nodes.defragment(rebuild.etcd(), members.stream().map(Node::id).toList());
     }
 

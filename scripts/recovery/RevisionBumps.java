@@ -43,7 +43,7 @@ record RevisionBumps(Diagnosis now, Incident incident, NodeQueries nodes) {
     }
 
     private RestoreSupport support(String etcd) {
-        return nodes.restoreSupport(etcd, now.specifiedVersion(etcd), now);
+        return nodes.restoreSupport(etcd, now.versions(etcd).current(), now);
     }
 
     /** The recovery points, as clients will see them. */

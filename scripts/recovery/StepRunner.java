@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Carries out the recovery steps. It runs only the first step of a plan, then plans again. */
 public final class StepRunner {
@@ -36,6 +37,8 @@ public final class StepRunner {
 
     /** etcd-manager takes a backup within this time once all members are up. */
     private static final Duration FIRST_BACKUP = Duration.ofMinutes(2);
+
+    private static final Duration UPGRADE = Duration.ofMinutes(5);
 
     private final Observations seen;
     private final Incident incident;
@@ -134,14 +137,19 @@ public final class StepRunner {
     }
 
     /** The checks that only some plans need. They read the backups. */
-    public List<Preflight.Check> furtherChecks() {
+    public List<Preflight.Check> furtherChecks(boolean isDrill) {
         List<Preflight.Check> checks = new ArrayList<>();
         if (!now().toStop().isEmpty()) {
             checks.add(hungNodes.check(now()));
         }
+        RebuildChecks ofRebuilds = new RebuildChecks(rebuilding.sources(), queries, now());
         if (now().hasRebuilds()) {
-            checks.add(new RebuildChecks(rebuilding.sources(), queries, now()).run(incident));
+            checks.add(ofRebuilds.run(incident));
         }
+        if (isDrill && now().silent().isEmpty()) {
+            checks.add(ofRebuilds.readiness());
+        }
+        ofRebuilds.replacement().ifPresent(checks::add);
         return checks;
     }
 
@@ -392,6 +400,9 @@ public final class StepRunner {
     /** The volumes are healthy now(), but only etcd can say whether the cluster is. */
     private void finish() throws Halt {
         checkAgain();
+        if (isUpgrading()) {
+            progress.unplanned("wait until etcd-manager has upgraded etcd", this::awaitUpgrade);
+        }
         bumpRevisions();
         progress.step(finishing(), 1, this::startServing);
         progress.step(LAST_STEP, 0, this::takeSet);
@@ -408,6 +419,21 @@ public final class StepRunner {
             throw new Halt(ProblemCode.ETCD_SILENT, "etcd is up, but an alarm blocks all writes.");
         }
         incident.finish();
+    }
+
+    private boolean isUpgrading() {
+        return incident.rebuilds().finished.values().stream()
+                .filter(Rebuild::restoresBackup)
+                .anyMatch(restore -> now().versions(restore.etcd()).isUpgrading());
+    }
+
+    /** The upgrade restarts every member, so the result can be checked only afterwards. */
+    private void awaitUpgrade() throws Halt {
+        waitWhile(this::isUpgrading, UPGRADE);
+        justCompared = List.of();
+        if (isUpgrading()) {
+            warn("etcd-manager has not upgraded the restored data yet. Check its log.");
+        }
     }
 
     private void bumpRevisions() throws Halt {
@@ -456,7 +482,7 @@ public final class StepRunner {
     private void takeSet() throws Halt {
         // etcd-manager does not sync the keys of a new member, so an early snapshot can lack them.
         attempt("sync", () -> nodes.syncFiles(now().nodeIds()));
-        awaitBackups();
+        waitWhile(this::awaitsBackup, FIRST_BACKUP);
         newSet = volumes.takeSet(now());
         progress.haltIfInterrupted();
         if (newSet.isEmpty()) {
@@ -464,17 +490,17 @@ public final class StepRunner {
         }
     }
 
-    /**
-     * Only a backup shows snapshot-all and verify-quorum-volumes that empty volumes were filled.
-     */
-    private void awaitBackups() throws Halt {
-        Instant limit = progress.clock().instant().plus(FIRST_BACKUP);
-        while (awaitsBackup() && progress.clock().instant().isBefore(limit)) {
+    private void waitWhile(BooleanSupplier condition, Duration longest) throws Halt {
+        Instant limit = progress.clock().instant().plus(longest);
+        while (condition.getAsBoolean() && progress.clock().instant().isBefore(limit)) {
             progress.pause(Duration.ofSeconds(5));
             refresh();
         }
     }
 
+    /**
+     * Only a backup shows snapshot-all and verify-quorum-volumes that empty volumes were filled.
+     */
     private boolean awaitsBackup() {
         Map<String, Instant> served = BackupStore.served(now().stores());
         for (String etcd : incident.rebuilds().finished.keySet()) {

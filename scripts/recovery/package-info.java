@@ -13,6 +13,7 @@
 //SOURCES Diagnosis.java
 //SOURCES EarlierRebuilds.java
 //SOURCES EtcdGuard.java
+//SOURCES EtcdVersions.java
 //SOURCES EtcdctlError.java
 //SOURCES Examiner.java
 //SOURCES Halt.java
