@@ -556,6 +556,11 @@ fetch_database() { # file, node
     on_node "$2" save_data gzip -1 >"$1"
 }
 
+# Writes a member's last two WAL files to FOLDER/2.gz and FOLDER/1.gz. The newest one may have no entry yet.
+fetch_wal() ( # folder, node, volume, token
+    for number in 2 1; do on_node "$2" wal_file "$3" "$4" $number >"$1/$number.gz" || exit; done
+)
+
 # Stops all nodes at once. Those on which another etcd cluster must be restarted, to release the volume, then follow one at a time.
 stop_nodes() ( # command, node...
     keep_other_etcds=yes

@@ -663,6 +663,14 @@ write_state() { # state in Base64
         [ "$(base64 -w 0 state)" = "$1" ] || fail "cannot write $PWD/state"
 }
 
+# Prints a compressed WAL file, or no data if there are fewer files. A member that starts without a quorum answers nobody, so only its
+# WAL shows which writes it has.
+wal_file() ( # volume, token, 1 for the newest file
+    enter_volume "$1" && cd "data/$2/member/wal" || exit
+    file=$(printf '%s\n' *.wal | LC_ALL=C sort -r | sed -n "$3p")
+    gzip -1 <"${file:-/dev/null}"
+)
+
 # Prints the members that the local etcd knows, as JSON. The peer port answers even if there is no quorum.
 known_members() ( # volume, token, peer port
     enter_volume "$1" && cd "pki/$2/peers" &&

@@ -609,6 +609,7 @@ public final class Recover extends OpsCommand {
                         store ->
                                 report.backups(
                                         now.cluster(), store.etcd(), incident.newestBackup(store)));
+        report.backupsCompared(incident.isBackupAhead(now));
         report.recovery(runner.recoveryPoints());
         List<VolumeSummary> volumes = now.recovery().inQuestion();
         report.way(recoverySteps().describe(now.steps(), volumes, now.cluster(), stores.again()));

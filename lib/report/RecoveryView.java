@@ -104,7 +104,7 @@ record RecoveryView(Report report, RecoveryPoint point) {
     private String dataLoss() {
         if (isRejoin()) {
             return point.loss() == DataLoss.POSSIBLE
-                    ? "All writes that " + survivors() + " missed, including some in the S3 backup."
+                    ? "All writes that " + survivors() + " missed, including some in another copy."
                     : "None if " + survivors() + " was up to date.";
         }
         return switch (point.loss()) {
@@ -153,17 +153,13 @@ record RecoveryView(Report report, RecoveryPoint point) {
                 .orElse(Backup.NONE);
     }
 
-    /** recover compares their data, and only for main. */
     private Backup comparedWithSurvivors() {
         if (backupAt().isEmpty()) {
             return Backup.NONE;
         }
-        if (point.loss() == DataLoss.POSSIBLE) {
-            return Backup.NEWER;
-        }
-        boolean isCompared =
-                report.problems().stream().noneMatch(p -> p.is(ProblemCode.BACKUP_NOT_COMPARED));
-        return isCompared && point.etcd().equals("main") ? Backup.OLDER : Backup.NOT_CHECKED;
+        return report.isBackupAhead(point.etcd())
+                .map(isAhead -> isAhead ? Backup.NEWER : Backup.OLDER)
+                .orElse(Backup.NOT_CHECKED);
     }
 
     private Optional<Instant> backupAt() {

@@ -70,6 +70,7 @@ public final class Report {
     private final List<RecoveryPoint> recovery = new ArrayList<>();
     /** By cluster and etcd cluster. A backup store that was not read has no entry. */
     private final Map<List<String>, Optional<Instant>> newestBackups = new LinkedHashMap<>();
+    private Map<String, Boolean> isBackupAhead = Map.of();
     private String qualifier = "";
     private String followUp = "";
     private final List<WayStep> way = new ArrayList<>();
@@ -206,6 +207,16 @@ public final class Report {
     /** Records that an S3 backup store was read, with the time of its newest backup if it has one. */
     public synchronized void backups(String ofCluster, String etcd, Optional<Instant> newest) {
         newestBackups.put(List.of(ofCluster, etcd), newest);
+    }
+
+    /** Records, by etcd cluster, whether the data of the S3 backup is ahead of the survivors. */
+    public synchronized void backupsCompared(Map<String, Boolean> isAhead) {
+        isBackupAhead = Map.copyOf(isAhead);
+    }
+
+    /** Empty if they were not compared. */
+    synchronized Optional<Boolean> isBackupAhead(String etcd) {
+        return Optional.ofNullable(isBackupAhead.get(etcd));
     }
 
     /** Adds words to the headline, if the outcome alone would mislead. */

@@ -116,8 +116,12 @@ public record Diagnosis(
         return plan.notes();
     }
 
-    boolean hasNote(ProblemCode code) {
-        return notes().stream().anyMatch(note -> note.is(code));
+    /** The etcd clusters whose survivors could not be compared with the S3 backup. */
+    List<String> notCompared() {
+        return notes().stream()
+                .filter(note -> note.is(ProblemCode.BACKUP_NOT_COMPARED))
+                .map(Problem::resource)
+                .toList();
     }
 
     /** The S3 backup that is ahead of the survivors of a rebuild. */

@@ -83,7 +83,7 @@ public final class Examiner {
             Databases databases,
             Request request,
             Console console) {
-        this.sources = new RebuildSources(inspection, databases);
+        this.sources = new RebuildSources(inspection, databases, new WalReader(queries, databases));
         this.request = request;
         this.cluster = loader.scope().cluster().orElseThrow();
         this.template = loader;
@@ -196,9 +196,12 @@ public final class Examiner {
     /** Replaces the usual steps for the etcd clusters that are rebuilt. */
     private Diagnosis withRebuilds(
             Diagnosis now, PlanningState planning, List<PlannedChange> done, Incident incident) {
-        RebuildPlan plan = new RebuildPlanner(sources, now, planning, incident).plan(request);
+        RebuildPlan plan =
+                new RebuildPlanner(sources, queries, now, planning, incident).plan(request);
         if (plan.rebuilds().isEmpty()) {
-            return now.with(plan, now.recovery(), now.risks());
+            List<Problem> all = new ArrayList<>(now.risks());
+            all.addAll(plan.risks());
+            return now.with(plan, now.recovery(), all);
         }
         Set<String> others = new TreeSet<>();
         now.etcds().forEach(etcd -> others.add(etcd.etcd()));

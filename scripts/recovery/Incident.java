@@ -348,12 +348,18 @@ public final class Incident {
 
     void beginRebuilds(Diagnosis now) {
         now.rebuilds().forEach(state.rebuilds::begin);
-        for (Problem note : now.notes()) {
-            if (note.is(ProblemCode.BACKUP_NOT_COMPARED)) {
-                state.rebuilds.inDoubt.add(note.resource());
-            }
-        }
+        state.rebuilds.isBackupAhead = isBackupAhead(now);
+        state.rebuilds.inDoubt.removeAll(state.rebuilds.isBackupAhead.keySet());
+        state.rebuilds.inDoubt.addAll(now.notCompared());
         save();
+    }
+
+    /** By etcd cluster, the latest comparison of its S3 backup with its survivors. */
+    public Map<String, Boolean> isBackupAhead(Diagnosis now) {
+        Map<String, Boolean> results = new LinkedHashMap<>(state.rebuilds.isBackupAhead);
+        now.notCompared().forEach(results::remove);
+        results.putAll(now.plan().isBackupAhead());
+        return results;
     }
 
     void skipBump(Rebuild bump, String why) {

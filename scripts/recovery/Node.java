@@ -262,6 +262,16 @@ record Node(Instance instance, Map<String, String> values, Optional<String> fail
         return revision.isNumber() ? OptionalLong.of(revision.asLong()) : OptionalLong.empty();
     }
 
+    /** In hexadecimal, as a database lists it. */
+    String memberId(String etcd) {
+        return status(etcd).at("/header/member_id").bigIntegerValue().toString(16);
+    }
+
+    /** 0 if the member does not answer. Its WAL can have later entries. */
+    long committedIndex(String etcd) {
+        return status(etcd).path("raftIndex").asLong();
+    }
+
     private JsonNode status(String etcd) {
         try {
             return JSON.readTree(value(etcd + ".status").orElse("[]")).at("/0/Status");

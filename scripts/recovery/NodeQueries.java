@@ -10,6 +10,8 @@ import cluster.Volume;
 
 import ec2.Ec2Queries;
 
+import report.CommandWords;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -109,6 +111,16 @@ public final class NodeQueries {
                                 .collect(Collectors.joining(" "));
         Map<String, String> variables = Map.of("ETCD", etcds, "EVIDENCE", evidence.toString());
         return commands.run(variables, call(reachable, "save_logs"), line -> {});
+    }
+
+    /** Returns the compressed files in their order, or none if they could not be copied. */
+    List<Path> fetchWal(String etcd, MemberDisk member, Path folder) {
+        String token = CommandWords.quoted(member.state().token());
+        List<String> call =
+                List.of("fetch_wal", folder.toString(), member.nodeId(), member.volumeId(), token);
+        return ask(etcd, call).isSuccess()
+                ? List.of(folder.resolve("2.gz"), folder.resolve("1.gz"))
+                : List.of();
     }
 
     Optional<String> checkTools() {

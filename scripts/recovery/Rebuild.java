@@ -59,6 +59,10 @@ record Rebuild(
         return new Rebuild(etcd, origin, Data.CURRENT, List.of(), damaged, DataLoss.NONE, "");
     }
 
+    Rebuild with(DataLoss other) {
+        return new Rebuild(etcd, origin, data, survivors, discarded, other, token);
+    }
+
     /** Whether it starts from a serving quorum, and keeps every key. */
     boolean keepsData() {
         return loss == DataLoss.NONE;

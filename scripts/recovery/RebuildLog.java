@@ -45,6 +45,9 @@ final class RebuildLog {
     /** The etcd clusters whose survivor may be behind the S3 backup. */
     public Set<String> inDoubt = new TreeSet<>();
 
+    /** Whether the S3 backup was ahead of the survivors, if they were compared. */
+    public Map<String, Boolean> isBackupAhead = new LinkedHashMap<>();
+
     public Set<String> bumped = new TreeSet<>();
 
     /** The etcd clusters whose bump failed, and is not tried again. */

@@ -8,7 +8,6 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Unread;
 
 import scripts.recovery.MemberDisk.Kind;
@@ -40,15 +39,22 @@ final class RebuildPlanner {
             Set.of(Question.EXPORT_SURVIVOR, Question.WHICH_BACKUP, Question.WHICH_SNAPSHOTS);
 
     private final RebuildSources sources;
+    private final RebuildChecks checks;
     private final Diagnosis now;
     private final PlanningState planning;
     private final Incident incident;
     private final List<Problem> risks = new ArrayList<>();
     private final List<Problem> notes = new ArrayList<>();
+    private final Map<String, Boolean> isBackupAhead = new HashMap<>();
 
     RebuildPlanner(
-            RebuildSources sources, Diagnosis now, PlanningState planning, Incident incident) {
+            RebuildSources sources,
+            NodeQueries nodes,
+            Diagnosis now,
+            PlanningState planning,
+            Incident incident) {
         this.sources = sources;
+        this.checks = new RebuildChecks(sources, nodes, now);
         this.now = now;
         this.planning = planning;
         this.incident = incident;
@@ -71,7 +77,7 @@ final class RebuildPlanner {
                 throw notFound(target.get());
             }
         } catch (Halt refusal) {
-            return new RebuildPlan(List.of(), List.of(), List.of(), Optional.of(refusal));
+            return new RebuildPlan(List.of(), List.of(), List.of(), Map.of(), Optional.of(refusal));
         }
         notes.addAll(earlier.notes(rebuilds));
         if (rebuilds.stream().anyMatch(Rebuild::rejoins)) {
@@ -83,7 +89,7 @@ final class RebuildPlanner {
                                     + " this method officially.",
                             "Do not bring back an old volume of the lost members afterwards."));
         }
-        return new RebuildPlan(rebuilds, risks, notes, Optional.empty());
+        return new RebuildPlan(rebuilds, risks, notes, isBackupAhead, Optional.empty());
     }
 
     private Halt notFound(String name) {
@@ -97,7 +103,7 @@ final class RebuildPlanner {
     private RebuildPlan planOnlyBegun(EarlierRebuilds earlier) {
         List<Rebuild> begun =
                 incident.rebuilds().begun.values().stream().filter(earlier::isDue).toList();
-        return new RebuildPlan(begun, List.of(), earlier.notes(begun), Optional.empty());
+        return new RebuildPlan(begun, List.of(), earlier.notes(begun), Map.of(), Optional.empty());
     }
 
     private Optional<Rebuild> plan(EtcdCluster etcd, Optional<String> target) throws Halt {
@@ -109,7 +115,9 @@ final class RebuildPlanner {
         boolean isOpen = target.isPresent() && (finished == null || !finished.isTo(target));
         Optional<Rebuild> named = isOpen ? goBack(etcd, target.get()) : Optional.empty();
         Optional<Rebuild> due = begun.filter(new EarlierRebuilds(now, incident, target)::isDue);
-        return named.or(() -> due).or(() -> repair(etcd)).or(() -> fromWhatIsLeft(etcd));
+        return named.or(() -> due.map(rebuild -> continuing(etcd, rebuild)))
+                .or(() -> repair(etcd))
+                .or(() -> fromWhatIsLeft(etcd));
     }
 
     /** For a serving quorum whose volumes need no other step. */
@@ -148,11 +156,14 @@ final class RebuildPlanner {
             throw new Halt(
                     ProblemCode.CHECK_FAILED, doubt.get() + " Run recover without --to first.");
         }
-        List<MemberDisk> disks = MemberDisk.of(etcd, now);
-        List<MemberDisk> used =
-                disks.stream().filter(d -> !d.is(Kind.MISSING, Kind.EMPTY)).toList();
         Origin origin = inSet.isPresent() ? Origin.SNAPSHOT_SET : Origin.S3_BACKUP;
-        return Optional.of(restoring(etcd, origin, data.get(), used));
+        return Optional.of(restoring(etcd, origin, data.get(), used(etcd)));
+    }
+
+    private List<MemberDisk> used(EtcdCluster etcd) {
+        return MemberDisk.of(etcd, now).stream()
+                .filter(disk -> !disk.is(Kind.MISSING, Kind.EMPTY))
+                .toList();
     }
 
     private static Rebuild restoring(
@@ -177,8 +188,11 @@ final class RebuildPlanner {
                         && disks.stream().noneMatch(disk -> disk.is(Kind.LEFTOVERS));
         // The usual steps see nothing wrong with damaged volumes that have not been inspected.
         boolean isOnlyDamaged = etcd.isAtHome(now.facts()) && !damaged(disks).isEmpty();
-        if (!isLost || !isClear || !isOnlyDamaged && !lacksSnapshotSet(etcd, disks)) {
+        if (!isLost || !isClear) {
             return Optional.empty();
+        }
+        if (!isOnlyDamaged && !lacksSnapshotSet(etcd, disks)) {
+            return backupAheadOfAll(etcd, survivors);
         }
         return survivors.isEmpty()
                 ? fromNewestCopy(etcd, disks)
@@ -222,19 +236,79 @@ final class RebuildPlanner {
                 return Optional.empty();
             }
         }
-        BackupComparison backup = new BackupComparison(sources.databases(), now, etcd.etcd());
-        Optional<Problem> finding = backup.with(survivors);
-        boolean isBehind = finding.filter(found -> found.is(ProblemCode.BACKUP_NEWER)).isPresent();
-        finding.ifPresent(isBehind ? risks::add : notes::add);
-        return Optional.of(
+        Rebuild rejoin =
                 new Rebuild(
                         etcd.etcd(),
                         Origin.SURVIVORS,
                         Rebuild.Data.CURRENT,
                         names(survivors),
                         names(damaged),
-                        isBehind ? DataLoss.POSSIBLE : DataLoss.NONE_IF_SURVIVOR_CURRENT,
-                        token(survivors)));
+                        DataLoss.NONE_IF_SURVIVOR_CURRENT,
+                        token(survivors));
+        return Optional.of(unlessBehind(etcd, rejoin, survivors));
+    }
+
+    /** A rejoin is compared until its quorum runs, because a survivor may be mounted only later. */
+    private Rebuild continuing(EtcdCluster etcd, Rebuild begun) {
+        List<MemberDisk> survivors = new ArrayList<>();
+        boolean hasJoined = !now.serving(etcd).isEmpty();
+        for (MemberDisk disk : used(etcd)) {
+            if (begun.survivors().contains(disk.member())) {
+                survivors.add(disk);
+            } else if (disk.is(Kind.MEMBER)) {
+                boolean isStillDamaged =
+                        begun.discarded().contains(disk.member())
+                                && !incident.rebuilds().setAside.contains(disk.volumeId());
+                hasJoined |= !isStillDamaged;
+            }
+        }
+        boolean isOpen = begun.origin() == Origin.SURVIVORS && !hasJoined && !survivors.isEmpty();
+        return isOpen ? unlessBehind(etcd, begun, survivors) : begun;
+    }
+
+    private Rebuild unlessBehind(EtcdCluster etcd, Rebuild rejoin, List<MemberDisk> survivors) {
+        SurvivorComparison copies = new SurvivorComparison(sources, now, etcd, survivors);
+        copies.compareBackup().ifPresent(isAhead -> isBackupAhead.put(etcd.etcd(), isAhead));
+        copies.compareSnapshots();
+        Optional<Rebuild> restore = fromBestCopy(etcd, copies);
+        risks.addAll(copies.risks());
+        notes.addAll(copies.doubts());
+        return restore.orElse(copies.risks().isEmpty() ? rejoin : rejoin.with(DataLoss.POSSIBLE));
+    }
+
+    /** A restore of volumes keeps the writes of the survivors and the snapshots, but no others. */
+    private Optional<Rebuild> backupAheadOfAll(EtcdCluster etcd, List<MemberDisk> survivors) {
+        boolean areMounted = survivors.stream().allMatch(disk -> disk.is(Kind.MEMBER));
+        if (survivors.isEmpty() || !areMounted || !now.restoresQuorum(etcd.etcd())) {
+            return Optional.empty();
+        }
+        SurvivorComparison copies = new SurvivorComparison(sources, now, etcd, survivors);
+        if (!copies.compareBackup().orElse(false)) {
+            return Optional.empty();
+        }
+        copies.compareSnapshots();
+        boolean isCertain = copies.doubts().isEmpty() && copies.risks().isEmpty();
+        if (!isCertain || copies.best().filter(DataCopy::isBackup).isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Rebuild> restore = fromBestCopy(etcd, copies);
+        risks.addAll(copies.risks());
+        return restore;
+    }
+
+    private Optional<Rebuild> fromBestCopy(EtcdCluster etcd, SurvivorComparison copies) {
+        while (copies.best().isPresent()) {
+            DataCopy copy = copies.best().get();
+            Rebuild restore = restoring(etcd, copy.origin(), copy.data(), used(etcd));
+            try {
+                checks.checkBackup(restore);
+                notes.add(copies.reasonFor(copy));
+                return Optional.of(restore);
+            } catch (Halt unusable) {
+                copies.reject(copy, unusable.getMessage());
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<Rebuild> fromNewestCopy(EtcdCluster etcd, List<MemberDisk> disks) {
@@ -247,8 +321,7 @@ final class RebuildPlanner {
         Snapshot snapshot = lone.get().snapshot();
         long at = snapshot.startAt().toEpochMilli();
         if (!damaged(disks).isEmpty()) { // Its data is restored next to theirs.
-            String name = SnapshotRecord.of(snapshot).set().orElse(snapshot.id());
-            Rebuild.Data data = new Rebuild.Data(name, at, snapshot.id());
+            Rebuild.Data data = RebuildSources.dataOf(snapshot);
             return Optional.of(restoring(etcd, Origin.SNAPSHOT_SET, data, damaged(disks)));
         }
         String member = lone.get().member().member();

@@ -21,9 +21,10 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the recovery points from which an etcd cluster can be rebuilt, and gets their data. */
-record RebuildSources(Inspection inspection, Databases databases) {
+record RebuildSources(Inspection inspection, Databases databases, WalReader wals) {
     /** Reading more snapshots than this would delay the plan. */
     private static final int MOST_CANDIDATES = 10;
 
@@ -72,16 +73,44 @@ record RebuildSources(Inspection inspection, Databases databases) {
 
     /** The newest snapshot of any member that may hold data, if it is later than this time. */
     Optional<MemberSnapshot> loneSnapshot(EtcdCluster etcd, Diagnosis now, Instant after) {
+        return newestFirst(etcd, now)
+                .filter(each -> isAvailable(each.snapshot(), after))
+                .limit(MOST_CANDIDATES)
+                .filter(each -> mayHoldData(each.snapshot(), now))
+                .findFirst();
+    }
+
+    /** One member's snapshots by any tool, newest first, including pending ones. */
+    static List<Snapshot> latestSnapshots(EtcdCluster etcd, String member, Diagnosis now) {
+        return newestFirst(etcd, now)
+                .filter(each -> each.member().member().equals(member))
+                .map(MemberSnapshot::snapshot)
+                .filter(each -> each.state().equals("pending") || isAvailable(each, Instant.MIN))
+                .limit(MOST_CANDIDATES)
+                .toList();
+    }
+
+    private static Stream<MemberSnapshot> newestFirst(EtcdCluster etcd, Diagnosis now) {
         List<MemberSnapshot> all = new Clusters(now.facts()).memberSnapshots(now.cluster());
         Comparator<MemberSnapshot> byTime = Comparator.comparing(each -> each.snapshot().startAt());
         return all.stream()
                 .filter(each -> each.member().etcd().equals(etcd.etcd()))
                 .filter(each -> etcd.member(each.member().member()).isPresent())
-                .filter(each -> isAvailable(each.snapshot(), after))
-                .sorted(byTime.reversed())
-                .limit(MOST_CANDIDATES)
-                .filter(each -> mayHoldData(each.snapshot(), now))
-                .findFirst();
+                .sorted(byTime.reversed());
+    }
+
+    static Rebuild.Data dataOf(Snapshot snapshot) {
+        String name = SnapshotRecord.of(snapshot).set().orElse(snapshot.id());
+        return new Rebuild.Data(name, snapshot.startAt().toEpochMilli(), snapshot.id());
+    }
+
+    /** Empty if the snapshot cannot be read. */
+    Optional<Member> read(Snapshot snapshot) {
+        return Optional.of(snapshot)
+                .filter(Snapshot::isCompleted)
+                .flatMap(inspection::of)
+                .map(Inspected::data)
+                .filter(data -> data.health() != Member.Health.UNREADABLE);
     }
 
     private static boolean isAvailable(Snapshot snapshot, Instant after) {
@@ -93,8 +122,8 @@ record RebuildSources(Inspection inspection, Databases databases) {
     }
 
     private boolean mayHoldData(Snapshot snapshot, Diagnosis now) {
-        Optional<Member> read = inspection.of(snapshot).map(Inspected::data);
-        if (read.isPresent() && read.get().health() != Member.Health.UNREADABLE) {
+        Optional<Member> read = read(snapshot);
+        if (read.isPresent()) {
             return read.get().canStart();
         }
         // An unread snapshot of a volume that still exists has no more than that volume.

@@ -1,7 +1,5 @@
 package scripts.recovery;
 
-import cluster.ProblemCode;
-
 import process.Clock;
 
 import scripts.recovery.Rebuild.Origin;
@@ -153,7 +151,7 @@ record RebuildSteps(
         }
         String set = volumes.startSet(now);
         incident.update(log -> now.rebuilds().forEach(each -> log.saved.add(each.key())));
-        if (now.hasNote(ProblemCode.BACKUP_NOT_COMPARED)) {
+        if (!now.notCompared().isEmpty()) {
             volumes.awaitReads(set, now);
         }
     }

@@ -1,6 +1,5 @@
 //FILES runbooks/commands.sh=../../runbooks/commands.sh
 //FILES runbooks/on-a-node.sh=../../runbooks/on-a-node.sh
-//SOURCES BackupComparison.java
 //SOURCES Cause.java
 //SOURCES CauseView.java
 //SOURCES Causes.java
@@ -8,6 +7,7 @@
 //SOURCES ClusterLock.java
 //SOURCES ClusterShell.java
 //SOURCES CommandsFile.java
+//SOURCES DataCopy.java
 //SOURCES DatabaseSwitch.java
 //SOURCES Databases.java
 //SOURCES Diagnosis.java
@@ -49,7 +49,9 @@
 //SOURCES StartLog.java
 //SOURCES StepRunner.java
 //SOURCES StoppedPrograms.java
+//SOURCES SurvivorComparison.java
 //SOURCES VolumeActions.java
+//SOURCES WalReader.java
 
 /**
  * The parts of {@code recover}. It carries out the steps of {@code steps.RecoveryPlanner}, and
