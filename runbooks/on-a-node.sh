@@ -6,6 +6,7 @@
 PATH=$PATH:/usr/local/bin:/opt/kops/bin:/home/kubernetes/bin # here nodeup puts crictl, and sudo may not look here
 MANIFESTS=/etc/kubernetes/manifests
 ASIDE=/etc/kubernetes/stopped
+KEPT_PROGRAM=etcd-ops/restore-program
 ETCD=${ETCD:-main}
 INSTANCE=${INSTANCE:-$(uname -n)}
 
@@ -626,15 +627,34 @@ replay_inbox() ( # volume, version
     gzip -1 <db
 )
 
+# Copies the program to the volume, because a bump also needs it after the container of etcd-manager has ended.
+keep_restore_program() ( # version
+    if [ -z "$(manager_processes)" ] && [ -x $KEPT_PROGRAM ]; then exit 0; fi
+    program=$(restore_program "$1") && cp -f "$program" $KEPT_PROGRAM
+)
+
+revision_of() ( # program, database
+    answer=$(ETCDCTL_API=3 "$1" snapshot status "$2" --write-out json 2>&1 </dev/null)
+    printf '%s\n' "$answer" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p' | grep . ||
+        fail "cannot read the database: $(printf '%s\n' "$answer" | tail -n 1)"
+)
+
+# Succeeds if the database of a stopped member has no write after this revision.
+has_ended_at() ( # volume, token, revision
+    enter_volume "$1" && running=$(pod_processes "etcd-manager-$ETCD") || exit
+    [ -z "$running" ] || fail "etcd $ETCD is still running" || exit
+    last=$(revision_of "$PWD/$KEPT_PROGRAM" "data/$2/member/snap/db") || exit
+    [ "$last" -le "$3" ] || fail "a client wrote to $ETCD after it was copied at revision $3. It is at $last"
+)
+
 # Restores the database in the inbox to etcd-ops/staged/TOKEN. Unless the revision is 0, it is bumped to that and marked compacted.
 stage_member() ( # volume, version, token, revision, name, peer URL, initial cluster
-    enter_volume "$1" && cd etcd-ops/inbox && program=$(restore_program "$2") || exit
+    enter_volume "$1" && keep_restore_program "$2" && program=$PWD/$KEPT_PROGRAM && cd etcd-ops/inbox || exit
     export ETCDCTL_API=3
     trap 'rm -rf db data' EXIT
     bump=
     if [ "$4" != 0 ]; then
-        current=$("$program" snapshot status db --write-out json 2>log </dev/null | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
-        [ -n "$current" ] || fail "cannot read the database: $(tail -n 1 log)" || exit
+        current=$(revision_of "$program" db) || exit
         bump="--bump-revision $(($4 > current ? $4 - current : 1)) --mark-compacted"
     fi
     "$program" snapshot restore db --data-dir data --name "$5" --initial-advertise-peer-urls "$6" --initial-cluster "$7" \
@@ -648,7 +668,7 @@ switch_member() ( # volume, token, state in Base64
     [ -z "$running" ] || fail "etcd $ETCD is running, so its data was not switched" || exit
     [ -d "data/$2" ] || { mkdir -p data && mv "etcd-ops/staged/$2" data; } || exit
     [ ! -e state ] || [ -e "etcd-ops/state-before-$2" ] || cp -p state "etcd-ops/state-before-$2" || exit
-    write_state "$3" && echo "$INSTANCE: etcd $ETCD is switched to data/$2"
+    write_state "$3" && rm -f $KEPT_PROGRAM && echo "$INSTANCE: etcd $ETCD is switched to data/$2"
 )
 
 # etcd-manager looks for a state file on an empty volume every 10 s (v3.0.20260707, pkg/etcd/etcdserver.go, Run).

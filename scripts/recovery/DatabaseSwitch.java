@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
@@ -67,15 +69,81 @@ record DatabaseSwitch(
         return Math.max(ChronoUnit.MICROS.between(Instant.EPOCH, now), highestKnown + MARGIN);
     }
 
+    /** The old cluster may have served in between, so a bump copies it again while it can. */
     boolean canResume() {
-        return canResume(seen.etcd(rebuild), seen.now(), incident);
+        EtcdCluster etcd = seen.etcd(rebuild);
+        return rebuild.restoresBackup()
+                ? canResume(etcd, seen.now(), incident)
+                : switched(etcd, seen.now(), incident).size() >= etcd.quorum();
     }
 
     /** Changes nothing that etcd uses. */
-    void stage(Clock clock) throws Halt {
+    void stageBackup(Clock clock) throws Halt {
         startManagers();
         checkNoUnexpectedData();
-        Path database = database();
+        stage(database(), clock);
+    }
+
+    /**
+     * Stages the running cluster's own data, and stops it. Any client can write until the quorum is
+     * gone, so the leader is stopped last, and is copied again if it has moved on.
+     */
+    void stageOwnDataAndStop(Clock clock) throws Halt {
+        String etcd = rebuild.etcd();
+        startManagers();
+        nodes.awaitLeader(etcd, seen.now().holders(seen.etcd(rebuild)));
+        seen.recheck();
+        RebuildChecks.checkSpace(etcd, 2 * seen.now().databaseBytes(etcd), seen.now());
+        long copied = stageCopyOf(leader(), clock);
+        seen.recheck();
+        MemberDisk leader = leader();
+        List<String> others = new ArrayList<>(seen.now().nodeIds());
+        others.remove(leader.nodeId());
+        if (!others.isEmpty()) {
+            pause(others);
+            seen.recheck();
+        }
+        if (revisionOf(leader) != copied) {
+            nodes.progress().detail("A client has written to " + etcd + ". Copying it again");
+            copied = stageCopyOf(leader, clock);
+        }
+        pause(List.of(leader.nodeId()));
+        seen.recheck();
+        for (MemberDisk disk : seen.disks(rebuild)) {
+            if (disk.starts(leader.state().token())) {
+                nodes.checkEndedAt(etcd, disk, copied);
+            }
+        }
+    }
+
+    /** During an election, any member that serves. */
+    private MemberDisk leader() throws Halt {
+        String etcd = rebuild.etcd();
+        return seen.disks(rebuild).stream()
+                .filter(disk -> disk.node().isPresent() && disk.node().get().serves(etcd))
+                .max(Comparator.comparing(disk -> disk.node().get().state(etcd)))
+                .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, etcd + " has no leader."));
+    }
+
+    private long revisionOf(MemberDisk member) throws Halt {
+        String unknown = "Member " + member.member() + " does not report its revision.";
+        return member.volume()
+                .flatMap(seen.now()::holderOf)
+                .map(node -> node.revision(rebuild.etcd()))
+                .orElse(OptionalLong.empty())
+                .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, unknown));
+    }
+
+    /** Returns a revision that the copy certainly includes. */
+    private long stageCopyOf(MemberDisk member, Clock clock) throws Halt {
+        long revision = revisionOf(member);
+        Path file = newFile();
+        nodes.fetchDatabase(rebuild.etcd(), member.nodeId(), file);
+        stage(file, clock);
+        return revision;
+    }
+
+    private void stage(Path database, Clock clock) throws Halt {
         Diagnosis now = seen.now();
         String version = new RebuildChecks(sources, queries, now).version(rebuild);
         boolean bumps = queries.restoreSupport(rebuild.etcd(), version, now) == RestoreSupport.BUMP;
@@ -132,8 +200,7 @@ record DatabaseSwitch(
     private void checkNoUnexpectedData() throws Halt {
         for (MemberDisk disk : seen.disks(rebuild)) {
             boolean isExpected =
-                    !rebuild.restoresBackup()
-                            || rebuild.discarded().contains(disk.member())
+                    rebuild.discarded().contains(disk.member())
                             || disk.state().token().startsWith(tokenPrefix());
             // A serving quorum fills a new volume with the data that is discarded anyway.
             if (disk.is(Kind.MEMBER)
@@ -151,17 +218,6 @@ record DatabaseSwitch(
     private Path database() throws Halt {
         RebuildChecks checks = new RebuildChecks(sources, queries, seen.now());
         List<MemberDisk> disks = seen.disks(rebuild);
-        if (rebuild.origin() == Rebuild.Origin.RUNNING_CLUSTER) {
-            List<String> old = new ArrayList<>(seen.now().holders(seen.etcd(rebuild)));
-            switched(seen.etcd(rebuild), seen.now(), incident).forEach(d -> old.remove(d.nodeId()));
-            // A member that has just answered a linearizable read has every write.
-            nodes.awaitLeader(rebuild.etcd(), old.subList(0, 1));
-            RebuildChecks.checkSpace(
-                    rebuild.etcd(), 2 * seen.now().databaseBytes(rebuild.etcd()), seen.now());
-            Path file = newFile();
-            nodes.fetchDatabase(rebuild.etcd(), old.get(0), file);
-            return file;
-        }
         Databases.Local data = checks.checkBackup(rebuild);
         if (rebuild.origin() == Rebuild.Origin.S3_BACKUP) {
             return data.path();
@@ -182,10 +238,13 @@ record DatabaseSwitch(
     /** etcd-manager keeps the state file in memory, so it must not run during the switch. */
     void stop() throws Halt {
         if (!unswitched().isEmpty()) {
-            List<String> all = seen.now().nodeIds();
-            seen.stopped().stopping(all, List.of(rebuild.etcd()), seen.now());
-            nodes.pauseEtcd(rebuild.etcd(), all);
+            pause(seen.now().nodeIds());
         }
+    }
+
+    private void pause(List<String> ids) throws Halt {
+        seen.stopped().stopping(ids, List.of(rebuild.etcd()), seen.now());
+        nodes.pauseEtcd(rebuild.etcd(), ids);
     }
 
     /** A volume that was created after the staging is empty, and joins like any other. */

@@ -55,6 +55,7 @@ record EarlierRebuilds(Diagnosis now, Incident incident, Optional<String> target
         }
         if (isDue(begun) && !hasSwitchedAnywhere(begun)) {
             log.abandon(begun);
+            log.bumped.remove(begun.etcd());
         }
     }
 

@@ -365,6 +365,8 @@ public final class Incident {
     void skipBump(Rebuild bump, String why) {
         state.rebuilds.abandon(bump);
         state.rebuilds.unbumped.add(bump.etcd());
+        state.rebuilds.bumped.remove(bump.etcd());
+        state.rebuilds.toRestart.add(bump.etcd());
         String summary = "The revision of " + bump.etcd() + " was not bumped: " + why;
         ProblemCode code = ProblemCode.REVISION;
         followUp(Problem.warning(code, bump.etcd(), summary, code.remedy()));

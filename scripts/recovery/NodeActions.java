@@ -104,6 +104,13 @@ record NodeActions(NodeCommands commands, Path evidence, Progress progress) {
         run(List.of(etcd), onVolume(member, "switch_member", token, state));
     }
 
+    /** Fails if the stopped member has a write after this revision. */
+    void checkEndedAt(String etcd, MemberDisk member, long revision) throws Halt {
+        run(
+                List.of(etcd),
+                onVolume(member, "has_ended_at", member.state().token(), Long.toString(revision)));
+    }
+
     void setAside(String etcd, MemberDisk member) throws Halt {
         run(List.of(etcd), onVolume(member, "set_aside"));
     }

@@ -173,7 +173,7 @@ record RebuildSteps(
 
     private void stage(Rebuild rebuild) throws Halt {
         if (!switching(rebuild).canResume()) {
-            switching(rebuild).stage(clock);
+            switching(rebuild).stageBackup(clock);
         }
     }
 
@@ -184,9 +184,10 @@ record RebuildSteps(
         }
     }
 
+    /** Also those without a process: the kubelet restarts them as soon as etcd is back. */
     void stopApiServers() throws Halt {
         Diagnosis now = seen.now();
-        if (!now.nodes().isEmpty() && now.allNodes().stream().anyMatch(Node::runsApiServer)) {
+        if (!now.nodes().isEmpty()) {
             seen.stopped().stopping(now.nodeIds(), List.of(), now);
             nodes.stopApiServers(now.nodeIds());
         }
@@ -205,28 +206,38 @@ record RebuildSteps(
     private void bump(Rebuild rebuild) throws Halt {
         DatabaseSwitch change = switching(rebuild);
         stopApiServers();
-        if (!change.canResume()) {
-            boolean hasBegun = hasSwitchedMember(rebuild);
-            if (incident.rebuilds().unfinished(rebuild.etcd()).isEmpty()) {
-                nodes.awaitMembers(rebuild.etcd(), seen.now().holders(seen.etcd(rebuild)));
-                seen.recheck();
-            }
-            incident.update(log -> log.begin(rebuild));
-            try {
-                change.stage(clock);
-            } catch (Halt failed) {
-                if (hasBegun) {
-                    throw failed;
-                }
-                nodes.progress().haltIfInterrupted();
-                // The data is intact, so this must not keep the API down.
-                incident.skipBump(rebuild, failed.getMessage());
-                return;
-            }
+        if (change.canResume()) {
+            change.stop();
+            finishSwitch(rebuild);
+            return;
+        }
+        if (!incident.rebuilds().begun.containsValue(rebuild)) {
+            nodes.awaitMembers(rebuild.etcd(), seen.now().holders(seen.etcd(rebuild)));
             seen.recheck();
         }
-        change.stop();
+        incident.update(log -> log.begin(rebuild));
+        boolean hasBegun = hasSwitchedMember(rebuild) || hasTwoClusters(rebuild);
+        try {
+            change.stageOwnDataAndStop(clock);
+        } catch (Halt failed) {
+            if (hasBegun) {
+                throw failed;
+            }
+            nodes.progress().haltIfInterrupted();
+            // The data is intact, so this must not keep the API down.
+            incident.skipBump(rebuild, failed.getMessage());
+            return;
+        }
         finishSwitch(rebuild);
+    }
+
+    private boolean hasTwoClusters(Rebuild rebuild) {
+        return seen.disks(rebuild).stream()
+                        .filter(disk -> disk.is(MemberDisk.Kind.MEMBER))
+                        .map(disk -> disk.state().token())
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     private DatabaseSwitch switching(Rebuild rebuild) {
