@@ -614,6 +614,14 @@ restart_api_servers() { # node...
     are_named "$@" && dedicated=$(dedicated_api_nodes "$@") && restart_there kube-apiserver "$@" $dedicated
 }
 
+# Restarts the kubelets of these nodes in turn, so that they register again. A node that fails does not hold up the others.
+restart_kubelets() ( # node...
+    are_named "$@" || exit
+    failed_jobs=
+    for node; do on_node "$node" restart_kubelet || failed_jobs="$failed_jobs $node:$?"; done
+    [ -z "$failed_jobs" ] || report_failures 'did NOT restart its kubelet'
+)
+
 # Starts etcd on these nodes, and waits until they have a leader. Their API servers stay off.
 start_quorum() { # node...
     are_named "$@" && check_quorum "$@" && start_and_join "$@"

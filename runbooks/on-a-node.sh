@@ -175,6 +175,12 @@ ask_api_server() { # path
     kubectl --kubeconfig /var/lib/kubectl/kubeconfig --request-timeout 10s get --raw "$1" </dev/null
 }
 
+# Prints a line for each Node object, with its provider id and addresses.
+registered_nodes() {
+    kubectl --kubeconfig /var/lib/kubectl/kubeconfig --request-timeout 60s get nodes </dev/null \
+        -o 'jsonpath={range .items[*]}node={.spec.providerID} {.metadata.name} {.status.addresses[*].address}{"\n"}{end}'
+}
+
 # Succeeds if the API server of this node is ready. Otherwise it names the checks that fail.
 api_ready() (
     answer=$(ask_api_server /readyz 2>&1) && exit
@@ -330,6 +336,10 @@ without_kubelet() ( # command...
 
 start_kubelet() {
     systemctl start kubelet || fail "cannot start the kubelet. Check: journalctl -u kubelet"
+}
+
+restart_kubelet() {
+    check_identity && without_kubelet true && echo "$INSTANCE: the kubelet was restarted"
 }
 
 # Stops etcd and the API server of this node, and unmounts these volumes. Exits 3 if main had to be restarted and did not come back.

@@ -65,6 +65,7 @@ import scripts.recovery.Progress;
 import scripts.recovery.RecoverView;
 import scripts.recovery.StepRunner;
 import scripts.recovery.VolumeActions;
+import scripts.recovery.Workers;
 
 import steps.CommandStep;
 import steps.Step;
@@ -429,10 +430,22 @@ public final class Recover extends OpsCommand {
 
     private void suggestFollowUp() {
         if (incident.hasRestored()) {
+            kubeletRestart().ifPresent(report()::next);
             report().next(afterRestore());
             comparison().ifPresent(report()::next);
         }
         incident.returnSet().ifPresent(set -> report().undo(goingBackTo(set)));
+    }
+
+    /** Reports the workers that have lost their Node object, and returns the command for them. */
+    private Optional<String> kubeletRestart() {
+        Workers workers = new Workers(session().queries(), nodes);
+        List<String> missing = workers.check(runner.now(), runner.recoveryPoints(), report()::add);
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        String[] call = NodeCommands.call(missing, "restart_kubelets").toArray(String[]::new);
+        return Optional.of(commands().onNodes(runner.now().cluster(), "main", call));
     }
 
     /** It has no --yes, so it shows its plan first. */
@@ -616,6 +629,7 @@ public final class Recover extends OpsCommand {
         report.changes(runner.changes());
         if (!incident.isFinished() && hasWork()) {
             report.planId(now.planId());
+            Workers.forecast(runner.recoveryPoints()).ifPresent(report::add);
         }
         new Causes(now).problems().forEach(report::add);
         checks.forEach(check -> check.problems().forEach(report::add));

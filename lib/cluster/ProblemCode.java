@@ -188,6 +188,8 @@ public enum ProblemCode implements ReportCode {
             "wait for pending snapshots, and check the others with inspect-snapshot"),
     GO_BACK_CANCELLED("an interrupted recover --to has switched no member, and is not continued",
             "to continue it, repeat the command with the same --to"),
+    NODE_UNREGISTERED("a worker that joined after the recovery point has no Node object, and does not register again by itself",
+            "restart its kubelet, which ends the pods that the restored data lacks. See runbooks/after-a-restore.md, Workers are missing"),
     STEP_FAILED("a recovery step failed", "fix the cause, then re-run recover to resume"),
     STEP_REPEATS("a recovery step keeps repeating", "continue with runbooks/quorum-lost.md, Manual procedure"),
     ETCD_SILENT("the volumes look healthy, but etcd has no leader, an unresponsive member or inconsistent data",

@@ -340,6 +340,12 @@ public final class Ec2Queries {
                 filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)), filter("instance-state-name", List.of("running")));
     }
 
+    /** The running worker nodes (kops v1.36.2, pkg/model/context.go). */
+    public List<Instance> workers(String cluster) {
+        return instances("describing worker nodes in " + region, filter("tag-key", List.of("k8s.io/role/node")),
+                filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)), filter("instance-state-name", List.of("running")));
+    }
+
     public List<NodeLogin> logins(Collection<String> instances) {
         return inBatches(instances, batch -> paged("describing instances in " + region, token -> {
             var reply = ec2.describeInstances(r -> r.maxResults(PAGE).filters(filter("instance-id", batch)).nextToken(token));

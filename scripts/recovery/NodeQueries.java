@@ -123,6 +123,20 @@ public final class NodeQueries {
                 : List.of();
     }
 
+    /** The Node objects. Empty if no API server lists them. */
+    Optional<List<Workers.Registration>> registrations(Diagnosis now) {
+        for (String node : now.nodeIds()) {
+            NodeCommands.Output answer = ask("main", List.of("on_node", node, "registered_nodes"));
+            if (answer.isSuccess()) {
+                return Optional.of(
+                        answer.lines().stream()
+                                .flatMap(line -> Workers.Registration.parse(line).stream())
+                                .toList());
+            }
+        }
+        return Optional.empty();
+    }
+
     Optional<String> checkTools() {
         return ask("main", List.of("check_tools")).failure();
     }

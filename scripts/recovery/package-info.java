@@ -52,6 +52,7 @@
 //SOURCES SurvivorComparison.java
 //SOURCES VolumeActions.java
 //SOURCES WalReader.java
+//SOURCES Workers.java
 
 /**
  * The parts of {@code recover}. It carries out the steps of {@code steps.RecoveryPlanner}, and
