@@ -372,12 +372,17 @@ backup_store() {
 
 # Copies the newest backup to a name without a time. etcd-manager deletes all but the first backup of each hour, and after a week all
 # but the first of each day. It leaves alone what has another name (v3.0.20260707, pkg/backupcontroller/cleanup.go).
-keep_backup() { # [backup store]
+keep_backup() { # [backup store], [another backup than the newest]
     store=${1:-$(backup_store)} && [ -n "$store" ] || return
     listing=$(aws s3 ls --recursive "$store/") || { echo "$store is empty or cannot be listed" >&2 && return 1; }
     newest=$(printf '%s\n' "$listing" | sed -n 's|.*/\(20[^/]*\)/_etcd_backup.meta$|\1|p' | tail -n 1)
-    [ -n "$newest" ] || { echo "No backup found in $store" >&2 && return 1; }
-    aws s3 cp --recursive --only-show-errors "$store/$newest" "$store/0-kept-$newest" && echo "kept as 0-kept-$newest"
+    to_keep=${2:-$newest}
+    [ -n "$to_keep" ] || { echo "No backup found in $store" >&2 && return 1; }
+    # The meta file makes a folder count as a backup, so it is copied last.
+    for backup_file in etcd.backup.gz _etcd_backup.meta; do
+        aws s3 cp --only-show-errors "$store/$to_keep/$backup_file" "$store/0-kept-$to_keep/$backup_file" || return
+    done
+    echo "kept as 0-kept-$to_keep"
 }
 
 # Has etcd-manager restore a backup to all members, waits until they serve its data, and starts the API servers.

@@ -183,8 +183,8 @@ record NodeActions(NodeCommands commands, Path evidence, Progress progress) {
         run(List.of(etcd), List.of("save_members", node));
     }
 
-    void keepBackup(BackupStore store) throws Halt {
-        run(List.of(store.etcd()), List.of("keep_backup", store.url()));
+    void keepBackup(BackupStore store, String name) throws Halt {
+        run(List.of(store.etcd()), List.of("keep_backup", store.url(), name));
     }
 
     void awaitBoot() throws Halt {

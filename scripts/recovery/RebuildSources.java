@@ -29,11 +29,19 @@ record RebuildSources(Inspection inspection, Databases databases, WalReader wals
     private static final int MOST_CANDIDATES = 10;
 
     static Optional<Rebuild.Data> backup(BackupStore store, String name) {
-        if (!store.backups().contains(name)) {
+        if (storedAs(store, name).isEmpty()) {
             return Optional.empty();
         }
         String url = store.url() + "/" + name;
         return BackupStore.time(name).map(at -> new Rebuild.Data(name, at.toEpochMilli(), url));
+    }
+
+    /** The URL of a backup, or of its kept copy if etcd-manager has deleted it. */
+    private static Optional<String> storedAs(BackupStore store, String name) {
+        return Stream.of(name, BackupStore.KEPT + name)
+                .filter(store.backups()::contains)
+                .findFirst()
+                .map(found -> store.url() + "/" + found);
     }
 
     static Optional<Rebuild.Data> newestBackup(String etcd, Diagnosis now) {
@@ -135,7 +143,10 @@ record RebuildSources(Inspection inspection, Databases databases, WalReader wals
     Databases.Local fetch(Rebuild rebuild, Diagnosis now) throws Halt {
         String location = rebuild.data().location();
         if (rebuild.origin() == Rebuild.Origin.S3_BACKUP) {
-            return databases.backup(location);
+            Optional<String> url =
+                    now.store(rebuild.etcd())
+                            .flatMap(store -> storedAs(store, rebuild.data().name()));
+            return databases.backup(url.orElse(location));
         }
         Optional<Inspected> snapshot =
                 Optional.ofNullable(now.facts().snapshots().get(location)).flatMap(inspection::of);

@@ -7,6 +7,7 @@ import store.BackupStore;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A copy that is made before a quorum is restored, in addition to the snapshots. */
 sealed interface SafetyCopy {
@@ -28,16 +29,16 @@ sealed interface SafetyCopy {
         }
     }
 
-    /** The newest S3 backup, under a name that etcd-manager does not delete. */
-    record OfBackup(BackupStore store) implements SafetyCopy {
+    /** An S3 backup, under a name that etcd-manager does not delete. */
+    record OfBackup(BackupStore store, String name) implements SafetyCopy {
         @Override
         public String key() {
-            return store.etcd() + " " + store.newest().orElseThrow();
+            return store.etcd() + " " + name;
         }
 
         @Override
         public void make(NodeActions nodes) throws Halt {
-            nodes.keepBackup(store);
+            nodes.keepBackup(store, name);
         }
     }
 
@@ -55,10 +56,22 @@ sealed interface SafetyCopy {
             now.holderOf(volume)
                     .ifPresent(node -> copies.add(new OfMember(etcd.etcd(), volume, node)));
         }
-        now.store(etcd.etcd())
-                .filter(store -> store.newest().isPresent())
-                .map(OfBackup::new)
-                .ifPresent(copies::add);
+        now.store(etcd.etcd()).ifPresent(store -> copies.addAll(ofBackups(store, now)));
         return copies;
+    }
+
+    /** The backup that is restored, and the newest one that etcd-manager can delete. */
+    private static List<OfBackup> ofBackups(BackupStore store, Diagnosis now) {
+        BackupStore unprotected =
+                store.without(
+                        name ->
+                                name.startsWith(BackupStore.KEPT)
+                                        || BackupStore.time(name).isEmpty());
+        Stream<String> restored = now.rebuilds().stream().map(rebuild -> rebuild.data().name());
+        return Stream.concat(restored, unprotected.newest().stream())
+                .filter(unprotected.backups()::contains)
+                .distinct()
+                .map(name -> new OfBackup(store, name))
+                .toList();
     }
 }

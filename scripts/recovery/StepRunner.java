@@ -323,7 +323,8 @@ public final class StepRunner {
     }
 
     private String copying(EtcdCluster etcd) {
-        String what = now().plan().replacesData(etcd.etcd()) ? "keep the newest" : "copy data and";
+        String what =
+                now().plan().replacesData(etcd.etcd()) ? "keep a copy of the" : "copy data and";
         return what + " S3 backup of " + etcd.etcd();
     }
 

@@ -194,7 +194,8 @@ final class Access {
         return !key.isEmpty() && !key.endsWith(":alias/aws/ebs");
     }
 
-    void checkBucket(String caller, String operation, String bucket, String key) {
+    void checkBucket(String caller, String called, String bucket, String key) {
+        String operation = called.matches("UploadPart|(Create|Complete)MultipartUpload") ? "PutObject" : called;
         if (!isFree(caller) && !operation.isEmpty()) {
             ask("s3:" + OF_S3.getOrDefault(operation, operation), bucket.isEmpty() ? "*"
                     : "arn:aws:s3:::" + bucket + (key.isEmpty() ? "" : "/" + key), Map.of());

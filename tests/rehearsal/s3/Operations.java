@@ -22,7 +22,8 @@ final class Operations {
     private static final Set<String> HEADERS = Set.of("x-amz-date", "x-amz-te", "x-amz-content-sha256", "x-amz-security-token",
             "x-amz-user-agent", "x-amz-decoded-content-length", "x-amz-trailer", "x-amz-sdk-checksum-algorithm",
             "x-amz-checksum-mode", "x-amz-server-side-encryption", "x-amz-copy-source", "x-amz-checksum-crc32",
-            "x-amz-checksum-crc32c", "x-amz-checksum-sha1", "x-amz-checksum-sha256");
+            "x-amz-checksum-crc32c", "x-amz-checksum-sha1", "x-amz-checksum-sha256", "x-amz-checksum-algorithm",
+            "x-amz-copy-source-range", "x-amz-copy-source-if-match");
     private static final List<String> LIST = List.of("prefix", "delimiter", "max-keys", "encoding-type");
 
     /**
@@ -49,6 +50,7 @@ final class Operations {
     Operations(TreeMap<String, Bucket> buckets, BooleanSupplier isNextPageEmpty) {
         BucketCalls on = new BucketCalls(buckets, isNextPageEmpty);
         ObjectCalls objects = new ObjectCalls(on);
+        MultipartCalls multipart = new MultipartCalls(on, objects);
         this.all = List.of(
                 operation("ListBuckets", "GET", On.ACCOUNT, "", on::list),
                 operation("CreateBucket", "PUT", On.BUCKET, "", on::create),
@@ -68,6 +70,10 @@ final class Operations {
                 operation("GetObject", "GET", On.OBJECT, "", objects::get, "versionId"),
                 operation("HeadObject", "HEAD", On.OBJECT, "", objects::get, "versionId"),
                 operation("PutObject", "PUT", On.OBJECT, "", objects::put),
+                operation("CreateMultipartUpload", "POST", On.OBJECT, "uploads", multipart::create),
+                operation("UploadPart", "PUT", On.OBJECT, "uploadId", multipart::upload, "partNumber"),
+                operation("CompleteMultipartUpload", "POST", On.OBJECT, "uploadId", multipart::complete),
+                operation("AbortMultipartUpload", "DELETE", On.OBJECT, "uploadId", multipart::abort),
                 operation("GetObjectTagging", "GET", On.OBJECT, "tagging", objects::tagging),
                 operation("PutObjectTagging", "PUT", On.OBJECT, "tagging", objects::setTagging),
                 operation("DeleteObject", "DELETE", On.OBJECT, "", objects::delete, "versionId"));

@@ -2,6 +2,7 @@
 //SOURCES BucketCalls.java
 //SOURCES Checksums.java
 //SOURCES Listing.java
+//SOURCES MultipartCalls.java
 //SOURCES ObjectCalls.java
 //SOURCES Operations.java
 //SOURCES S3.java
