@@ -374,9 +374,11 @@ backup_store() {
 # but the first of each day. It leaves alone what has another name (v3.0.20260707, pkg/backupcontroller/cleanup.go).
 keep_backup() { # [backup store], [another backup than the newest]
     store=${1:-$(backup_store)} && [ -n "$store" ] || return
-    listing=$(aws s3 ls --recursive "$store/") || { echo "$store is empty or cannot be listed" >&2 && return 1; }
-    newest=$(printf '%s\n' "$listing" | sed -n 's|.*/\(20[^/]*\)/_etcd_backup.meta$|\1|p' | tail -n 1)
-    to_keep=${2:-$newest}
+    to_keep=${2:-}
+    if [ -z "$to_keep" ]; then
+        listing=$(aws s3 ls --recursive "$store/") || { echo "$store is empty or cannot be listed" >&2 && return 1; }
+        to_keep=$(printf '%s\n' "$listing" | sed -n 's|.*/\(20[^/]*\)/_etcd_backup.meta$|\1|p' | tail -n 1)
+    fi
     [ -n "$to_keep" ] || { echo "No backup found in $store" >&2 && return 1; }
     # The meta file makes a folder count as a backup, so it is copied last.
     for backup_file in etcd.backup.gz _etcd_backup.meta; do

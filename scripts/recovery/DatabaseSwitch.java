@@ -34,9 +34,10 @@ record DatabaseSwitch(
     /** More than a cluster writes between staging and stopping. */
     private static final long MARGIN = 1_000_000;
 
-    /** Whether a member has been switched. */
+    /** Whether a member has been switched, also to the data of an earlier attempt. */
     static boolean hasBegun(EtcdCluster etcd, Diagnosis now, Incident incident) {
-        return !switched(etcd, now, incident).isEmpty();
+        return !switched(etcd, now, incident).isEmpty()
+                || incident.rebuilds().restaged.contains(etcd.etcd());
     }
 
     static List<MemberDisk> switched(EtcdCluster etcd, Diagnosis now, Incident incident) {
@@ -164,6 +165,9 @@ record DatabaseSwitch(
         nodes.stage(rebuild.etcd(), database, new ManagerState(token, version), revision, members);
         incident.update(
                 log -> {
+                    if (hasBegun(seen.etcd(rebuild), now, incident)) {
+                        log.restaged.add(rebuild.etcd());
+                    }
                     log.tokens.put(rebuild.etcd(), token);
                     log.versions.put(rebuild.etcd(), version);
                     log.bumped.remove(rebuild.etcd());

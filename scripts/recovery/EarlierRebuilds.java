@@ -16,7 +16,7 @@ import java.util.Optional;
 record EarlierRebuilds(Diagnosis now, Incident incident, Optional<String> target) {
     /** One that is not due stays recorded, because an absent member may have been switched. */
     boolean isDue(Rebuild begun) {
-        if (!begun.restoresBackup() || begun.isTo(target) || switchedMembers(begun) > 0) {
+        if (!begun.restoresBackup() || begun.isTo(target) || hasSwitchedAnywhere(begun)) {
             return true;
         }
         return !isServing(begun) && !needsTarget(begun);
@@ -46,7 +46,7 @@ record EarlierRebuilds(Diagnosis now, Incident incident, Optional<String> target
         if (isOutdated(begun) || !begun.discarded().isEmpty()) {
             log.accepted.remove(begun.key());
         }
-        if (switchedMembers(begun) > 0) {
+        if (hasSwitched(begun)) {
             return;
         }
         log.toRestart.add(begun.etcd());
@@ -61,7 +61,7 @@ record EarlierRebuilds(Diagnosis now, Incident incident, Optional<String> target
 
     private boolean isOutdated(Rebuild begun) {
         EtcdCluster etcd = now.etcd(begun.etcd());
-        if (switchedMembers(begun) >= etcd.quorum()) {
+        if (DatabaseSwitch.switched(etcd, now, incident).size() >= etcd.quorum()) {
             return false;
         }
         boolean mayHaveNewWrites =
@@ -81,14 +81,14 @@ record EarlierRebuilds(Diagnosis now, Incident incident, Optional<String> target
     private boolean hasSwitchedAnywhere(Rebuild rebuild) {
         RebuildLog log = incident.rebuilds();
         List<Rebuild> switched = new ArrayList<>(log.begun.values());
-        switched.removeIf(each -> switchedMembers(each) == 0);
+        switched.removeIf(each -> !hasSwitched(each));
         switched.addAll(log.finished.values());
         Optional<String> name = Optional.of(rebuild.data().name());
         return rebuild.restoresBackup() && switched.stream().anyMatch(each -> each.isTo(name));
     }
 
-    private int switchedMembers(Rebuild begun) {
-        return DatabaseSwitch.switched(now.etcd(begun.etcd()), now, incident).size();
+    private boolean hasSwitched(Rebuild begun) {
+        return DatabaseSwitch.hasBegun(now.etcd(begun.etcd()), now, incident);
     }
 
     private boolean isServing(Rebuild begun) {

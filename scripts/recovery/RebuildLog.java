@@ -39,6 +39,9 @@ final class RebuildLog {
     /** The token under which the latest database was staged. */
     public Map<String, String> tokens = new LinkedHashMap<>();
 
+    /** The etcd clusters with a member that was switched under an earlier token. */
+    public Set<String> restaged = new TreeSet<>();
+
     /** The etcd version for which it was staged. */
     public Map<String, String> versions = new LinkedHashMap<>();
 
@@ -105,6 +108,7 @@ final class RebuildLog {
     /** Another rebuild of this etcd cluster needs a new confirmation. */
     void abandon(Rebuild rebuild) {
         begun.remove(rebuild.etcd());
+        restaged.remove(rebuild.etcd());
         tokens.remove(rebuild.etcd());
         accepted.remove(rebuild.key());
         saved.remove(rebuild.key());

@@ -168,7 +168,7 @@ record RebuildSteps(
     }
 
     private boolean hasSwitchedMember(Rebuild rebuild) {
-        return DatabaseSwitch.hasBegun(seen.etcd(rebuild), seen.now(), incident);
+        return !DatabaseSwitch.switched(seen.etcd(rebuild), seen.now(), incident).isEmpty();
     }
 
     private void stage(Rebuild rebuild) throws Halt {
@@ -216,7 +216,7 @@ record RebuildSteps(
             seen.recheck();
         }
         incident.update(log -> log.begin(rebuild));
-        boolean hasBegun = hasSwitchedMember(rebuild) || hasTwoClusters(rebuild);
+        boolean hasBegun = DatabaseSwitch.hasBegun(seen.etcd(rebuild), seen.now(), incident);
         try {
             change.stageOwnDataAndStop(clock);
         } catch (Halt failed) {
@@ -229,15 +229,6 @@ record RebuildSteps(
             return;
         }
         finishSwitch(rebuild);
-    }
-
-    private boolean hasTwoClusters(Rebuild rebuild) {
-        return seen.disks(rebuild).stream()
-                        .filter(disk -> disk.is(MemberDisk.Kind.MEMBER))
-                        .map(disk -> disk.state().token())
-                        .distinct()
-                        .count()
-                > 1;
     }
 
     private DatabaseSwitch switching(Rebuild rebuild) {

@@ -40,13 +40,23 @@ record Rejoin(Observations seen, Incident incident, NodeActions nodes, Rebuild r
      */
     void addOthers() throws Halt {
         List<MemberDisk> empty = ofKind(Kind.EMPTY);
-        boolean addsMembers = seen.now().versions(rebuild.etcd()).whyNoMemberIsAdded().isEmpty();
-        int takeovers = addsMembers ? Math.max(0, empty.size() - 1) : empty.size();
+        int takeovers = canManagerAdd() ? Math.max(0, empty.size() - 1) : empty.size();
         for (MemberDisk disk : empty.subList(0, takeovers)) {
             takeOver(List.of(disk));
             nodes.awaitLeader(rebuild.etcd(), List.of(disk.nodeId()));
         }
         nodes.awaitMembers(rebuild.etcd(), seen.now().holders(seen.etcd(rebuild)));
+    }
+
+    /**
+     * etcd-manager reaches etcd by the client URLs (v3.0.20260707, controller.go,
+     * updateClusterState). A shared host may lead to lost nodes until the Kubernetes API is back.
+     */
+    private boolean canManagerAdd() throws Halt {
+        List<MemberUrls> members = MemberUrls.of(seen.etcd(rebuild), seen.now());
+        long hosts = members.stream().map(MemberUrls::client).distinct().count();
+        return hosts == members.size()
+                && seen.now().versions(rebuild.etcd()).whyNoMemberIsAdded().isEmpty();
     }
 
     private void checkSurvivors(EtcdCluster etcd, List<MemberDisk> voters) throws Halt {
