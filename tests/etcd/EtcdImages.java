@@ -85,8 +85,7 @@ public final class EtcdImages implements AutoCloseable {
 
     /** Starts a member on a volume that is mounted, and returns its log. */
     private Path start(String member, String volume, String state) throws IOException {
-        Path data = Path.of(disks.mounted().stream().filter(f -> f.endsWith("/" + volume)).findFirst().orElseThrow())
-                .resolve("data/token-1");
+        Path data = mountPoint(volume).resolve("data/token-1");
         Path log = folder.resolve("log-" + ++starts);
         String client = url(member);
         List<String> options = new ArrayList<>(certificate.peerOptions());
@@ -99,6 +98,10 @@ public final class EtcdImages implements AutoCloseable {
         running.put(member, RunningEtcd.start(etcd, folder, log, options, names.environment()));
         disks.writer(volume, running.get(member).handle());
         return log;
+    }
+
+    public Path mountPoint(String volume) {
+        return Path.of(disks.mounted().stream().filter(f -> f.endsWith("/" + volume)).findFirst().orElseThrow());
     }
 
     /** As kops names it. */
@@ -142,7 +145,7 @@ public final class EtcdImages implements AutoCloseable {
         }
     }
 
-    void killAll() throws InterruptedException {
+    public void killAll() throws InterruptedException {
         for (String member : List.copyOf(running.keySet())) {
             kill(member);
         }
@@ -180,12 +183,12 @@ public final class EtcdImages implements AutoCloseable {
         }
     }
 
-    void kill(String member) throws InterruptedException {
+    public void kill(String member) throws InterruptedException {
         running.remove(member).close();
     }
 
     /** A backup as etcd-manager takes it: what etcdctl saves, packed. */
-    byte[] backup(String member) throws Exception {
+    public byte[] backup(String member) throws Exception {
         Path etcdctl = Programs.onPath("etcdctl").orElse(null);
         assumeTrue(etcdctl != null, "etcdctl is not installed: apt-get install etcd-client");
         Path file = folder.resolve("saved-" + ++starts);
@@ -209,7 +212,7 @@ public final class EtcdImages implements AutoCloseable {
     }
 
     /** Disks of a practice cloud that have these images as their snapshots. */
-    Disks served(Map<String, String> images) {
+    public Disks served(Map<String, String> images) {
         return ServedImages.of(disks, images);
     }
 

@@ -191,6 +191,18 @@ class CausesTest extends DisksFixture {
     }
 
     @Test
+    void no_member_is_replaced_while_the_leading_manager_lacks_the_configured_version()
+            throws IOException {
+        replay("one-damaged");
+        disks.reported.get(NODE_C).add("etcd_versions=3.5.30");
+        String[] command = {"--yes", "--plan", recover().mustEnd("degraded", 21).planId()};
+        disks.reported.get(NODE_A).add("etcd_versions=3.5.30");
+        Harness.Ran ran = recover(command).mustEnd("refused", 20);
+        assertTrue(ran.refusals().contains("CHECK_FAILED etcd version"), ran.shown());
+        assertNothingChanged();
+    }
+
+    @Test
     void damaged_members_without_a_quorum_rejoin_the_intact_one() throws IOException {
         replay("two-damaged");
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);

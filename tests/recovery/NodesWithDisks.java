@@ -54,6 +54,12 @@ final class NodesWithDisks implements NodeCommands {
     List<String> knownMembers = List.of("a", "b", "c");
     Consumer<String> afterCall = function -> {};
 
+    /** By function, what else it does with the words of its call. */
+    final Map<String, Consumer<List<String>>> effects = new HashMap<>();
+
+    /** The etcd versions in the state files that were switched. */
+    final Set<String> switchedVersions = new HashSet<>();
+
     private final Map<String, Set<String>> data = new HashMap<>();
     private final Set<String> stoppedManagers = new HashSet<>();
     private final RestoreFixture account;
@@ -78,6 +84,10 @@ final class NodesWithDisks implements NodeCommands {
         if (failing.contains(function)) {
             output.accept(function + " went wrong");
             return false;
+        }
+        effects.getOrDefault(function, any -> {}).accept(words);
+        if (function.equals("has_ended_at")) {
+            return revision <= Long.parseLong(words.get(5));
         }
         if (function.equals("describe_node")) {
             describe(nodes.get(0), output);
@@ -118,7 +128,9 @@ final class NodesWithDisks implements NodeCommands {
                 assertTrue(stoppedManagers.contains(nodes.get(0) + etcd), "etcd is stopped");
                 assertTrue(data.get(words.get(3)).contains(words.get(4)), "the data is staged");
                 tokens.put(words.get(3), tokenIn(words.get(5)));
-                reported.remove(nodes.get(0));
+                byte[] version = new Message(Base64.getDecoder().decode(words.get(5))).bytes(3);
+                switchedVersions.add(new String(version, StandardCharsets.UTF_8));
+                reported.computeIfPresent(nodes.get(0), (node, lines) -> ofNodeItself(lines));
                 revision = Math.max(revision, stagedRevisions.get(stagedRevisions.size() - 1));
             }
             case "write_first_state" -> {
@@ -143,6 +155,10 @@ final class NodesWithDisks implements NodeCommands {
             }
         }
         return true;
+    }
+
+    private static List<String> ofNodeItself(List<String> lines) {
+        return lines.stream().filter(line -> line.startsWith("etcd_versions=")).toList();
     }
 
     private static String tokenIn(String state) {
@@ -230,9 +246,18 @@ final class NodesWithDisks implements NodeCommands {
 
     private boolean serves(String node, String etcd) {
         Optional<String> token = token(node, etcd);
-        List<World.Instance> all = account.cloud().instances();
+        List<World.Instance> all = new ArrayList<>(account.cloud().instances());
+        all.removeIf(instance -> instance.tags().containsKey("k8s.io/role/node"));
         long voters = all.stream().filter(other -> token(other.id(), etcd).equals(token)).count();
         return token.isPresent() && voters > all.size() / 2;
+    }
+
+    boolean acceptsWrites() {
+        return account.cloud().instances().stream().anyMatch(node -> serves(node.id(), "main"));
+    }
+
+    void reportOnAllNodes(String... lines) {
+        account.cloud().instances().forEach(node -> reported.put(node.id(), List.of(lines)));
     }
 
     private void startInstances() {

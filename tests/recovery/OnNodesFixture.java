@@ -105,16 +105,24 @@ abstract class OnNodesFixture {
     /** Has etcd-manager take a backup of each etcd cluster, as it does whenever it starts. */
     void backUp() throws Exception {
         for (String etcd : ETCDS) {
-            shell(
-                    """
-                    ETCD=%s
-                    count() { aws s3 ls --recursive "$KOPS_STATE_STORE/$KOPS_CLUSTER_NAME/backups/etcd/$ETCD/" | grep meta | tail -n 1; }
-                    before=$(count)
-                    has_new() { [ "$(count)" != "$before" ]; }
-                    on_nodes 'restart_here etcd' $(nodes) && wait_until 300 has_new && wait_until 300 same_data $(nodes)
-                    """
-                            .formatted(etcd));
+            backUp(etcd, "$(nodes)");
         }
+    }
+
+    void backUp(String etcd, String nodes) throws Exception {
+        shell(
+                """
+                ETCD=%s running="%s"
+                count() { aws s3 ls --recursive "$KOPS_STATE_STORE/$KOPS_CLUSTER_NAME/backups/etcd/$ETCD/" | grep meta | tail -n 1; }
+                before=$(count)
+                has_new() { [ "$(count)" != "$before" ]; }
+                on_nodes 'restart_here etcd' $running && wait_until 300 has_new && wait_until 300 same_data $running
+                """
+                        .formatted(etcd, nodes));
+    }
+
+    void awaitDamage(String nodes) throws Exception {
+        shell("wait_until 300 on_nodes 'latest_start | grep -q invalid.database' " + nodes);
     }
 
     long revision() throws Exception {

@@ -22,6 +22,11 @@ abstract class RebuildFixture extends DisksFixture {
         return THREE.objects().stream().filter(o -> o.key().matches(".*" + keyEnd)).findAny().get();
     }
 
+    static World with(World world, World.StoredObject old, String text) {
+        return world.withoutObjects(old.url())
+                .plus(new World.StoredObject(old.bucket(), old.key(), text, old.at()));
+    }
+
     Set<String> tokensOfMain() {
         return disks.volumes("main").stream()
                 .map(volume -> disks.tokens.get(volume.id()))

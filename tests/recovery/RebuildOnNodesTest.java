@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import support.Harness;
 import support.Processes;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** recover without a snapshot set, and recover --to, with the real etcd-manager. */
@@ -136,6 +139,54 @@ class RebuildOnNodesTest extends OnNodesFixture {
         killAt("etcd events is switched", command);
         recover(command).mustEnd("done", 0);
         assertKeys("/early", "/early");
+    }
+
+    @Test
+    void a_cancelled_go_back_is_not_carried_out_in_the_next_outage() throws Exception {
+        start("three-masters");
+        killAt("save the present data", confirming("--to", "night-1"));
+        shell("ETCD='main events' start_all $(nodes)");
+        cause("lose b c");
+        recover("--yes").mustEnd("refused", 20);
+        confirm().mustEnd("done", 0);
+        assertRecovered(ALL_KEYS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot_set", "s3_backup"})
+    void a_copy_has_the_writes_that_the_survivor_missed(String copy) throws Exception {
+        startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.6");
+        shell("pause_etcd $(holder c)");
+        put("/late");
+        if (copy.equals("snapshot_set")) {
+            takeSet("night-1");
+        } else {
+            backUp("main", "$(holder a) $(holder b)");
+        }
+        shell("corrupt a b && start_etcd $(holder c)");
+        awaitDamage("$(holder a) $(holder b)");
+        Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
+        assertRecovered(ALL_KEYS);
+        assertEquals(List.of(copy), ran.texts("rebuilds", "from"));
+    }
+
+    @Test
+    void a_bump_keeps_the_writes_of_a_client_that_is_no_API_server() throws Exception {
+        start("three-masters");
+        cause("lose a b c");
+        Processes.Started run = launch(confirming());
+        List<String> acknowledged = new ArrayList<>();
+        String write = "sleep 1; on_any_node etcdctl put %s v || :";
+        for (int n = 0; run.process().isAlive(); n++) {
+            if (shell(write.formatted("/busy-" + n)).equals("OK")) {
+                acknowledged.add("/busy-" + n);
+            }
+        }
+        assertTrue(ended(run).mustEnd("done", 0).err().contains("Copying it again"));
+        acknowledged.removeAll(
+                shell("on_any_node etcdctl get --prefix --keys-only /").lines().toList());
+        assertEquals(List.of(), acknowledged, "lost keys");
+        assertTrue(revision() > 1_000_000, "the revision is bumped");
     }
 
     private void killAt(String line, String... command) throws Exception {

@@ -20,19 +20,16 @@ import support.Harness;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** recover without a snapshot set, recover --to and the revision bump, with simulated nodes. */
 @Tag("ci")
 class RebuildTest extends RebuildFixture {
     private static final String NODE_A = Worlds.instanceId(C, "a");
-
-    private static World with(World world, World.StoredObject old, String text) {
-        return world.withoutObjects(old.url())
-                .plus(new World.StoredObject(old.bucket(), old.key(), text, old.at()));
-    }
 
     @Test
     void exactly_a_quorum_joins_the_survivor_while_the_API_servers_are_off() {
@@ -96,8 +93,10 @@ class RebuildTest extends RebuildFixture {
     void a_survivor_that_cannot_be_compared_with_the_backup_gets_a_bump() {
         start(SURVIVOR);
         disks.reported.put(NODE_A, List.of("main.status="));
+        disks.effects.put("write_first_state", call -> disks.reported.clear());
         assertTrue(recover().warnings().contains("BACKUP_NOT_COMPARED"));
-        recover(confirming()).mustEnd("done", 0);
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertEquals("not_checked", ran.json().at("/recovery/s3_backup").asText());
         assertRestored();
     }
 
@@ -162,10 +161,17 @@ class RebuildTest extends RebuildFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"from etcd 3.4.13", "lacks etcd", "MiB free", "could not be read"})
+    @ValueSource(
+            strings = {
+                "from etcd 3.3.17",
+                "from etcd 3.6.11",
+                "lacks etcd",
+                "MiB free",
+                "could not be read"
+            })
     void going_back_is_refused_before_anything_is_stopped(String reason) {
         World.StoredObject meta = object("/main/.*meta");
-        String version = reason.contains("3.4") ? "3.4.13" : "3.5.1";
+        String version = reason.startsWith("from") ? reason.split(" ")[2] : "3.5.1";
         start(with(HEALTHY, meta, meta.text().replace(StateStore.ETCD_VERSION, version)));
         disks.answers.put("restore_support", reason.contains("lacks") ? "nothing" : "bump");
         disks.freeKib = reason.contains("free") ? 1000 : disks.freeKib;
@@ -233,6 +239,7 @@ class RebuildTest extends RebuildFixture {
     @Test
     void a_restored_snapshot_set_is_bumped_before_an_API_server_starts() {
         startWithOnlyASnapshotSet();
+        disks.reportOnAllNodes("api_server="); // in CrashLoopBackOff
         disks.afterCall =
                 function -> {
                     if (function.equals("start_quorum") || function.equals("start_all")) {
@@ -242,6 +249,55 @@ class RebuildTest extends RebuildFixture {
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertFalse(ran.json().at("/recovery/revision_goes_back").asBoolean());
         assertRestored();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_bump_keeps_the_writes_of_a_client_that_goes_on(boolean writesUntilTheLastStop) {
+        startWithOnlyASnapshotSet();
+        AtomicInteger uncopied = new AtomicInteger();
+        disks.effects.put("fetch_database", call -> uncopied.set(0));
+        disks.effects.put(
+                "pause_etcd",
+                call -> {
+                    if (writesUntilTheLastStop || disks.acceptsWrites()) {
+                        disks.revision++;
+                        uncopied.incrementAndGet();
+                    }
+                });
+        disks.effects.put("switch_member", call -> assertEquals(0, uncopied.get(), "lost writes"));
+        Harness.Ran ran = recover("--yes").mustEnd("done", 0);
+        assertEquals(
+                writesUntilTheLastStop, ran.json().at("/recovery/revision_goes_back").asBoolean());
+    }
+
+    @Test
+    void the_chosen_backup_is_protected_as_well_as_the_newest() {
+        World.StoredObject newest = backupOfNow();
+        start(THREE.plus(newest));
+        Set<String> kept = new HashSet<>();
+        disks.effects.put(
+                "keep_backup", call -> kept.add(String.join("/", call.subList(1, call.size()))));
+        killAfter("stop_api_servers", confirming("--to", BACKUP));
+        assertTrue(kept.contains(STORE + "/" + BACKUP), kept.toString());
+        assertTrue(kept.contains(newest.url().replace("/_etcd_backup.meta", "")), kept.toString());
+    }
+
+    @Test
+    void a_deleted_backup_is_read_from_its_kept_copy() {
+        World world = THREE;
+        for (World.StoredObject file : List.of(DATA, object("/main/.*meta"))) {
+            String key = file.key().replace(BACKUP, "0-kept-" + BACKUP);
+            world =
+                    world.withoutObjects(file.url())
+                            .plus(
+                                    new World.StoredObject(
+                                            file.bucket(), key, file.text(), file.at()));
+        }
+        start(world);
+        assertEquals(
+                List.of("main", "events"),
+                recover("--to", BACKUP).mustEnd("planned", 0).texts("rebuilds", "etcd"));
     }
 
     @Test

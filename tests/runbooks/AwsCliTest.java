@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import practice.Cloud;
 import practice.CommandRunner;
 import practice.PracticeFixture;
+import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
@@ -116,6 +117,34 @@ class AwsCliTest {
                     cloud.journal().stream()
                             .anyMatch(call -> call.action().equals("StartInstances")));
             assertEquals(!isStarted, requests.toString().contains("ResumeProcesses"));
+        }
+    }
+
+    @Test
+    void a_large_backup_is_kept_in_parts_with_the_printed_policy() throws Exception {
+        World world = Worlds.named("three-masters");
+        try (Cloud cloud = Cloud.start(world)) {
+            Map<String, String> env = environment(cloud, world, "InService");
+            env.put("STORE", StateStore.backups(Worlds.CLUSTER, "main"));
+            env.put("NAME", "2026-01-01T00:00:00Z-000001");
+            sh(
+                    env,
+                    """
+                    cd "$EVIDENCE" && head -c 20000000 /dev/urandom >etcd.backup.gz &&
+                        echo '{}' >_etcd_backup.meta && aws s3 cp --recursive . "$STORE/$NAME"
+                    """);
+            cloud.policy(sh(env, "./jbang recover --iam-policy --state-store " + StateStore.URL));
+            sh(
+                    env,
+                    """
+                    sh runbooks/commands.sh keep_backup "$STORE" "$NAME" &&
+                        aws s3 cp "$STORE/0-kept-$NAME/etcd.backup.gz" - | cmp - "$EVIDENCE/etcd.backup.gz"
+                    """);
+            assertEquals(
+                    6,
+                    cloud.journal().stream()
+                            .filter(call -> call.action().equals("UploadPart"))
+                            .count());
         }
     }
 

@@ -112,6 +112,38 @@ class KubernetesRecoveryTest {
                 });
     }
 
+    @Test
+    void a_worker_that_joined_after_the_recovery_point_is_named_and_comes_back() throws Throwable {
+        String join =
+                """
+                join_worker() {
+                    run_instance $1 "$(printf '%s\\n' "KubernetesCluster $KOPS_CLUSTER_NAME" 'k8s.io/role/node 1' | as_tag_parameters)"
+                    WORKER=$(aws ec2 describe-instances --output text --query 'Reservations[].Instances[].InstanceId' \\
+                        --filters Name=tag-key,Values=k8s.io/role/node Name=availability-zone,Values=$1)
+                    server="https://$(addresses $(nodes eu-central-1a))\\\\n    tls-server-name: 127.0.0.1"
+                    wait_until 300 on_node $WORKER systemctl is-active kubelet && NAME=$(on_node $WORKER uname -n) &&
+                        on_node $WORKER "sed -i 's|https://.*|$server|' /root/.kube/config && systemctl restart kubelet" &&
+                        wait_until 300 api get node $NAME
+                }\
+                """;
+        withKubernetes(
+                () ->
+                        typed(
+                                "worker",
+                                join,
+                                "wait_until 600 api_is_ready",
+                                "join_worker eu-central-1a && EARLIER=$WORKER",
+                                "./jbang snapshot-all --quiet -o line --set one",
+                                "join_worker eu-central-1b",
+                                "result=$(go_back one) && echo \"$result\"",
+                                "wait_until 120 on_node $WORKER \"grep -q 'Error updating node status.*not found' /var/log/kubelet.log\"",
+                                "! wait_until 30 api get node $NAME",
+                                "! echo \"$result\" | grep $EARLIER",
+                                "advice=$(echo \"$result\" | grep \"commands.sh .*$WORKER\") && sh -c \"$advice\"",
+                                "wait_until 120 api get node $NAME",
+                                "[ $(api get nodes -o name | wc -l) = 5 ]"));
+    }
+
     private void loseTwoVolumesAnd(Executable recovery) throws Throwable {
         withKubernetes(
                 () -> {

@@ -38,6 +38,7 @@ class LostMemberTest {
             case $* in
                 *--instance-ids*) for word; do case $word in i-*) echo $word ;; esac; done ;;
                 *describe-instances*) printf 'i-a\\ni-b\\ni-c\\n' ;;
+                *etcd-cluster-spec*) echo '{"etcdVersion": "3.5.36"}' ;;
                 *Tags*) echo c/a,b,c ;;
                 *) echo vol-c ;;
             esac
@@ -48,6 +49,8 @@ class LostMemberTest {
             case "$1 $typed" in
                 i-c*empty_volumes) echo vol-c ;;
                 i-[ab]*answers_read) echo "$1 (member ${1#i-})" ;;
+                *etcd_versions) echo 3.5.36 ;;
+                *backup-store) echo s3://store ;;
                 *'member list')
                     touch "$CALLS"
                     printf '1a, started, etcd-a, url\\n2b, started, etcd-b, url\\n'
@@ -87,6 +90,7 @@ class LostMemberTest {
             no quorum answers without it | i-b*answers_read) exit 1
             it serves on another node    | i-b*answers_read) echo "i-b (member c)" && exit
             it has joined meanwhile      | *empty_volumes) [ -e "$CALLS" ] && exit
+            it would not be added again  | i-a*etcd_versions) echo 3.5.35 && exit
             it is being added            | *list) echo "4c, unstarted, , url" && exit
             another one was just removed | *list) echo "3c, started, etcd-c, url" && exit
             """)

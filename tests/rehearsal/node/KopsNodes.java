@@ -54,7 +54,8 @@ final class KopsNodes extends Nodes {
 
     @Override
     public synchronized void started(World.Instance instance) {
-        if (specs.isNode(instance) && !isClosed) {
+        boolean isWorker = services instanceof RealServices && instance.tags().containsKey("k8s.io/role/node");
+        if ((specs.isNode(instance) || isWorker) && !isClosed) {
             KopsNode node = new KopsNode(instance, folder.resolve(instance.id()), disks);
             byInstance.put(instance.id(), node);
             Thread boot = new Thread(() -> {

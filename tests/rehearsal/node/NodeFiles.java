@@ -39,6 +39,9 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
         file(root, "etc/resolv.conf", "");
         file(root, "var/lib/cloud/data/instance-id", instance.id() + "\n");
         Files.createDirectories(root.resolve("etc/kubernetes/pki/etcd-manager"));
+        if (!specs.isNode(instance)) {
+            return; // A worker has no static pods.
+        }
         String group = instance.tags().getOrDefault("Name", instance.id()).split("\\.")[0];
         for (String etcd : specs.of(cluster).keySet()) {
             Path folder = Files.createDirectories(root.resolve("etc/kubernetes/pki/etcd-manager-" + etcd));

@@ -47,6 +47,8 @@ final class MultipartCalls {
 
     private byte[] copied(S3Request request, String source) {
         Map<String, List<String>> headers = new HashMap<>();
+        request.header("authorization")
+                .ifPresent(value -> headers.put("authorization", List.of(value)));
         for (String name : List.of("range", "if-match")) {
             request.header("x-amz-copy-source-" + name)
                     .ifPresent(value -> headers.put(name, List.of(value)));

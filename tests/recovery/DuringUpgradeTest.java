@@ -1,0 +1,56 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.StateStore;
+import practice.World;
+
+import support.Harness;
+
+import java.util.Set;
+
+/** Rebuilds while the state store, the nodes and the data have different etcd versions. */
+@Tag("ci")
+class DuringUpgradeTest extends RebuildFixture {
+    private static final String OLDER_NODE = "etcd_versions=3.4.13 3.5.9 3.5.30";
+
+    @ParameterizedTest
+    @CsvSource({"3.4.13, 3.4.13", "3.5.9, 3.5.30"})
+    void the_data_starts_with_a_version_that_fits_it_and_the_nodes(String written, String started) {
+        World.StoredObject meta = object("/main/.*meta");
+        start(with(NO_VOLUME, meta, meta.text().replace(StateStore.ETCD_VERSION, written)));
+        disks.reportOnAllNodes(OLDER_NODE);
+        recover(confirming()).mustEnd("done", 0);
+        assertEquals(Set.of(started), disks.switchedVersions);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OLDER_NODE, "main.client-urls=https://api.internal.example.com:4001"})
+    void a_rejoin_does_not_leave_its_last_member_to_a_leader_that_cannot_add_it(String line) {
+        start(SURVIVOR);
+        disks.reportOnAllNodes(line);
+        disks.effects.put(
+                "wait_for_members",
+                call -> assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain()));
+        recover(confirming()).mustEnd("done", 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "main.peer-urls=http://__name__:2380, TLS URLs",
+        "lacks_curl=yes, lacks curl",
+        OLDER_NODE + ", cannot add a member"
+    })
+    void the_readiness_check_warns_of_what_would_prevent_a_rebuild(String line, String warning) {
+        start(HEALTHY);
+        disks.reportOnAllNodes(line);
+        Harness.Ran ran = recover().mustEnd("healthy", 0);
+        assertTrue(ran.out().contains(warning), ran.shown());
+    }
+}

@@ -1,0 +1,206 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import static support.RestoreFixture.C;
+
+import etcd.EtcdImages;
+import etcd.EtcdProgram;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.World;
+import practice.Worlds;
+
+import support.Await;
+import support.Checkout;
+import support.Harness;
+import support.Processes;
+import support.RestoreFixture;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The choice between a survivor that answers nobody and its copies, with the files of a real etcd.
+ * Member c stopped early, and a wrote on after the last copy. {@link RebuildOnNodesTest} checks the
+ * keys.
+ */
+@Tag("ci")
+class StaleSurvivorTest extends RebuildFixture {
+    private static final Instant RECENTLY = Instant.now().minusSeconds(600);
+    private static final World ONLY_C = THREE.without(main("a")).without(main("b"));
+
+    @TempDir private static Path folder;
+    private static EtcdImages etcd;
+    private static String earlyBackup;
+    private static String lateBackup;
+
+    private final Map<String, String> images = new HashMap<>();
+
+    @BeforeAll
+    static void write() throws Exception {
+        Optional<EtcdProgram> program =
+                EtcdProgram.installed().stream()
+                        .filter(e -> e.minor().matches("3[.][45]"))
+                        .findFirst();
+        assumeTrue(program.isPresent(), "etcd 3.4 or 3.5 is not on the PATH");
+        etcd = new EtcdImages(folder, program.get(), "a", "b", "c");
+        etcd.write("c", 5);
+        earlyBackup = Base64.getEncoder().encodeToString(etcd.backup("c"));
+        for (String member : List.of("a", "b", "c")) {
+            etcd.backup(member); // This commits its database.
+            etcd.image(member, "early-" + member);
+        }
+        etcd.write("c", 5);
+        etcd.kill("c");
+        Await.until("a write without c", StaleSurvivorTest::acceptsWrites);
+        lateBackup = Base64.getEncoder().encodeToString(etcd.backup("b"));
+        etcd.image("b", "late-b");
+        etcd.write("a", 5);
+        etcd.killAll();
+        for (String member : List.of("a", "c")) {
+            String script =
+                    """
+                    . runbooks/on-a-node.sh && enter_volume() { cd "$1"; }
+                    for n in 1 2; do wal_file "$0" token-1 $n >"$1-$n.gz" || exit; done
+                    """;
+            String volume = etcd.mountPoint("vol-" + member).toString();
+            String prefix = folder.resolve(main(member)).toString();
+            assertEquals(
+                    0, Processes.run(Checkout.root(), "sh", "-c", script, volume, prefix).code());
+        }
+    }
+
+    private static boolean acceptsWrites() {
+        try {
+            etcd.write("b", 5);
+            return true;
+        } catch (IOException electing) {
+            return false;
+        }
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (etcd != null) {
+            etcd.close();
+        }
+    }
+
+    private World.Snapshot snapshot(String set, String member) {
+        World.Snapshot snapshot =
+                Stream.of(Worlds.set(set, THREE, RECENTLY))
+                        .filter(each -> each.volumeId().equals(main(member)))
+                        .findAny()
+                        .orElseThrow();
+        images.put(snapshot.id(), "snap-" + set + "-" + member);
+        return snapshot;
+    }
+
+    private void startWith(World world, String backup) {
+        account =
+                RestoreFixture.start(
+                        with(world, DATA, backup),
+                        RestoreFixture.quick().disks(etcd.served(images)));
+        disks = new NodesWithDisks(account);
+        disks.reportOnAllNodes("main.status=");
+        disks.effects.put(
+                "fetch_wal",
+                call -> {
+                    for (String file : List.of("1.gz", "2.gz")) {
+                        Path wal = folder.resolve(call.get(3) + "-" + file);
+                        assertDoesNotThrow(() -> Files.copy(wal, Path.of(call.get(1), file)));
+                    }
+                });
+    }
+
+    private void damage(String... members) throws IOException {
+        List<String> lines =
+                new ArrayList<>(
+                        Files.readAllLines(
+                                Checkout.root().resolve("tests/recovery/causes/one-damaged.txt")));
+        lines.removeIf(line -> !line.startsWith("main.log="));
+        lines.addAll(List.of("main.process=", "main.status=", "main.serves="));
+        disks.reportOnAllNodes("main.status=", "main.serves=");
+        for (String member : members) {
+            disks.reported.put(Worlds.instanceId(C, member), lines);
+        }
+    }
+
+    private Harness.Ran assertPlans(String from, String loss) {
+        Harness.Ran plan = recover();
+        assertEquals(List.of(from), plan.texts("rebuilds", "from"), plan.shown());
+        assertEquals(loss, plan.json().at("/recovery/data_loss").asText(), plan.shown());
+        assertTrue(plan.next().toString().contains("--yes --plan"), plan.shown());
+        return plan;
+    }
+
+    @Test
+    void a_snapshot_that_is_ahead_is_planned() throws IOException {
+        startWith(THREE.plus(snapshot("late", "b")), earlyBackup);
+        damage("a", "b");
+        Harness.Ran plan = assertPlans("snapshot_set", "all_since_snapshot");
+        assertEquals("late", plan.json().at("/recovery/source").asText());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_backup_that_is_ahead_is_planned(boolean hasOlderSet) {
+        World.Snapshot[] set = {
+            snapshot("early", "a"), snapshot("early", "b"), snapshot("early", "c")
+        };
+        startWith(hasOlderSet ? ONLY_C.plus(set) : ONLY_C, lateBackup);
+        assertPlans("s3_backup", "all_since_snapshot");
+    }
+
+    @Test
+    void a_survivor_is_not_taken_for_as_old_as_its_snapshot() throws IOException {
+        startWith(THREE.plus(snapshot("early", "a"), snapshot("late", "b")), lateBackup);
+        damage("b", "c");
+        Harness.Ran plan = assertPlans("survivors", "none_if_survivor_current");
+        assertEquals("older", plan.json().at("/recovery/s3_backup").asText());
+    }
+
+    @Test
+    void a_copy_from_before_the_survivors_volume_is_only_offered() {
+        startWith(ONLY_C.withVolume(main("c"), volume -> volume.createdAt(RECENTLY)), lateBackup);
+        assertTrue(assertPlans("survivors", "possible").next().get(0).contains("--to " + BACKUP));
+    }
+
+    @Test
+    void a_copy_that_the_nodes_cannot_restore_is_announced_as_lost() {
+        startWith(ONLY_C, lateBackup);
+        disks.answers.put("restore_support", "nothing");
+        assertPlans("survivors", "possible");
+    }
+
+    @Test
+    void a_survivor_that_is_read_only_after_the_confirmation_changes_the_plan() {
+        startWith(ONLY_C, lateBackup);
+        disks.failing.add("fetch_wal");
+        disks.effects.put("start_etcd", call -> disks.failing.clear());
+        assertEquals(List.of("PLAN_DIFFERS"), recover(confirming()).errors());
+        assertFalse(calls().contains("write_first_state"), calls());
+        assertPlans("s3_backup", "all_since_snapshot");
+    }
+}
