@@ -297,9 +297,12 @@ final class RebuildPlanner {
     }
 
     private Optional<Rebuild> fromBestCopy(EtcdCluster etcd, SurvivorComparison copies) {
+        // An unmounted volume was not compared, so the restore must stop if it holds a member.
+        List<MemberDisk> known =
+                used(etcd).stream().filter(disk -> disk.is(Kind.MEMBER, Kind.DAMAGED)).toList();
         while (copies.best().isPresent()) {
             DataCopy copy = copies.best().get();
-            Rebuild restore = restoring(etcd, copy.origin(), copy.data(), used(etcd));
+            Rebuild restore = restoring(etcd, copy.origin(), copy.data(), known);
             try {
                 checks.checkBackup(restore);
                 notes.add(copies.reasonFor(copy));

@@ -18,7 +18,7 @@ import java.util.List;
  * The kinds of etcd-manager manifest in kops' tests/integration/update_cluster. v1.36.2 lists the
  * flags as arguments, and v1.30.0 folds them into a shell command.
  */
-@Tag("ci")
+@Tag("slow")
 class ManifestKindsTest extends RebuildFixture {
     @ParameterizedTest
     @CsvSource({

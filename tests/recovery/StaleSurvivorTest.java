@@ -188,6 +188,18 @@ class StaleSurvivorTest extends RebuildFixture {
     }
 
     @Test
+    void a_volume_that_only_looks_blank_is_not_among_the_discarded() {
+        World.Volume recreated =
+                THREE.volume(main("a"))
+                        .id(Worlds.id("vol", "recreated"))
+                        .createdAt(Instant.now())
+                        .detached();
+        startWith(ONLY_C.plus(recreated).plus(snapshot("early", "a")), lateBackup);
+        Harness.Ran plan = assertPlans("s3_backup", "all_since_snapshot");
+        assertEquals("[\"c\"]", plan.json().at("/recovery/discarded").toString());
+    }
+
+    @Test
     void a_copy_that_the_nodes_cannot_restore_is_announced_as_lost() {
         startWith(ONLY_C, lateBackup);
         disks.answers.put("restore_support", "nothing");
