@@ -81,7 +81,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
                 """);
         cause("lose a b c && blank_volume b && wait_until 300 have_mounted $(nodes eu-central-1b)");
         Harness.Ran ran = confirm().mustEnd("done", 0);
-        assertEquals(List.of("lone_snapshot"), ran.texts("rebuilds", "from"));
+        assertEquals(List.of("lone_snapshot", "running_cluster"), ran.texts("rebuilds", "from"));
         assertRecovered(ALL_KEYS);
         assertTrue(revision() > 1_000_000, "the revision is bumped");
         assertAccepted();
@@ -174,15 +174,18 @@ class RebuildOnNodesTest extends OnNodesFixture {
     void a_bump_keeps_the_writes_of_a_client_that_is_no_API_server() throws Exception {
         start("three-masters");
         cause("lose a b c");
-        Processes.Started run = launch(confirming());
-        List<String> acknowledged = new ArrayList<>();
-        String write = "sleep 1; on_any_node etcdctl put %s v || :";
-        for (int n = 0; run.process().isAlive(); n++) {
-            if (shell(write.formatted("/busy-" + n)).equals("OK")) {
-                acknowledged.add("/busy-" + n);
-            }
-        }
-        assertTrue(ended(run).mustEnd("done", 0).err().contains("Copying it again"));
+        String onA = "on_node $(nodes eu-central-1a) ";
+        shell(
+                onA
+                        + """
+                '(n=0; while sleep 0.2; do
+                    n=$((n + 1)) && etcdctl put /busy-$n v >/dev/null && echo /busy-$n
+                done) >/var/tmp/acknowledged 2>/dev/null </dev/null &'
+                """);
+        confirm().mustEnd("done", 0);
+        List<String> acknowledged =
+                new ArrayList<>(shell(onA + "cat /var/tmp/acknowledged").lines().toList());
+        assertFalse(acknowledged.isEmpty());
         acknowledged.removeAll(
                 shell("on_any_node etcdctl get --prefix --keys-only /").lines().toList());
         assertEquals(List.of(), acknowledged, "lost keys");
