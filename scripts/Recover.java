@@ -316,7 +316,7 @@ public final class Recover extends OpsCommand {
         checks = new ArrayList<>(new Preflight(now, isDrill, nodes, writer).run());
         checks.addAll(runner.furtherChecks(isDrill));
         Optional<Preflight.Check> failed =
-                checks.stream().filter(c -> c.isRequired() && !c.failures().isEmpty()).findFirst();
+                checks.stream().filter(Preflight.Check::preventsRecovery).findFirst();
         boolean isDown = now.isEveryMemberKnown() && !now.silent().isEmpty() || now.hasAlarm();
         if (!hasWork() && isDown) {
             throw new Halt(ProblemCode.ETCD_SILENT, now.silence());

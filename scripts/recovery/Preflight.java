@@ -49,6 +49,10 @@ public record Preflight(Diagnosis now, boolean isDrill, NodeQueries nodes, Ec2Wr
      * @param isRequired whether a failure prevents the recovery
      */
     public record Check(String name, List<String> failures, String hint, boolean isRequired) {
+        public boolean preventsRecovery() {
+            return isRequired && !failures.isEmpty();
+        }
+
         public List<Problem> problems() {
             Problem.Severity severity =
                     isRequired ? Problem.Severity.ERROR : Problem.Severity.WARNING;

@@ -40,7 +40,9 @@ public record RecoverView(
         Causes causes = new Causes(runner.now());
         CauseView causeView = new CauseView(causes);
         String next = hasWork || report.next().isEmpty() ? "" : report.next().get(0);
-        List<Rows> blocks = new ArrayList<>(causeView.blocks(runner.now().hasRebuilds(), next));
+        boolean isRefused = checks.stream().anyMatch(Preflight.Check::preventsRecovery);
+        boolean isOffered = runner.now().hasRebuilds() && !isRefused;
+        List<Rows> blocks = new ArrayList<>(causeView.blocks(isOffered, next));
         blocks.addAll(common.first());
         if (common.first().isEmpty() && hasWork) {
             boolean isOpen = runner.now().endsWithQuestion();

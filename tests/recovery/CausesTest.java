@@ -199,6 +199,7 @@ class CausesTest extends DisksFixture {
         disks.reported.get(NODE_A).add("etcd_versions=3.5.30");
         Harness.Ran ran = recover(command).mustEnd("refused", 20);
         assertTrue(ran.refusals().contains("CHECK_FAILED etcd version"), ran.shown());
+        assertFalse(screen().contains("Confirm the steps"));
         assertNothingChanged();
     }
 
