@@ -199,8 +199,8 @@ one_line() { # text
 
 node_script() ( # instance, command...
     case $1 in i-*) echo "EXPECTED_INSTANCE=$1" ;; esac
-    echo "INSTANCE=$1 KEEP_OTHER_ETCDS=${keep_other_etcds:-}" && shift
-    cat runbooks/on-a-node.sh && echo 'refuse_other_instance || exit 254' && printf '%s\n' "ETCD=${ETCD:-main}; $*"
+    echo "INSTANCE=$1 KEEP_OTHER_ETCDS=${keep_other_etcds:-} RUN=${ETCD_OPS_RUN:-}" && shift
+    cat runbooks/on-a-node.sh && echo 'refuse_other_instance && refuse_other_run || exit 254' && printf '%s\n' "ETCD=${ETCD:-main}; $*"
 )
 
 # Runs a command of on-a-node.sh, or any other command, as root on a node.

@@ -7,6 +7,8 @@ PATH=$PATH:/usr/local/bin:/opt/kops/bin:/home/kubernetes/bin # here nodeup puts 
 MANIFESTS=/etc/kubernetes/manifests
 ASIDE=/etc/kubernetes/stopped
 KEPT_PROGRAM=etcd-ops/restore-program
+RECORD=/var/lib/etcd-ops/recovery
+LOCK=/run/etcd-ops/lock
 ETCD=${ETCD:-main}
 INSTANCE=${INSTANCE:-$(uname -n)}
 
@@ -463,6 +465,8 @@ describe_here() ( # [--no-wait], etcd cluster...
     echo "runtime=$(find_runtime 2>/dev/null && echo "$RUNTIME")"
     echo "etcd_versions=$(etcd_versions 2>/dev/null | xargs)"
     command -v curl >/dev/null || echo "lacks_curl=yes"
+    echo "lock=$(lock_holder)"
+    [ ! -e "$RECORD" ] || echo "record=$(base64 -w 0 "$RECORD")"
     echo "empty_volumes=$(empty_volumes | xargs)"
     for folder in $(mount_points 'vol-[^ /]*'); do describe_volume "$folder"; done
     servers=$(pod_processes kube-apiserver) || exit
@@ -485,6 +489,12 @@ describe_volume() ( # mount point
     echo "$volume.state=$state"
     echo "$space" | awk -v volume="$volume" '{ print volume ".used_kib=" $3; print volume ".free_kib=" $4 }'
     echo "$volume.tokens=$(timeout 10 find data etcd-ops/staged -mindepth 1 -maxdepth 1 2>/dev/null | sed 's|.*/||' | xargs)"
+    echo "$volume.started=$(timeout 10 ls pki 2>/dev/null | xargs)"
+    echo "$volume.staged_kib=$(timeout 10 du -skc etcd-ops/staged etcd-ops/inbox 2>/dev/null | tail -n 1 | cut -f 1)"
+    for file in etcd-ops/state-before-*; do
+        [ ! -e "$file" ] || echo "$volume.${file#*/}=$(timeout 10 base64 -w 0 "$file")"
+    done
+    [ ! -e "etcd-ops/recovery-$volume" ] || echo "$volume.record=$(timeout 10 base64 -w 0 "etcd-ops/recovery-$volume")"
     describe_certificates "$volume" pki/*/peers/me.crt pki/*/clients/server.crt
 )
 
@@ -581,8 +591,53 @@ moved_data() {
     log_here 1 >/dev/null && log_here +1 | sed -n '/archiving etcd data/p'
 }
 
+# Prints the seconds for which the lock of `recover` is still held, then its run, machine, start time and operator. The lock expires
+# by the node's uptime, so no two clocks are compared.
+lock_holder() (
+    [ -e "$LOCK" ] && read -r expiry holder <"$LOCK" || exit 0
+    case $expiry in '' | *[!0-9]*) exit 0 ;; esac
+    echo "$((expiry - $(uptime_seconds))) $holder"
+)
+
+uptime_seconds() {
+    cut -d . -f 1 /proc/uptime
+}
+
+# Takes or renews the lock. With 0 seconds, it releases the lock. A machine has one run at a time, so it may replace its own lock.
+take_lock() ( # seconds, run, machine, start time, operator
+    mkdir -p "${LOCK%/*}" && exec 9>"$LOCK.guard" && flock -w 10 9 && refuse_other_run || exit
+    seconds=$1 machine=$3 && shift && holder=$*
+    set -- $(lock_holder)
+    [ $# = 0 ] || [ "$1" -le 0 ] || [ "${3:-}" = "$machine" ] || fail "another recovery is in progress, run by ${5:-}" || exit
+    echo "$(($(uptime_seconds) + seconds)) $holder" >"$LOCK.new" && mv "$LOCK.new" "$LOCK"
+)
+
+# Runs before every command. A run that has lost its lock, for example while its laptop was asleep, must not continue.
+refuse_other_run() (
+    set -- $(lock_holder)
+    [ -z "${RUN:-}" ] || [ $# = 0 ] || [ "${2:-}" = "$RUN" ] || fail "another recovery has taken over, run by ${5:-}"
+)
+
+# Stores the record of a recovery on the root volume, and on each etcd volume, which outlives the node. One copy is enough. The
+# volume's id is in the file name, so that a copy in a restored snapshot is not read.
+write_record() ( # record in Base64
+    check_identity || exit
+    copies=0
+    ! write_file "$RECORD" "$1" || copies=1
+    for folder in $(mount_points 'vol-[^ /]*'); do
+        ! write_file "$folder/etcd-ops/recovery-${folder##*/master-}" "$1" || copies=$((copies + 1))
+    done
+    [ $copies -gt 0 ] || fail "cannot store the record of the recovery"
+)
+
+# Replaces a file in one step, and reads it back. The time limit is for a volume that hangs.
+write_file() { # path, contents in Base64
+    echo "$2" | timeout 30 sh -c 'umask 077 && mkdir -p "${1%/*}" && base64 -d >"$1.new" && sync "$1.new" && mv "$1.new" "$1" &&
+        sync "${1%/*}"' sh "$1" && [ "$(timeout 10 base64 -w 0 "$1")" = "$2" ]
+}
+
 # The functions from here on rebuild a member for `recover`. They work in the folder etcd-ops of its volume, which etcd-manager
-# ignores. Only write_first_state and switch_member change what etcd-manager starts.
+# ignores. Only write_first_state, switch_member, revert_member and set_aside change what etcd-manager starts.
 
 enter_volume() { # volume
     folder=$(mount_points "$1") && [ -n "$folder" ] || fail "$1 is not mounted" || return
@@ -614,9 +669,14 @@ restore_support() ( # version
     case $(ETCDCTL_API=3 "$program" snapshot restore --help 2>&1) in *--bump-revision*) echo bump ;; *) echo restore ;; esac
 )
 
-# Empties and prints the folder that receives a database. It also discards a restore that was staged and never used.
+# Deletes a database that was received or staged, and is not in use.
+discard_staged() ( # volume
+    enter_volume "$1" && rm -rf etcd-ops/inbox etcd-ops/staged
+)
+
+# Empties and prints the folder that receives a database.
 open_inbox() ( # volume
-    enter_volume "$1" && rm -rf etcd-ops/inbox etcd-ops/staged && mkdir -p etcd-ops/inbox etcd-ops/staged && echo "$PWD/etcd-ops/inbox"
+    discard_staged "$1" && enter_volume "$1" && mkdir -p etcd-ops/inbox etcd-ops/staged && echo "$PWD/etcd-ops/inbox"
 )
 
 # Starts the member files in the inbox as a cluster of their own, which applies their WAL, and prints its compressed snapshot.
@@ -677,8 +737,22 @@ switch_member() ( # volume, token, state in Base64
     enter_volume "$1" && running=$(pod_processes "etcd-manager-$ETCD") || exit
     [ -z "$running" ] || fail "etcd $ETCD is running, so its data was not switched" || exit
     [ -d "data/$2" ] || { mkdir -p data && mv "etcd-ops/staged/$2" data; } || exit
-    [ ! -e state ] || [ -e "etcd-ops/state-before-$2" ] || cp -p state "etcd-ops/state-before-$2" || exit
+    if [ -e state ] && ! grep -qF -e "$2" state; then
+        write_file "etcd-ops/state-before-$2" "$(base64 -w 0 state)" || fail "cannot copy $PWD/state" || exit
+    fi
     write_state "$3" && rm -f $KEPT_PROGRAM && echo "$INSTANCE: etcd $ETCD is switched to data/$2"
+)
+
+# Undoes switch_member, and leaves the new data staged. Only for data that has not served, because its writes would be left behind.
+revert_member() ( # volume, token
+    enter_volume "$1" && running=$(pod_processes "etcd-manager-$ETCD") || exit
+    [ -z "$running" ] || fail "etcd $ETCD is running, so its data was not switched back" || exit
+    if grep -qsF -e "$2" state; then
+        # Without a copy, the volume had no state file before.
+        if [ -e "etcd-ops/state-before-$2" ]; then mv "etcd-ops/state-before-$2" state; else rm state; fi && sync || exit
+    fi
+    [ ! -d "data/$2" ] || { mkdir -p etcd-ops/staged && mv "data/$2" etcd-ops/staged; } || exit
+    rm -rf "pki/${2:?}" && sync && echo "$INSTANCE: etcd $ETCD is back on its old data"
 )
 
 # etcd-manager looks for a state file on an empty volume every 10 s (v3.0.20260707, pkg/etcd/etcdserver.go, Run).
@@ -689,8 +763,7 @@ write_first_state() ( # volume, state in Base64
 )
 
 write_state() { # state in Base64
-    echo "$1" | base64 -d >state.new && sync && mv state.new state && sync &&
-        [ "$(base64 -w 0 state)" = "$1" ] || fail "cannot write $PWD/state"
+    sync && write_file "$PWD/state" "$1" || fail "cannot write $PWD/state"
 }
 
 # Prints a compressed WAL file, or no data if there are fewer files. A member that starts without a quorum answers nobody, so only its
@@ -732,8 +805,10 @@ defragment_here() (
     echo "$(node_name): $ETCD is defragmented"
 )
 
-# A lease is a write that counts against the quota, and leaves no key behind.
+# A lease is a write that counts against the quota, and leaves no key behind. etcdctl can only disarm all alarms at once.
 disarm_here() (
+    alarms=$(etcdctl alarm list) || exit
+    case $alarms in *CORRUPT*) fail "$ETCD has the alarm CORRUPT, so no alarm was disarmed" || exit ;; esac
     etcdctl alarm disarm >/dev/null && etcdctl lease grant 5 >/dev/null && alarms=$(etcdctl alarm list) || exit
     [ -z "$alarms" ] || fail "$ETCD still has an alarm: $alarms" || exit
     echo "$ETCD accepts writes again"

@@ -10,7 +10,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import support.Harness;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -24,18 +23,11 @@ class CancelledGoBackTest extends RebuildFixture {
         return command;
     }
 
-    private void loseTwoVolumes() {
-        List<String> lost = List.of(main("b"), main("c"));
-        lost.forEach(volume -> account.ec2().detachVolume(r -> r.volumeId(volume)));
-        account.cloud().clock().advance(Duration.ofMinutes(1));
-        account.deleteVolumes(lost);
-    }
-
     @Test
     void a_later_outage_is_recovered_from_the_survivor() {
         String[] command = interruptAfter("pause_etcd");
         disks.rebootAll();
-        loseTwoVolumes();
+        loseMain("b", "c");
         recover(command).mustEnd("refused", 20);
         assertTrue(recover("--yes").code() >= 20);
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);

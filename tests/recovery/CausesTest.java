@@ -219,7 +219,8 @@ class CausesTest extends DisksFixture {
                 NODE_A, damaged.stream().map(line -> line.replace(main("c"), main("a"))).toList());
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(List.of("s3_backup"), ran.texts("rebuilds", "from"));
-        assertTrue(ran.json().get("return_set").isTextual());
+        assertTrue(ran.json().get("return_set").isNull(), "damaged data is no way back");
+        assertEquals(0, ran.json().get("undo").size());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package recovery;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -7,12 +8,18 @@ import static support.RestoreFixture.C;
 
 import practice.Settings;
 import practice.World;
+import practice.Worlds;
 
+import support.Checkout;
 import support.Harness;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** An account whose nodes report what is on their volumes. */
 abstract class DisksFixture extends RecoverFixture {
@@ -63,10 +70,43 @@ abstract class DisksFixture extends RecoverFixture {
         disks.afterCall =
                 called -> {
                     if (called.equals(function)) {
+                        disks.isDead = true;
                         throw new Killed();
                     }
                 };
         assertThrows(Killed.class, () -> recover(options));
         disks.afterCall = called -> {};
+        disks.isDead = false;
+    }
+
+    /** The next run is a colleague's, with an empty home directory. */
+    void changeMachine() {
+        home = assertDoesNotThrow(() -> Files.createTempDirectory(home, "colleague"));
+        disks.stored.changeMachine();
+    }
+
+    /** The same, once the lock of a killed run has expired. */
+    void continueElsewhere() {
+        changeMachine();
+        account.cloud().clock().advance(Duration.ofMinutes(2));
+    }
+
+    /** These members of main keep exiting because of their data. */
+    void damage(String... members) {
+        Path recording = Checkout.root().resolve("tests/recovery/causes/one-damaged.txt");
+        List<String> lines =
+                new ArrayList<>(assertDoesNotThrow(() -> Files.readAllLines(recording)));
+        lines.removeIf(line -> !line.startsWith("main.log="));
+        lines.addAll(List.of("main.process=", "main.status=", "main.serves="));
+        for (String member : members) {
+            disks.reported.put(Worlds.instanceId(C, member), lines);
+        }
+    }
+
+    void loseMain(String... members) {
+        List<String> lost = Stream.of(members).map(RecoverFixture::main).toList();
+        lost.forEach(volume -> account.ec2().detachVolume(r -> r.volumeId(volume)));
+        account.cloud().clock().advance(Duration.ofMinutes(1));
+        account.deleteVolumes(lost);
     }
 }

@@ -10,7 +10,7 @@ import image.Message;
 import practice.StateStore;
 import practice.World;
 
-import scripts.recovery.NodeCommands;
+import scripts.recovery.nodes.NodeCommands;
 
 import support.RestoreFixture;
 
@@ -32,6 +32,8 @@ import java.util.function.Consumer;
  */
 final class NodesWithDisks implements NodeCommands {
     static final String OLD = "old";
+    static final Set<String> ALL_KEYS = Set.of("/early", "/late");
+    static final List<String> ETCDS = List.of("main", "events");
 
     /** The functions that were called and can change something. */
     final List<String> calls = new ArrayList<>();
@@ -51,6 +53,7 @@ final class NodesWithDisks implements NodeCommands {
     final Set<String> stoppedApiServers = new HashSet<>();
     long revision = 7;
     long freeKib = 10 << 20;
+    long stagedKib = 1024;
     List<String> knownMembers = List.of("a", "b", "c");
     Consumer<String> afterCall = function -> {};
 
@@ -60,18 +63,48 @@ final class NodesWithDisks implements NodeCommands {
     /** The etcd versions in the state files that were switched. */
     final Set<String> switchedVersions = new HashSet<>();
 
-    private final Map<String, Set<String>> data = new HashMap<>();
-    private final Set<String> stoppedManagers = new HashSet<>();
+    final SimulatedData data = new SimulatedData();
+    final RecordsAndLocks stored;
+
+    /** Each is a node and an etcd cluster, joined. */
+    final Set<String> stoppedManagers = new HashSet<>();
+
+    /** By volume and new token, the token that a switch has replaced. */
+    final Map<List<String>, String> statesBefore = new HashMap<>();
+
+    /** By snapshot, the token and the keys of its volume when it was taken. */
+    final Map<String, Map.Entry<String, Set<String>>> snapshots = new HashMap<>();
+
+    /** Runs after every change, also of the record and the lock. */
+    Runnable afterChange = () -> {};
+
+    /** Whether the run was killed, so that its clean-up has no effect either. */
+    volatile boolean isDead;
+
+    /** By file on the operator's machine, the keys that were copied to it. */
+    private final Map<String, Set<String>> fetched = new HashMap<>();
+
     private final RestoreFixture account;
 
     NodesWithDisks(RestoreFixture account) {
         this.account = account;
-        account.cloud().volumes().forEach(volume -> tokens.put(volume.id(), OLD));
+        stored = new RecordsAndLocks(account.cloud().clock());
+        for (World.Volume volume : account.cloud().volumes()) {
+            tokens.put(volume.id(), OLD);
+            data.put(volume.id(), OLD, ALL_KEYS);
+            data.started(volume.id()).add(OLD);
+        }
+        Map.Entry<String, Set<String>> early = Map.entry(OLD, SimulatedData.BACKED_UP);
+        account.cloud().snapshots().forEach(snapshot -> snapshots.put(snapshot.id(), early));
     }
 
     @Override
     public synchronized boolean run(
             Map<String, String> variables, List<String> call, Consumer<String> output) {
+        if (isDead) {
+            throw new RecoverFixture.Killed();
+        }
+        noteSnapshots();
         List<String> words = call.get(0).equals("wait_until") ? call.subList(2, call.size()) : call;
         String function = words.get(0).equals("on_node") ? words.get(2) : words.get(0);
         List<String> nodes = words.stream().filter(word -> word.startsWith("i-")).toList();
@@ -84,6 +117,14 @@ final class NodesWithDisks implements NodeCommands {
         if (failing.contains(function)) {
             output.accept(function + " went wrong");
             return false;
+        }
+        if (stored.refuses(variables, nodes, output)) {
+            return false;
+        }
+        if (RecordsAndLocks.handles(call)) {
+            boolean isSuccess = stored.run(call, this::mounted);
+            afterChange.run();
+            return isSuccess;
         }
         effects.getOrDefault(function, any -> {}).accept(words);
         if (function.equals("has_ended_at")) {
@@ -99,8 +140,10 @@ final class NodesWithDisks implements NodeCommands {
         }
         boolean holdsApiServers = !variables.getOrDefault("HOLD_API_SERVERS", "").isEmpty();
         if (act(function, words, nodes, etcd, holdsApiServers)) {
+            settle();
             calls.add(function);
             afterCall.accept(function);
+            afterChange.run();
         }
         boolean needsLeader = function.startsWith("wait_for") || function.equals("start_quorum");
         return !needsLeader || nodes.stream().anyMatch(node -> serves(node, etcd));
@@ -121,18 +164,18 @@ final class NodesWithDisks implements NodeCommands {
                 stoppedApiServers.removeAll(holds ? List.of() : nodes);
             }
             case "stage_database" -> {
-                data.computeIfAbsent(words.get(3), volume -> new HashSet<>()).add(words.get(5));
+                discardStaged(words.get(3));
+                Set<String> keys = fetched.getOrDefault(words.get(1), SimulatedData.BACKED_UP);
+                data.put(words.get(3), words.get(5), keys);
                 stagedRevisions.add(Long.valueOf(words.get(6)));
             }
-            case "switch_member" -> {
-                assertTrue(stoppedManagers.contains(nodes.get(0) + etcd), "etcd is stopped");
-                assertTrue(data.get(words.get(3)).contains(words.get(4)), "the data is staged");
-                tokens.put(words.get(3), tokenIn(words.get(5)));
-                byte[] version = new Message(Base64.getDecoder().decode(words.get(5))).bytes(3);
-                switchedVersions.add(new String(version, StandardCharsets.UTF_8));
-                reported.computeIfPresent(nodes.get(0), (node, lines) -> ofNodeItself(lines));
-                revision = Math.max(revision, stagedRevisions.get(stagedRevisions.size() - 1));
+            case "fetch_database" -> {
+                fetched.put(words.get(1), keys(held(nodes.get(0), etcd).orElseThrow().id()));
+                return false;
             }
+            case "switch_member" -> switchMember(words, etcd);
+            case "revert_member" -> revertMember(words, etcd);
+            case "discard_staged" -> discardStaged(words.get(3));
             case "write_first_state" -> {
                 assertFalse(tokens.containsKey(words.get(3)), "the volume is empty");
                 tokens.put(words.get(3), tokenIn(words.get(4)));
@@ -140,6 +183,7 @@ final class NodesWithDisks implements NodeCommands {
             case "set_aside" -> {
                 assertTrue(stoppedManagers.contains(nodes.get(0) + etcd), "etcd is stopped");
                 tokens.remove(words.get(3));
+                data.of(words.get(3)).clear();
                 reported.remove(nodes.get(0));
                 reported.values().removeIf(lines -> !lines.contains("main.process="));
             }
@@ -147,6 +191,7 @@ final class NodesWithDisks implements NodeCommands {
             case "start_nodes" -> startInstances();
             case "wait_for_members" -> {
                 fillEmpty(nodes, etcd);
+                settle();
                 return false;
             }
             default -> {
@@ -155,6 +200,79 @@ final class NodesWithDisks implements NodeCommands {
             }
         }
         return true;
+    }
+
+    private void switchMember(List<String> words, String etcd) {
+        String node = words.get(1);
+        String volume = words.get(3);
+        assertTrue(stoppedManagers.contains(node + etcd), "etcd is stopped");
+        assertTrue(data.of(volume).containsKey(words.get(4)), "the data is staged");
+        String before = tokens.put(volume, tokenIn(words.get(5)));
+        if (before != null) {
+            statesBefore.put(List.of(volume, words.get(4)), before);
+        }
+        byte[] version = new Message(Base64.getDecoder().decode(words.get(5))).bytes(3);
+        switchedVersions.add(new String(version, StandardCharsets.UTF_8));
+        reported.computeIfPresent(node, (id, lines) -> ofNodeItself(lines));
+        stagedRevisions.forEach(staged -> revision = Math.max(revision, staged));
+    }
+
+    private void revertMember(List<String> words, String etcd) {
+        assertTrue(stoppedManagers.contains(words.get(1) + etcd), "etcd is stopped");
+        String volume = words.get(3);
+        tokens.compute(volume, (id, token) -> statesBefore.remove(List.of(volume, words.get(4))));
+        data.started(volume).remove(words.get(4));
+    }
+
+    /** The tokens whose data is in etcd-ops/staged. */
+    Set<String> staged(String volume) {
+        Set<String> staged = new HashSet<>(data.of(volume).keySet());
+        staged.removeAll(data.started(volume));
+        staged.remove(tokens.get(volume));
+        return staged;
+    }
+
+    private void discardStaged(String volume) {
+        data.of(volume).keySet().removeAll(staged(volume));
+    }
+
+    /** The keys of the member that the volume starts. */
+    Set<String> keys(String volume) {
+        return Set.copyOf(data.of(volume).getOrDefault(tokens.get(volume), Set.of()));
+    }
+
+    /** Called before the volumes change, so they still hold what the new snapshots do. */
+    synchronized void noteSnapshots() {
+        for (World.Snapshot snapshot : account.cloud().snapshots()) {
+            String volume = snapshot.volumeId();
+            snapshots.putIfAbsent(
+                    snapshot.id(), Map.entry(tokens.getOrDefault(volume, ""), keys(volume)));
+        }
+    }
+
+    /** Starts the members that can start, lets quorums form, and has the API servers write. */
+    void settle() {
+        for (String etcd : ETCDS) {
+            Map<String, List<String>> quorums = new HashMap<>();
+            boolean hasClient = false;
+            for (World.Volume volume : volumes(etcd)) {
+                String node = volume.attachedTo();
+                Optional<String> token = node.isEmpty() ? Optional.empty() : token(node, etcd);
+                token.ifPresent(data.started(volume.id())::add);
+                if (token.isPresent() && serves(node, etcd)) {
+                    quorums.computeIfAbsent(token.get(), t -> new ArrayList<>()).add(volume.id());
+                    hasClient |= !stoppedApiServers.contains(node);
+                }
+            }
+            assertTrue(quorums.size() <= 1, "two clusters serve at once: " + quorums);
+            for (Map.Entry<String, List<String>> quorum : quorums.entrySet()) {
+                data.serve(etcd, quorum.getKey(), quorum.getValue(), hasClient);
+            }
+        }
+    }
+
+    private List<String> mounted(String node) {
+        return ETCDS.stream().flatMap(e -> held(node, e).stream()).map(World.Volume::id).toList();
     }
 
     private static List<String> ofNodeItself(List<String> lines) {
@@ -202,7 +320,8 @@ final class NodesWithDisks implements NodeCommands {
         out.accept("api_server=" + (runsApi ? "12" : ""));
         out.accept("api_ready=" + (runsApi && serves(node, "main") ? "yes" : ""));
         List<String> empty = new ArrayList<>();
-        for (String etcd : List.of("main", "events")) {
+        stored.describe(node, mounted(node), out);
+        for (String etcd : ETCDS) {
             out.accept(etcd + ".manager=" + (stoppedManagers.contains(node + etcd) ? "" : "33"));
             out.accept(etcd + ".store=" + StateStore.backups(C, etcd));
             out.accept(etcd + ".cluster-name=" + clusterName(etcd));
@@ -230,8 +349,16 @@ final class NodesWithDisks implements NodeCommands {
     private void describe(String volume, List<String> empty, Consumer<String> out) {
         out.accept(
                 volume + ".state=" + (tokens.containsKey(volume) ? state(tokens.get(volume)) : ""));
-        out.accept(volume + ".free_kib=" + freeKib);
-        out.accept(volume + ".tokens=" + String.join(" ", data.getOrDefault(volume, Set.of())));
+        out.accept(volume + ".free_kib=" + (freeKib - staged(volume).size() * stagedKib));
+        out.accept(volume + ".staged_kib=" + staged(volume).size() * stagedKib);
+        out.accept(volume + ".tokens=" + String.join(" ", data.of(volume).keySet()));
+        out.accept(volume + ".started=" + String.join(" ", data.started(volume)));
+        statesBefore.forEach(
+                (place, token) -> {
+                    if (place.get(0).equals(volume)) {
+                        out.accept(volume + ".state-before-" + place.get(1) + "=" + state(token));
+                    }
+                });
         if (!tokens.containsKey(volume)) {
             empty.add(volume);
         }
@@ -240,8 +367,12 @@ final class NodesWithDisks implements NodeCommands {
     /** The token of the member that runs on this node. */
     private Optional<String> token(String node, String etcd) {
         return held(node, etcd)
-                .filter(volume -> !stoppedManagers.contains(node + etcd))
+                .filter(volume -> !stoppedManagers.contains(node + etcd) && !isDamaged(node, etcd))
                 .map(volume -> tokens.get(volume.id()));
+    }
+
+    private boolean isDamaged(String node, String etcd) {
+        return reported.getOrDefault(node, List.of()).contains(etcd + ".process=");
     }
 
     private boolean serves(String node, String etcd) {
@@ -265,15 +396,23 @@ final class NodesWithDisks implements NodeCommands {
             if (node.state().equals("stopped")) {
                 account.ec2().startInstances(r -> r.instanceIds(node.id()));
                 unreachable.remove(node.id());
+                account.cloud().clock().advance(Duration.ofMinutes(1));
+                ETCDS.forEach(etcd -> start(node.id(), etcd));
             }
         }
-        account.cloud().clock().advance(Duration.ofMinutes(1));
     }
 
     /** A reboot starts all pods. */
-    void rebootAll() {
-        stoppedManagers.clear();
+    synchronized void rebootAll() {
+        noteSnapshots();
         stoppedApiServers.clear();
+        stored.reboot();
+        for (World.Instance node : account.cloud().instances()) {
+            if (node.state().equals("running") && node.tags().containsKey("k8s.io/role/master")) {
+                ETCDS.forEach(etcd -> start(node.id(), etcd));
+            }
+        }
+        settle();
     }
 
     private void stop(String node, String etcd) {
@@ -297,8 +436,11 @@ final class NodesWithDisks implements NodeCommands {
                 account.ec2()
                         .attachVolume(r -> r.volumeId(volume.id()).instanceId(node).device(device));
                 account.cloud().clock().advance(Duration.ofSeconds(10));
-                if (!volume.snapshotId().isEmpty()) {
-                    tokens.putIfAbsent(volume.id(), OLD);
+                if (!volume.snapshotId().isEmpty() && !tokens.containsKey(volume.id())) {
+                    Map.Entry<String, Set<String>> saved = snapshots.get(volume.snapshotId());
+                    tokens.put(volume.id(), saved.getKey());
+                    data.put(volume.id(), saved.getKey(), saved.getValue());
+                    data.started(volume.id()).add(saved.getKey());
                 }
             }
         }

@@ -41,7 +41,7 @@ class RebuildTest extends RebuildFixture {
         assertNothingChanged();
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(
-                "keep_backup start_etcd stop_api_servers start_etcd write_first_state"
+                "keep_backup start_etcd start_etcd stop_api_servers write_first_state"
                         + " start_api_servers",
                 calls());
         assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());

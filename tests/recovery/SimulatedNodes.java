@@ -2,7 +2,7 @@ package recovery;
 
 import practice.World;
 
-import scripts.recovery.NodeCommands;
+import scripts.recovery.nodes.NodeCommands;
 
 import support.RestoreFixture;
 
@@ -66,9 +66,11 @@ final class SimulatedNodes implements NodeCommands {
 
     private final Set<String> stoppedManagers = new HashSet<>();
     private final RestoreFixture account;
+    private final RecordsAndLocks stored;
 
     SimulatedNodes(RestoreFixture account) {
         this.account = account;
+        stored = new RecordsAndLocks(account.cloud().clock());
     }
 
     @Override
@@ -82,6 +84,9 @@ final class SimulatedNodes implements NodeCommands {
         if (nodes.stream().anyMatch(unreachable::contains)) {
             output.accept("ssh: connect to host 172.20.0.5 port 22: Connection timed out");
             return false;
+        }
+        if (RecordsAndLocks.handles(call)) {
+            return stored.run(call, node -> List.of());
         }
         if (failing.contains(function)) {
             output.accept(function + " went wrong");
@@ -159,6 +164,7 @@ final class SimulatedNodes implements NodeCommands {
                 out.accept(etcd + ".serves=" + (serves(etcd) ? "yes" : ""));
             }
         }
+        stored.describe(node, List.of(), out);
         reported.forEach(out);
     }
 

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import static support.RestoreFixture.C;
-
 import etcd.EtcdImages;
 import etcd.EtcdProgram;
 
@@ -32,7 +30,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -134,17 +131,10 @@ class StaleSurvivorTest extends RebuildFixture {
                 });
     }
 
-    private void damage(String... members) throws IOException {
-        List<String> lines =
-                new ArrayList<>(
-                        Files.readAllLines(
-                                Checkout.root().resolve("tests/recovery/causes/one-damaged.txt")));
-        lines.removeIf(line -> !line.startsWith("main.log="));
-        lines.addAll(List.of("main.process=", "main.status=", "main.serves="));
+    @Override
+    void damage(String... members) {
         disks.reportOnAllNodes("main.status=", "main.serves=");
-        for (String member : members) {
-            disks.reported.put(Worlds.instanceId(C, member), lines);
-        }
+        super.damage(members);
     }
 
     private Harness.Ran assertPlans(String from, String loss) {

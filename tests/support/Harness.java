@@ -26,7 +26,7 @@ import scripts.ListSnapshots;
 import scripts.PruneSnapshots;
 import scripts.Recover;
 import scripts.RestoreVolume;
-import scripts.recovery.NodeCommands;
+import scripts.recovery.nodes.NodeCommands;
 import scripts.SnapshotAll;
 import scripts.VerifyQuorumVolumes;
 import scripts.VerifySnapshots;

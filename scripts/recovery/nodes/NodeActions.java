@@ -1,0 +1,261 @@
+package scripts.recovery.nodes;
+
+import static scripts.recovery.nodes.NodeCommands.call;
+
+import aws.Connection;
+
+import cluster.ProblemCode;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import report.CommandWords;
+
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.ManagerState;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberUrls;
+
+import steps.NodeStep;
+
+import store.BackupStore;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * What a confirmed recovery does on the nodes. Each action shows its progress, and halts the
+ * recovery if it fails.
+ *
+ * @param runId of the run that holds the lock
+ */
+public record NodeActions(
+        NodeCommands commands, Path evidence, String runId, Consumer<String> progress) {
+    /** A member for which a database is staged. */
+    public record Recipient(MemberDisk disk, MemberUrls urls) {}
+
+    /**
+     * @param holdsApiServers whether they stay off, even if the step would start them
+     */
+    public void execute(NodeStep step, boolean holdsApiServers) throws Halt {
+        run(step.etcds(), step.words(), holdsApiServers).haltIfFailed();
+    }
+
+    public void stopApiServers(List<String> nodes) throws Halt {
+        run(List.of(), call(nodes, "stop_api_servers"));
+    }
+
+    /** The volumes stay mounted. */
+    public void pauseEtcd(String etcd, List<String> nodes) throws Halt {
+        run(List.of(etcd), call(nodes, "pause_etcd"));
+    }
+
+    public void stopAndDetach(String etcd, List<String> nodes) throws Halt {
+        run(List.of(etcd), call(nodes, "stop_etcd"));
+    }
+
+    public void startEtcd(String etcd, List<String> nodes) throws Halt {
+        run(List.of(etcd), call(nodes, "start_etcd"));
+    }
+
+    public void launch(List<String> zones) throws Halt {
+        run(List.of(), call(zones, "start_nodes"));
+        awaitBoot();
+    }
+
+    public void awaitMounts(String etcd, List<String> nodes) throws Halt {
+        run(List.of(etcd), call(nodes, "wait_until", "300", "have_mounted"));
+    }
+
+    public void removeEmptyKeys(List<String> nodes) throws Halt {
+        run(List.of(), call(nodes, "on_nodes", "remove_empty_keys"));
+    }
+
+    /** The peer URLs of all members, as this member's etcd knows them. */
+    public Set<String> knownPeers(String etcd, MemberDisk member, String peerPort) throws Halt {
+        List<String> call = new ArrayList<>(List.of("wait_until", "300"));
+        call.addAll(onVolume(member, "known_members", member.state().token(), peerPort));
+        List<String> lines = new ArrayList<>();
+        Consumer<String> output =
+                line -> {
+                    lines.add(line);
+                    if (!line.startsWith("[")) {
+                        progress.accept(line);
+                    }
+                };
+        boolean isSuccess = commands.run(Map.of("ETCD", etcd), call, output);
+        new NodeCommands.Output(isSuccess, lines).haltIfFailed();
+        Set<String> urls = new TreeSet<>();
+        try {
+            for (JsonNode peer : new ObjectMapper().readTree(lines.get(lines.size() - 1))) {
+                peer.path("peerURLs").forEach(url -> urls.add(url.asText()));
+            }
+        } catch (JsonProcessingException garbled) {
+            throw new Halt(ProblemCode.STEP_FAILED, "etcd did not list its members.");
+        }
+        return urls;
+    }
+
+    public void writeFirstState(String etcd, MemberDisk member, String state) throws Halt {
+        run(List.of(etcd), onVolume(member, "write_first_state", state));
+    }
+
+    public void switchMember(String etcd, MemberDisk member, String token, String state)
+            throws Halt {
+        run(List.of(etcd), onVolume(member, "switch_member", token, state));
+    }
+
+    public void revertMember(String etcd, MemberDisk member, String token) throws Halt {
+        run(List.of(etcd), onVolume(member, "revert_member", token));
+    }
+
+    public void discardStaged(String etcd, MemberDisk member) throws Halt {
+        run(List.of(etcd), onVolume(member, "discard_staged"));
+    }
+
+    public void writeRecord(List<String> nodes, byte[] file) throws Halt {
+        String encoded = Base64.getEncoder().encodeToString(file);
+        run(List.of(), call(nodes, "on_nodes", "write_record " + encoded));
+    }
+
+    /** Fails if the stopped member has a write after this revision. */
+    public void checkEndedAt(String etcd, MemberDisk member, long revision) throws Halt {
+        run(
+                List.of(etcd),
+                onVolume(member, "has_ended_at", member.state().token(), Long.toString(revision)));
+    }
+
+    public void setAside(String etcd, MemberDisk member) throws Halt {
+        run(List.of(etcd), onVolume(member, "set_aside"));
+    }
+
+    public void removeMember(String etcd, String servingNode, String name) throws Halt {
+        run(List.of(etcd), List.of("remove_member", servingNode, name));
+    }
+
+    public void compact(String etcd, String node, long revision) throws Halt {
+        run(List.of(etcd), List.of("on_node", node, "compact_here", Long.toString(revision)));
+    }
+
+    public void defragment(String etcd, List<String> nodesInOrder) throws Halt {
+        run(List.of(etcd), call(nodesInOrder, "defragment"));
+    }
+
+    public void disarm(String etcd, String node) throws Halt {
+        run(List.of(etcd), List.of("on_node", node, "disarm_here"));
+    }
+
+    public void fetchDatabase(String etcd, String node, Path to) throws Halt {
+        run(List.of(etcd), List.of("fetch_database", to.toString(), node));
+    }
+
+    /** Has this member's node apply the WAL in a member's files. */
+    public void replay(String etcd, MemberDisk on, String version, Path files, Path to)
+            throws Halt {
+        List<String> where = List.of(on.nodeId(), on.volumeId(), CommandWords.quoted(version));
+        run(List.of(etcd), call(where, "replay_member", files.toString(), to.toString()));
+    }
+
+    /**
+     * Restores a database on all members at once.
+     *
+     * @param revision to bump it to; 0 to keep it
+     */
+    public void stage(
+            String etcd, Path database, ManagerState state, long revision, List<Recipient> members)
+            throws Halt {
+        List<String> peers =
+                members.stream().map(each -> each.urls.name() + "=" + each.urls.peer()).toList();
+        List<Supplier<NodeCommands.Output>> results = new ArrayList<>();
+        for (Recipient member : members) {
+            List<String> arguments =
+                    quoted(
+                            member.disk.volumeId(),
+                            state.version(),
+                            state.token(),
+                            Long.toString(revision),
+                            member.urls.name(),
+                            member.urls.peer(),
+                            String.join(",", peers));
+            List<String> call =
+                    call(arguments, "stage_database", database.toString(), member.disk.nodeId());
+            results.add(Connection.beside(() -> run(List.of(etcd), call, false)));
+        }
+        for (NodeCommands.Output result : results.stream().map(Supplier::get).toList()) {
+            result.haltIfFailed();
+        }
+    }
+
+    private static List<String> onVolume(MemberDisk member, String function, String... arguments) {
+        return call(quoted(arguments), "on_node", member.nodeId(), function, member.volumeId());
+    }
+
+    /** The shell on the node reads these words, and some come from tags or from a volume. */
+    private static List<String> quoted(String... words) {
+        return Stream.of(words).map(CommandWords::quoted).toList();
+    }
+
+    public void saveMember(String etcd, String node) throws Halt {
+        run(List.of(etcd), List.of("save_members", node));
+    }
+
+    public void keepBackup(BackupStore store, String name) throws Halt {
+        run(List.of(store.etcd()), List.of("keep_backup", store.url(), name));
+    }
+
+    public void awaitBoot() throws Halt {
+        run(List.of(), List.of("wait_until", "600", "nodes_have_booted"));
+    }
+
+    public void awaitLeader(String etcd, List<String> nodes) throws Halt {
+        run(List.of(etcd), call(nodes, "wait_for_leader"));
+    }
+
+    /** Waits for identical data, and replaces members whose volume is empty. */
+    public void awaitMembers(String etcd, List<String> nodes) throws Halt {
+        run(List.of(etcd), call(nodes, "wait_for_members"));
+    }
+
+    public void startApiServers(List<String> nodes) throws Halt {
+        run(List.of(), call(nodes, "start_api_servers"));
+    }
+
+    public void awaitApiServers(List<String> nodes) throws Halt {
+        run(List.of(), call(nodes, "wait_until", "300", "api_servers_ready"));
+    }
+
+    public void syncFiles(List<String> nodes) throws Halt {
+        run(List.of(), call(nodes, "on_nodes", "sync"));
+    }
+
+    private void run(List<String> etcds, List<String> call) throws Halt {
+        run(etcds, call, false).haltIfFailed();
+    }
+
+    private NodeCommands.Output run(
+            List<String> etcds, List<String> call, boolean holdsApiServers) {
+        Map<String, String> variables =
+                Map.of(
+                        "ETCD",
+                        String.join(" ", etcds),
+                        "EVIDENCE",
+                        evidence.toString(),
+                        NodeLocks.RUN,
+                        runId,
+                        "HOLD_API_SERVERS",
+                        holdsApiServers ? "yes" : "");
+        List<String> lines = new ArrayList<>();
+
+        boolean isSuccess = commands.run(variables, call, progress.andThen(lines::add));
+        return new NodeCommands.Output(isSuccess, lines);
+    }
+}

@@ -1,0 +1,59 @@
+package scripts.recovery.nodes;
+
+import cluster.ProblemCode;
+
+import scripts.recovery.state.Halt;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Runs the functions of {@code runbooks/commands.sh} for {@link NodeQueries} and {@link
+ * NodeActions}.
+ */
+public interface NodeCommands {
+    /** The result of a function, with its stdout and stderr. */
+    record Output(boolean isSuccess, List<String> lines) {
+        /** Empty after a success. If a wait timed out, its last attempt has the cause. */
+        Optional<String> failure() {
+            if (isSuccess) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    lines.stream()
+                            .filter(line -> !line.startsWith("Timed out after "))
+                            .reduce((earlier, later) -> later)
+                            .orElse("no output"));
+        }
+
+        void haltIfFailed() throws Halt {
+            if (!isSuccess) {
+                throw new Halt(ProblemCode.STEP_FAILED, failure().orElseThrow());
+            }
+        }
+    }
+
+    /**
+     * @param variables added to the environment
+     * @param call the function and its arguments
+     * @param output gets each line when it is printed
+     * @return whether the function succeeded
+     */
+    boolean run(Map<String, String> variables, List<String> call, Consumer<String> output);
+
+    /** For cleaning up, which Ctrl-C must not prevent. The result is ignored. */
+    default void runDespiteInterrupt(Map<String, String> variables, List<String> call) {
+        run(variables, call, line -> {});
+    }
+
+    /** The words of a call that ends with a list, such as nodes. */
+    static List<String> call(Collection<String> last, String... first) {
+        List<String> words = new ArrayList<>(List.of(first));
+        words.addAll(last);
+        return words;
+    }
+}

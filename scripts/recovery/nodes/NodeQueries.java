@@ -1,0 +1,175 @@
+package scripts.recovery.nodes;
+
+import static scripts.recovery.nodes.NodeCommands.call;
+
+import aws.Connection;
+
+import cluster.EtcdCluster;
+import cluster.Instance;
+import cluster.Volume;
+
+import ec2.Ec2Queries;
+
+import report.CommandWords;
+
+import scripts.recovery.state.Causes;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberHealth;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Registration;
+import scripts.recovery.state.RestoreSupport;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The read-only questions that recover asks the nodes. A check returns why it failed. */
+public final class NodeQueries {
+    private final ClusterShell commands;
+    private final Ec2Queries ec2;
+
+    /** By question. The programs of a node do not change. */
+    private final Map<List<String>, RestoreSupport> support = new HashMap<>();
+
+    public NodeQueries(ClusterShell commands, Ec2Queries ec2) {
+        this.commands = commands;
+        this.ec2 = ec2;
+    }
+
+    /** What all nodes can do. If they differ, the members would get different data. */
+    public RestoreSupport restoreSupport(String etcd, String version, Observation now) {
+        return now.nodes().stream()
+                .map(node -> restoreSupport(etcd, version, node))
+                .min(Comparator.naturalOrder())
+                .orElse(RestoreSupport.UNKNOWN);
+    }
+
+    private RestoreSupport restoreSupport(String etcd, String version, Node node) {
+        List<String> call = List.of("on_node", node.id(), "restore_support", version);
+        if (!support.containsKey(call) && node.manager(etcd).isPresent() && !version.isEmpty()) {
+            List<String> answer = ask(etcd, call).lines();
+            for (RestoreSupport known : RestoreSupport.values()) {
+                String word = known.name().toLowerCase(Locale.ROOT);
+                if (known != RestoreSupport.UNKNOWN && answer.contains(word)) {
+                    support.put(call, known);
+                }
+            }
+        }
+        return support.getOrDefault(call, RestoreSupport.UNKNOWN);
+    }
+
+    /** A read without a leader takes 5 s to time out, so it waits only if one can be elected. */
+    public List<Node> describe(List<Instance> instances, Collection<String> etcds) {
+        commands.remember(ec2.logins(instances.stream().map(Instance::id).toList()));
+        List<Node> nodes = askAll(instances, call(etcds, "--no-wait"));
+        boolean mayElect = etcds.stream().anyMatch(etcd -> mayBeElecting(nodes, etcd));
+        return mayElect ? askAll(instances, etcds) : nodes;
+    }
+
+    private static boolean mayBeElecting(List<Node> nodes, String etcd) {
+        long voters =
+                nodes.stream()
+                        .filter(node -> node.runs(etcd) || node.failure().isPresent())
+                        .count();
+        return voters > 1 && nodes.stream().anyMatch(node -> node.skippedRead(etcd));
+    }
+
+    private List<Node> askAll(List<Instance> instances, Collection<String> arguments) {
+        List<Supplier<Node>> answers = new ArrayList<>();
+        for (Instance instance : instances) {
+            List<String> call = call(arguments, "describe_node", instance.id());
+            answers.add(Connection.beside(() -> parse(instance, ask("main", call))));
+        }
+        return answers.stream().map(Supplier::get).toList();
+    }
+
+    private static Node parse(Instance instance, NodeCommands.Output answer) {
+        return Node.parse(instance, answer.isSuccess(), answer.lines());
+    }
+
+    /** By node and etcd cluster, for each etcd cluster in which a member does not answer. */
+    public Map<String, List<String>> lastLogLines(Observation now) {
+        Map<String, List<String>> logs = new LinkedHashMap<>();
+        for (EtcdCluster etcd : now.silent()) {
+            for (Node node : now.nodes()) {
+                if (node.failure().isEmpty()) {
+                    List<String> call = List.of("on_node", node.id(), "log_here", "3");
+                    logs.put(logName(etcd, node.id()), ask(etcd.etcd(), call).lines());
+                }
+            }
+        }
+        return logs;
+    }
+
+    public static String logName(EtcdCluster etcd, String node) {
+        return etcd.etcd() + " on " + node;
+    }
+
+    /** Copies the logs of each etcd cluster that has a finding. Returns whether all were saved. */
+    public boolean saveLogs(Observation now, Causes causes, Path evidence) {
+        List<String> reachable = now.reachable().stream().map(Node::id).toList();
+        String etcds =
+                causes.findings().stream()
+                        .map(MemberHealth.Finding::etcd)
+                        .distinct()
+                        .collect(Collectors.joining(" "));
+        Map<String, String> variables = Map.of("ETCD", etcds, "EVIDENCE", evidence.toString());
+        return commands.run(variables, call(reachable, "save_logs"), line -> {});
+    }
+
+    /** Returns the compressed files in their order, or none if they could not be copied. */
+    public List<Path> fetchWal(String etcd, MemberDisk member, Path folder) {
+        String token = CommandWords.quoted(member.state().token());
+        List<String> call =
+                List.of("fetch_wal", folder.toString(), member.nodeId(), member.volumeId(), token);
+        return ask(etcd, call).isSuccess()
+                ? List.of(folder.resolve("2.gz"), folder.resolve("1.gz"))
+                : List.of();
+    }
+
+    /** The Node objects. Empty if no API server lists them. */
+    public Optional<List<Registration>> registrations(Observation now) {
+        for (String node : now.nodeIds()) {
+            NodeCommands.Output answer = ask("main", List.of("on_node", node, "registered_nodes"));
+            if (answer.isSuccess()) {
+                return Optional.of(
+                        answer.lines().stream()
+                                .flatMap(line -> Registration.parse(line).stream())
+                                .toList());
+            }
+        }
+        return Optional.empty();
+    }
+
+    public Optional<String> checkTools() {
+        return ask("main", List.of("check_tools")).failure();
+    }
+
+    public Optional<String> checkDetach(Volume volume) {
+        return ask("main", List.of("can_detach", volume.id())).failure();
+    }
+
+    /** Waits a little, because the hashes cannot be compared during a compaction. */
+    public Optional<String> checkSameData(EtcdCluster etcd, Observation now) {
+        return ask(etcd.etcd(), call(now.holders(etcd), "wait_until", "30", "same_data")).failure();
+    }
+
+    public Optional<String> checkApiServer(String node) {
+        return ask("main", List.of("wait_until", "15", "api_servers_ready", node)).failure();
+    }
+
+    private NodeCommands.Output ask(String etcd, List<String> call) {
+        List<String> lines = new ArrayList<>();
+        return new NodeCommands.Output(commands.run(Map.of("ETCD", etcd), call, lines::add), lines);
+    }
+}

@@ -1,0 +1,162 @@
+package scripts.recovery.observe;
+
+import aws.AwsFailure;
+import aws.Connection;
+
+import cluster.ProblemCode;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import etcd.PrivateFolder;
+
+import image.Copy;
+import image.DatabaseFile;
+import image.Flaw;
+import image.Inspected;
+import image.SnapshotReader;
+
+import report.Console;
+
+import scripts.export.Backup;
+import scripts.export.LogEnd;
+import scripts.proof.MemberFiles;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.LocalCopy;
+
+import store.BackupStores;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Copies backups and snapshot contents to this machine, once per run, and verifies them. They
+ * contain every Secret, so they are deleted when the process ends.
+ */
+public final class Databases implements AutoCloseable {
+
+    private interface Copying {
+        LocalCopy into(Path folder) throws IOException;
+    }
+
+    private final Connection connection;
+    private final Console console;
+    private final Map<String, LocalCopy> copies = new HashMap<>();
+    private final Map<String, String> failures = new HashMap<>();
+    private Optional<PrivateFolder> folder = Optional.empty();
+
+    public Databases(Connection connection, Console console) {
+        this.connection = connection;
+        this.console = console;
+    }
+
+    /**
+     * @param url of the backup's folder
+     */
+    LocalCopy backup(String url) throws Halt {
+        return once(url, into -> download(url, into));
+    }
+
+    LocalCopy member(Inspected snapshot) throws Halt {
+        return once(snapshot.resource(), into -> extract(snapshot, into));
+    }
+
+    /** A new private folder. */
+    public Path newFolder() throws IOException {
+        if (folder.isEmpty()) {
+            folder = Optional.of(PrivateFolder.in(PrivateFolder.parent(console.env())));
+        }
+        return Files.createTempDirectory(folder.get().path(), "copy").toAbsolutePath();
+    }
+
+    private LocalCopy once(String location, Copying copying) throws Halt {
+        if (!copies.containsKey(location) && !failures.containsKey(location)) {
+            console.err().println("Reading " + location);
+            try {
+                copies.put(location, copying.into(newFolder()));
+            } catch (Flaw damaged) {
+                failures.put(location, location + " is not restorable: " + damaged.getMessage());
+            } catch (AwsFailure unreadable) {
+                failures.put(location, unreadable.getMessage());
+            } catch (IOException | UncheckedIOException e) {
+                String advice = ". Set TMPDIR to a folder with more space";
+                failures.put(location, "Cannot copy " + location + ": " + e.getMessage() + advice);
+            }
+        }
+        if (failures.containsKey(location)) {
+            throw new Halt(ProblemCode.CHECK_FAILED, failures.get(location) + ".");
+        }
+        return copies.get(location);
+    }
+
+    private LocalCopy download(String url, Path into) throws IOException {
+        for (String name : List.of(Backup.META, Backup.DATA)) {
+            BackupStores.download(connection, url + "/" + name, into.resolve(name));
+        }
+        Path database = into.resolve("db");
+        try {
+            Backup.unpack(into.resolve(Backup.DATA), database);
+            return new LocalCopy(
+                    into.resolve(Backup.DATA),
+                    version(into.resolve(Backup.META)),
+                    Files.size(database),
+                    DatabaseFile.of(database));
+        } finally {
+            Files.deleteIfExists(database);
+        }
+    }
+
+    private static String version(Path meta) throws IOException {
+        try {
+            return new ObjectMapper().readTree(meta.toFile()).path("etcdVersion").asText();
+        } catch (JsonProcessingException malformed) {
+            throw Flaw.damaged(Backup.META + " is not valid JSON");
+        }
+    }
+
+    /** The WAL is marked as committed to its end, as it would be in a restored quorum. */
+    private LocalCopy extract(Inspected snapshot, Path into) throws IOException {
+        Copy copy =
+                snapshot.copies().stream()
+                        .filter(each -> each.token().equals(snapshot.data().token()))
+                        .filter(each -> !each.isTrashed())
+                        .findFirst()
+                        .orElseThrow(() -> Flaw.damaged("it has no data directory"));
+        Path database = MemberFiles.database(into);
+        MemberFiles.of(
+                (of, reading) -> SnapshotReader.open(connection, of.resource(), console, reading),
+                snapshot,
+                volume -> {
+                    MemberFiles.writeLog(volume, copy, into);
+                    MemberFiles.writeDatabase(volume, copy, database);
+                });
+        List<Path> wal = MemberFiles.log(into);
+        LogEnd.commit(wal.get(wal.size() - 1), copy.data().lastIndex());
+        return new LocalCopy(
+                into, snapshot.data().version(), size(into), DatabaseFile.of(database));
+    }
+
+    private static long size(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (folder.isPresent()) {
+                folder.get().close();
+            }
+        } catch (IOException left) {
+            console.err().println("WARNING: " + left.getMessage());
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package scripts.recovery.observe;
+
+import cluster.Clusters;
+import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Instance;
+import cluster.Problem;
+import cluster.QuorumJudgement;
+
+import command.AwsSession;
+import command.ClusterState;
+import command.ClusterStateLoader;
+
+import image.Inspection;
+
+import report.Console;
+import report.Report;
+
+import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.plan.Readings;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RecoveryRecord;
+
+import store.BackupFindings;
+import store.BackupStore;
+import store.BackupStores;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks the cluster as {@code verify-quorum-volumes --inspect} does, and asks the nodes too. */
+public final class Observer {
+
+    private final String cluster;
+    private final ClusterStateLoader template;
+    private final AwsSession session;
+    private final NodeQueries queries;
+    private final Console console;
+    private final CachedReadings readings;
+    private final List<String> stopNodes;
+    private Optional<String> stateStore;
+
+    /**
+     * @param stopNodes the instances after --stop-node
+     */
+    public Observer(
+            ClusterStateLoader loader,
+            BackupStores stores,
+            NodeQueries queries,
+            Databases databases,
+            List<String> stopNodes,
+            Console console) {
+        this.readings = new CachedReadings(queries, databases);
+        this.stopNodes = stopNodes;
+        this.cluster = loader.scope().cluster().orElseThrow();
+        this.template = loader;
+        this.session = loader.session();
+        this.queries = queries;
+        this.console = console;
+        this.stateStore = Optional.of(stores.named(console.env())).filter(url -> !url.isEmpty());
+    }
+
+    public Readings readings() {
+        return readings;
+    }
+
+    public Observation observe(RecoveryRecord record, List<Problem> damagedRecords) {
+        Report findings = new Report("recover", console.time());
+        ClusterStateLoader loader = template.reportingTo(findings);
+        ClusterState state = read(loader);
+        List<Instance> toStop = new ArrayList<>(state.facts().runningNodes(cluster));
+        toStop.removeIf(node -> !stopNodes.contains(node.id()));
+        toStop.removeIf(node -> record.hasForceStopped(node.id()));
+        state = afterStop(state, toStop);
+        Facts facts = state.facts();
+        Collection<String> etcds = QuorumJudgement.etcds(state.index(), cluster);
+        List<Node> nodes = queries.describe(facts.runningNodes(cluster), etcds);
+        List<Node> apiNodes =
+                queries.describe(session.queries().apiServerNodes(cluster), List.of());
+        stateStore = stateStore.isPresent() ? stateStore : stateStoreOf(nodes);
+        state = loader.withStore(state, stateStore.orElse(""));
+        List<String> specified = QuorumJudgement.etcds(new Clusters(state.facts()), cluster);
+        if (!etcds.containsAll(specified)) { // No volume or snapshot is left of one.
+            nodes = queries.describe(facts.runningNodes(cluster), specified);
+        }
+        state.store().problems().forEach(findings::add);
+        List<BackupStore> backups = state.store().backups();
+        for (BackupStore store : backups) {
+            BackupFindings.dangers(store, Problem.Severity.ERROR).forEach(findings::add);
+        }
+        facts = withRebuilt(state.facts(), nodes, record);
+        List<EtcdCluster> judged = loader.judge(facts, cluster);
+        loader.checkRecycleBin(judged, cluster);
+        return new Observation(
+                cluster,
+                console.time().instant(),
+                loader.scope().generation(),
+                facts,
+                judged,
+                nodes,
+                apiNodes,
+                stateStore,
+                backups,
+                findings.problems(),
+                toStop,
+                record,
+                damagedRecords);
+    }
+
+    /** The plan shows what follows the stop, so that one confirmation covers both. */
+    private static ClusterState afterStop(ClusterState state, List<Instance> nodes) {
+        if (nodes.isEmpty()) {
+            return state;
+        }
+        Map<String, Instance> instances = new HashMap<>(state.facts().instances());
+        nodes.forEach(node -> instances.put(node.id(), node.stopped()));
+        return new ClusterState(
+                new Clusters(state.facts().withInstances(instances)), state.store());
+    }
+
+    /**
+     * EC2 cannot show that a rebuild has filled empty volumes, but the members answer from them.
+     */
+    private Facts withRebuilt(Facts facts, List<Node> nodes, RecoveryRecord record) {
+        Map<String, Instant> served = new HashMap<>(facts.served());
+        Map<String, Content> contents = new HashMap<>(facts.contents());
+        for (Rebuild done : record.finishedRebuilds()) {
+            String etcd = done.etcd();
+            if (nodes.stream().allMatch(node -> node.serves(etcd))) {
+                served.put(etcd, console.time().instant());
+                contents.keySet().removeIf(id -> facts.volume(id).orElseThrow().isTaggedFor(etcd));
+            }
+        }
+        return facts.withServed(served).withContents(contents);
+    }
+
+    /** Leaves out the state store, whose URL may have to come from the nodes. */
+    private ClusterState read(ClusterStateLoader loader) {
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+        Console silent = new Console(nowhere, nowhere, false, false, Map.of(), console.time());
+        Inspection inspection = readings.inspection();
+        inspection.begin(session.connection(), silent, loader.report(), true);
+        return loader.load(session.queries().facts(), cluster, "", inspection::withContents);
+    }
+
+    /** By default, kops puts etcd-manager's backup store below the state store. */
+    private Optional<String> stateStoreOf(List<Node> nodes) {
+        String suffix = "/" + cluster + "/backups/etcd/main";
+        return nodes.stream()
+                .flatMap(node -> node.backupStore("main").stream())
+                .filter(url -> url.endsWith(suffix))
+                .map(url -> url.substring(0, url.length() - suffix.length()))
+                .findFirst();
+    }
+}

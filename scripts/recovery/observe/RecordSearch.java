@@ -1,0 +1,100 @@
+package scripts.recovery.observe;
+
+import cluster.EtcdCluster;
+import cluster.Volume;
+
+import restore.RecoveryPoints;
+
+import scripts.recovery.plan.Planner;
+import scripts.recovery.state.Confirmation;
+import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.StagedData;
+import scripts.recovery.state.Switchover;
+
+import store.BackupStore;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Finds the unfinished recovery of a cluster, in its records or else in the state files. */
+public record RecordSearch(Observer observer, Planner planner, EvidenceFolders folders) {
+    /**
+     * @param now with the unfinished record, or a new one
+     */
+    public record Found(Observation now, StoredRecords stored) {}
+
+    /**
+     * @param subject the account, the region and the cluster
+     */
+    public Found find(String subject, String operator, Instant time) {
+        RecoveryRecord fresh = RecoveryRecord.begunAt(time, subject, operator);
+        Observation now = observer.observe(fresh, List.of());
+        StoredRecords stored = StoredRecords.everywhere(now.nodes(), folders, subject);
+        Optional<RecoveryRecord> open = stored.current().filter(RecoveryRecord::isOpen);
+        RecoveryRecord record = open.orElse(fresh);
+        if (open.isPresent()) {
+            now = observer.observe(record, stored.problems());
+            record = planner.isOfEarlierOutage(now) ? fresh : record;
+        }
+        for (RecoveryRecord other : stored.records()) {
+            record.supersede(other);
+        }
+        if (record.confirmation().hasLapsed(time)) {
+            record.confirm(Confirmation.NONE);
+        }
+        if (now.record() != record || !now.damagedRecords().equals(stored.problems())) {
+            now = observer.observe(record, stored.problems());
+        }
+        addWhatTheStateFilesShow(now);
+        if (stored.isEmpty()) {
+            addOwedBumps(now);
+        }
+        return new Found(now, stored);
+    }
+
+    /** The record may be damaged, or on the machine on which an older release was interrupted. */
+    private static void addWhatTheStateFilesShow(Observation now) {
+        RecoveryRecord record = now.record();
+        boolean isUnrecorded = false;
+        for (String etcd : now.etcdNames()) {
+            List<MemberDisk> disks = now.disks(etcd);
+            Optional<StagedData> shown = Switchover.shownBy(disks);
+            Optional<String> recorded = record.of(etcd).staged().map(StagedData::token);
+            if (shown.isPresent() && recorded.isEmpty()) {
+                List<String> members = disks.stream().map(MemberDisk::member).toList();
+                record.of(etcd).begin(Rebuild.toStaged(etcd, shown.get(), members));
+                record.of(etcd).staged(shown.get());
+                isUnrecorded = true;
+            }
+            isUnrecorded |=
+                    !record.isOpen()
+                            && !now.damagedRecords().isEmpty()
+                            && disks.stream().anyMatch(disk -> disk.isStopped(etcd));
+        }
+        if (isUnrecorded) {
+            record.resumeUnrecorded();
+            // With all its volumes in place, no order of starting an etcd cluster loses writes.
+            now.etcds().stream()
+                    .filter(etcd -> etcd.isAtHome(now.facts()))
+                    .forEach(etcd -> record.of(etcd.etcd()).stopped(true));
+        }
+    }
+
+    /** Volumes can be restored while no node runs that could store a record. */
+    private static void addOwedBumps(Observation now) {
+        for (EtcdCluster etcd : now.etcds()) {
+            Instant lastBackup =
+                    now.store(etcd.etcd()).flatMap(BackupStore::newestAt).orElse(Instant.MAX);
+            Predicate<Volume> isUnused = volume -> volume.createdAt().isAfter(lastBackup);
+            if (RecoveryPoints.revisionWentBack(etcd.volumes(), isUnused)) {
+                now.record().of(etcd.etcd()).bump(EtcdRecord.Bump.OWED);
+            }
+        }
+    }
+}

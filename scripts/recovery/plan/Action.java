@@ -1,0 +1,78 @@
+package scripts.recovery.plan;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The kinds of step. The report names them in lower case. */
+public enum Action {
+    STOP_NODES(0, Effect.ONLY_PREPARES),
+    KEEP_COPIES(0, Effect.ONLY_PREPARES),
+    SAVE_VOLUMES(30, Effect.ONLY_PREPARES),
+    PROVIDE_VOLUMES(60),
+    STAGE(30),
+    CHECK_SURVIVORS(10),
+    /** Stops the API servers, and the step's etcd clusters. */
+    STOP(30, Effect.STOPS),
+    SAVE_REPLACED_DATA(10),
+    /** The first half of a revision bump. */
+    COPY_AND_STOP(30, Effect.STOPS),
+    SWITCH(10),
+    START_SWITCHED(50),
+    STOP_SWITCHED(20, Effect.STOPS),
+    SWITCH_BACK(10),
+    START_STOPPED(50),
+    SET_ASIDE(30),
+    FORM_QUORUM(60, Effect.FORMS_QUORUM),
+    ADD_MEMBERS(60),
+    REPLACE_DAMAGED(90),
+    COMPACT(30),
+    DEFRAGMENT(90),
+    DISARM(10),
+    /** A step of {@code steps.RecoveryPlanner}, which declares its own effects and duration. */
+    ON_VOLUMES(0),
+    DECIDE(0),
+    AWAIT_SNAPSHOTS(60, Effect.ONLY_WAITS),
+    AWAIT_LEADER(30, Effect.ONLY_WAITS),
+    AWAIT_UPGRADE(120, Effect.ONLY_WAITS),
+    START_SERVING(60),
+    TAKE_SET(60),
+    AWAIT_API_SERVERS(30, Effect.ONLY_WAITS),
+    START_API_SERVERS(60),
+    DISCARD_STAGED(10);
+
+    /** What the guards and the loop must know about a step. */
+    public enum Effect {
+        /** Its result may change the plan, so it does not commit to a rebuild. */
+        ONLY_PREPARES,
+        ONLY_WAITS,
+        /** Stops the members on the step's nodes. */
+        STOPS,
+        /** Gives votes to members that had none. */
+        FORMS_QUORUM
+    }
+
+    private final int seconds;
+    private final Set<Effect> effects;
+
+    Action(int seconds, Effect... effects) {
+        this.seconds = seconds;
+        this.effects = Set.of(effects);
+    }
+
+    public boolean has(Effect effect) {
+        return effects.contains(effect);
+    }
+
+    PlannedStep of(String does) {
+        return on(List.of(), List.of(), does);
+    }
+
+    PlannedStep on(String etcd, String does) {
+        return on(List.of(etcd), List.of(), does);
+    }
+
+    PlannedStep on(List<String> etcds, List<String> nodes, String does) {
+        return new PlannedStep(this, etcds, nodes, does, seconds, Optional.empty());
+    }
+}

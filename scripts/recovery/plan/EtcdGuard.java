@@ -1,0 +1,69 @@
+package scripts.recovery.plan;
+
+import cluster.EtcdCluster;
+import cluster.ProblemCode;
+
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Observation;
+
+import steps.Step;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Compares the planned steps with what etcd itself says. */
+public record EtcdGuard(Observation now) {
+    /** Throws if the first step must not begin. It is checked before every step. */
+    public static void check(RecoveryPlan plan) throws Halt {
+        if (plan.refusal().isPresent()) {
+            throw plan.refusal().get();
+        }
+        if (plan.hasWork() && plan.steps().get(0).action() == Action.DECIDE) {
+            String question = plan.steps().get(0).onVolumes().orElseThrow().does();
+            throw new Halt(ProblemCode.DECISION_NEEDED, "Decide: " + question);
+        }
+        for (EtcdCluster etcd : plan.now().etcds()) {
+            if (new EtcdGuard(plan.now()).endanger(plan.steps(), etcd)) {
+                throw new Halt(
+                        ProblemCode.QUORUM_ANSWERS,
+                        etcd.etcd()
+                                + " has a leader, but its volumes suggest that it needs a restore."
+                                + " Does it have the data that you expect?");
+            }
+        }
+    }
+
+    /** A serving quorum is stopped only for a switch, and no second one is formed next to it. */
+    private boolean endanger(List<PlannedStep> steps, EtcdCluster etcd) {
+        String name = etcd.etcd();
+        boolean isSwitched = steps.stream().anyMatch(step -> step.is(Action.SWITCH, name));
+        for (PlannedStep step : steps) {
+            List<String> left = new ArrayList<>(now.serving(etcd));
+            boolean endsQuorum = left.removeAll(step.stops(name)) && left.size() < etcd.quorum();
+            boolean isForSwitch = isSwitched && step.onVolumes().isEmpty();
+            if (now.serves(name) && (step.formsQuorum(name) || endsQuorum && !isForSwitch)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * The etcd clusters that need a leader before this step. EC2 shows a quorum as soon as its
+     * volumes are attached. A member with older data that starts before the election can win it.
+     */
+    List<String> awaitedBy(Step step) {
+        List<String> awaited = new ArrayList<>();
+        for (EtcdCluster etcd : now.etcds()) {
+            List<EtcdCluster.Member> running = etcd.running(now.facts());
+            long usable = running.stream().filter(EtcdCluster.Member::counted).count();
+            boolean seemsToServe = usable >= etcd.quorum();
+            boolean lacksMembers = running.size() < etcd.members().size();
+            String name = etcd.etcd();
+            if (seemsToServe && lacksMembers && !now.serves(name) && step.starts(name)) {
+                awaited.add(name);
+            }
+        }
+        return awaited;
+    }
+}

@@ -1,0 +1,65 @@
+package scripts.recovery.plan;
+
+import steps.CommandStep;
+import steps.NodeStep;
+import steps.QuestionStep;
+import steps.Step;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One step of a plan. The table, the report, the guards and the loop all read these values.
+ *
+ * @param etcds the etcd clusters that it acts on; empty if it concerns none in particular
+ * @param nodes the nodes that it stops or starts, if they are known in advance
+ * @param seconds how long it usually takes
+ * @param onVolumes the step of {@code steps.RecoveryPlanner} that it stands for
+ */
+public record PlannedStep(
+        Action action,
+        List<String> etcds,
+        List<String> nodes,
+        String does,
+        int seconds,
+        Optional<Step> onVolumes) {
+
+    static PlannedStep of(Step step) {
+        boolean asks = step instanceof QuestionStep;
+        return new PlannedStep(
+                asks ? Action.DECIDE : Action.ON_VOLUMES,
+                step instanceof NodeStep onNodes ? onNodes.etcds() : List.of(),
+                List.of(),
+                (asks ? "stop for your decision: " : "") + step.does(),
+                step.seconds(),
+                Optional.of(step));
+    }
+
+    /** For a step that acts on exactly one etcd cluster. */
+    public String etcd() {
+        return etcds.get(0);
+    }
+
+    boolean is(Action kind, String etcd) {
+        return action == kind && etcds.contains(etcd);
+    }
+
+    /** The nodes on which it stops this etcd cluster. */
+    List<String> stops(String etcd) {
+        boolean stops = action.has(Action.Effect.STOPS) && etcds.contains(etcd);
+        return onVolumes.map(step -> step.stops(etcd)).orElse(stops ? nodes : List.of());
+    }
+
+    boolean formsQuorum(String etcd) {
+        return onVolumes
+                .map(step -> step.restoresQuorum(etcd))
+                .orElse(action.has(Action.Effect.FORMS_QUORUM) && etcds.contains(etcd));
+    }
+
+    /** Equal for steps that would do the same. A proposal also holds the facts, which change. */
+    public Object identity() {
+        return onVolumes.orElse(null) instanceof CommandStep.Change change
+                ? change.proposal().plan().id()
+                : this;
+    }
+}

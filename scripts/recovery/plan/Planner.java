@@ -1,0 +1,148 @@
+package scripts.recovery.plan;
+
+import cluster.PlannedChange;
+import cluster.Problem;
+
+import scripts.recovery.state.Confirmation;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.Retag;
+import scripts.recovery.state.Switchover;
+
+import steps.PlanningState;
+import steps.Recovery;
+import steps.RecoveryPlanner;
+
+import store.BackupStore;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Turns an observation into one list of steps. It changes nothing and keeps nothing, so the same
+ * state always gives the same plan, on any machine.
+ */
+public record Planner(Request request, Readings readings) {
+    public RecoveryPlan plan(Observation now, History history) {
+        boolean wasAborting = now.record().status() == RecoveryRecord.Status.ABORTING;
+        if (request.isAbort() || wasAborting && request.target().isEmpty()) {
+            RecoveryPlan abort = abort(now, history);
+            if (request.isAbort() || abort.refusal().isEmpty()) {
+                return abort;
+            }
+        }
+        Strategy usual = onVolumes(now, history, Set.of());
+        try {
+            return plan(now, history, withRebuilds(usual, now, history));
+        } catch (Halt refusal) {
+            return plan(now, history, usual).refused(refusal);
+        }
+    }
+
+    /** The steps back to the state before the recovery, or the reason why there are none. */
+    public RecoveryPlan abort(Observation now, History history) {
+        Recovery none = onVolumes(now, history, Set.of()).onVolumes().withoutSteps();
+        UndoSteps undo = new UndoSteps(now, history);
+        RecoveryPlan plan =
+                new RecoveryPlan(
+                        now,
+                        new Strategy(List.of(), none, List.of(), now.damagedRecords(), Map.of()),
+                        undo.ofAbort(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        true,
+                        Optional.empty());
+        return undo.whyNoAbort().map(plan::refused).orElse(plan);
+    }
+
+    /** Whether a quorum has served since the confirmation, and must now be restored again. */
+    public boolean isOfEarlierOutage(Observation now) {
+        Confirmation given = now.record().confirmation();
+        Strategy usual = onVolumes(now, History.NONE, Set.of());
+        for (Map.Entry<String, Instant> served : BackupStore.served(now.stores()).entrySet()) {
+            String etcd = served.getKey();
+            long known = Math.max(given.backups().getOrDefault(etcd, 0L), given.at());
+            boolean isLater = served.getValue().toEpochMilli() > known;
+            if (given.points().containsKey(etcd) && isLater && usual.restoresQuorum(etcd)) {
+                return now.etcdNames().stream()
+                        .flatMap(name -> Switchover.of(name, now).stream())
+                        .noneMatch(Switchover::isUnderWay);
+            }
+        }
+        return false;
+    }
+
+    private RecoveryPlan plan(Observation now, History history, Strategy strategy) {
+        RevisionBumps bumps = new RevisionBumps(now, strategy, readings);
+        return new RecoveryPlan(
+                now,
+                strategy,
+                new StepOrder(now, strategy, bumps.due(), history).steps(),
+                bumps.recoveryPoints(),
+                bumps.due(),
+                bumps.warnings(),
+                false,
+                Optional.empty());
+    }
+
+    /** A rebuild replaces the usual steps for its etcd cluster. */
+    private Strategy withRebuilds(Strategy usual, Observation now, History history) throws Halt {
+        RebuildSources sources = new RebuildSources(readings);
+        Strategy chosen =
+                new RebuildChoice(sources, now, planning(now), usual, history).choose(request);
+        Strategy rest = usual;
+        List<Problem> risks = new ArrayList<>(chosen.risks());
+        if (chosen.hasRebuilds()) {
+            Set<String> others = new TreeSet<>(now.etcdNames());
+            others.removeIf(etcd -> chosen.rebuild(etcd).isPresent());
+            rest =
+                    others.isEmpty()
+                            ? Strategy.of(usual.onVolumes().withoutSteps())
+                            : onVolumes(now, history, others);
+            risks.addAll(new Risks(now).inRecycleBin());
+        }
+        risks.addAll(rest.risks());
+        List<Problem> notes = new ArrayList<>(chosen.notes());
+        boolean changesSomething = chosen.hasRebuilds() || !rest.volumeSteps().isEmpty();
+        boolean mayHideFacts = changesSomething && !now.record().confirmation().isGiven();
+        (mayHideFacts ? risks : notes).addAll(now.damagedRecords());
+        return new Strategy(
+                chosen.rebuilds(),
+                rest.onVolumes(),
+                risks.stream().distinct().toList(),
+                notes,
+                chosen.isBackupAhead());
+    }
+
+    /**
+     * @param etcds empty for all
+     */
+    private Strategy onVolumes(Observation now, History history, Set<String> etcds) {
+        List<PlannedChange> changes =
+                new ArrayList<>(Retag.unread(now.record().retags(), now.facts(), now.nodes()));
+        changes.addAll(history.lastChanges());
+        Recovery steps =
+                RecoveryPlanner.plan(
+                        planning(now).selecting(etcds), changes, RecoveryPlanner.MAX_STEPS);
+        List<Problem> risks = new Risks(now).of(steps.steps());
+        return new Strategy(List.of(), steps, risks, List.of(), Map.of());
+    }
+
+    private PlanningState planning(Observation now) {
+        return new PlanningState(
+                now.facts(),
+                now.cluster(),
+                Set.of(),
+                now.generation(),
+                true,
+                readings::proof,
+                now.time());
+    }
+}

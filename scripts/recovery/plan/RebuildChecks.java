@@ -1,0 +1,151 @@
+package scripts.recovery.plan;
+
+import cluster.EtcdCluster;
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import restore.Proposal;
+
+import scripts.recovery.state.Check;
+import scripts.recovery.state.EtcdVersions;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.LocalCopy;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberUrls;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RestoreSupport;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks the data, the nodes' programs and the free space that a rebuild needs. */
+public record RebuildChecks(RebuildSources sources, Observation now) {
+    private static final long MIB = 1 << 20;
+    private static final String HINT = "See runbooks/go-back.md, Troubleshooting";
+
+    /** A new member preallocates two WAL files of 64 MB, and the old one goes on writing. */
+    private static final long RESERVE = 256 * MIB;
+
+    public Check of(List<Rebuild> rebuilds) {
+        List<String> failures = new ArrayList<>();
+        for (Rebuild rebuild : rebuilds) {
+            EtcdCluster etcd = now.etcd(rebuild.etcd());
+            for (Proposal volume : RebuildVolumes.proposals(rebuild, now)) {
+                volume.refusals().stream().map(Problem::summary).forEach(failures::add);
+            }
+            try {
+                if (!now.nodes().isEmpty()) {
+                    MemberUrls.of(etcd, now);
+                }
+                if (SwitchSteps.mustBeStaged(rebuild, now)) {
+                    checkBackup(rebuild);
+                }
+                if (rebuild.rejoins()) {
+                    failures.addAll(lackingCurl());
+                }
+                if (!rebuild.toSetAside(now).isEmpty() && !rebuild.replacesDatabase()) {
+                    // The damaged data stays.
+                    checkSpace(rebuild.etcd(), now.databaseBytes(rebuild.etcd()), now);
+                }
+            } catch (Halt failed) {
+                failures.add(failed.getMessage());
+            }
+        }
+        return new Check("recovery point", failures, HINT, true);
+    }
+
+    /** Nodes that are not running etcd-manager yet are checked when this is repeated. */
+    public LocalCopy checkBackup(Rebuild rebuild) throws Halt {
+        LocalCopy data = sources.fetch(rebuild, now);
+        checkPrograms(rebuild.etcd(), version(rebuild));
+        checkSpace(rebuild.etcd(), 2 * data.bytes(), now);
+        return data;
+    }
+
+    /** The etcd version that starts the data. A bump keeps the one that runs. */
+    public String version(Rebuild rebuild) throws Halt {
+        EtcdVersions versions = now.versions(rebuild.etcd());
+        return rebuild.restoresBackup()
+                ? versions.forData(sources.fetch(rebuild, now).version(), rebuild.description())
+                : versions.current();
+    }
+
+    /** For a healthy cluster. A failure is a warning, because volumes can still be restored. */
+    public Check readiness() {
+        List<String> failures = new ArrayList<>(lackingCurl());
+        for (EtcdCluster etcd : now.etcds()) {
+            String name = etcd.etcd();
+            now.versions(name).whyNoMemberIsAdded().ifPresent(failures::add);
+            try {
+                MemberUrls.of(etcd, now);
+                checkPrograms(name, now.versions(name).current());
+                checkSpace(name, 2 * now.databaseBytes(name), now);
+            } catch (Halt failed) {
+                failures.add(failed.getMessage());
+            }
+        }
+        return new Check("rebuild", failures.stream().distinct().toList(), HINT, false);
+    }
+
+    private List<String> lackingCurl() {
+        return now.nodes().stream()
+                .filter(Node::lacksCurl)
+                .map(node -> node.id() + " lacks curl, which a rejoin needs.")
+                .toList();
+    }
+
+    /** Fails if the plan would remove a member that etcd-manager does not add again. */
+    public Optional<Check> replacement(Strategy strategy) {
+        List<String> failures = new ArrayList<>();
+        for (EtcdCluster etcd : now.etcds()) {
+            if (replacesMember(etcd.etcd(), strategy)) {
+                now.versions(etcd.etcd()).whyNoMemberIsAdded().ifPresent(failures::add);
+            }
+        }
+        String hint = "See runbooks/restore-troubleshooting.md, A member cannot be added";
+        return failures.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Check("etcd version", failures, hint, true));
+    }
+
+    private boolean replacesMember(String etcd, Strategy strategy) {
+        for (Rebuild rebuild : strategy.rebuilds()) {
+            if (rebuild.etcd().equals(etcd)) {
+                return rebuild.origin() == Rebuild.Origin.QUORUM;
+            }
+        }
+        boolean hasOtherWork = strategy.hasRebuilds() || !strategy.volumeSteps().isEmpty();
+        return !hasOtherWork && now.emptyMembers().stream().anyMatch(m -> m.startsWith(etcd + "/"));
+    }
+
+    private void checkPrograms(String etcd, String version) throws Halt {
+        if (sources.readings().restoreSupport(etcd, version, now) == RestoreSupport.NOTHING) {
+            throw failure("A node lacks etcd " + version + ", or the program that restores it.");
+        }
+    }
+
+    /** A restore needs twice the database: the received file, and the restored copy. */
+    public static void checkSpace(String etcd, long bytes, Observation now) throws Halt {
+        long needed = bytes + RESERVE;
+        for (MemberDisk disk : MemberDisk.of(now.etcd(etcd), now)) {
+            Optional<Long> free = disk.usableBytes();
+            if (free.isPresent() && free.get() < needed) {
+                throw failure(
+                        "%s (%s/%s) has %d MiB free, but needs %d MiB."
+                                .formatted(
+                                        disk.volumeId(),
+                                        etcd,
+                                        disk.member(),
+                                        free.get() / MIB,
+                                        needed / MIB));
+            }
+        }
+    }
+
+    private static Halt failure(String why) {
+        return new Halt(ProblemCode.CHECK_FAILED, why);
+    }
+}

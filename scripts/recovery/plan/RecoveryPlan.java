@@ -1,0 +1,126 @@
+package scripts.recovery.plan;
+
+import cluster.Plan;
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import scripts.recovery.state.Causes;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+
+import sets.RecoveryPoint;
+
+import steps.CommandStep;
+import steps.NodeStep;
+import steps.Step;
+
+import store.BackupStore;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The steps from an observed state, and what they may lose.
+ *
+ * @param recoveryPoints the results of the restores so far and of the planned ones
+ * @param bumps the etcd clusters whose revision a later step bumps
+ * @param warnings about revisions that go back
+ * @param isAbort whether the steps return to the state before the recovery
+ * @param refusal why the request cannot be carried out
+ */
+public record RecoveryPlan(
+        Observation now,
+        Strategy strategy,
+        List<PlannedStep> steps,
+        List<RecoveryPoint> recoveryPoints,
+        List<String> bumps,
+        List<Problem> warnings,
+        boolean isAbort,
+        Optional<Halt> refusal) {
+
+    RecoveryPlan refused(Halt why) {
+        return new RecoveryPlan(
+                now, strategy, List.of(), List.of(), bumps, List.of(), isAbort, Optional.of(why));
+    }
+
+    public boolean hasWork() {
+        return !steps.isEmpty();
+    }
+
+    public boolean has(Action action) {
+        return steps.stream().anyMatch(step -> step.action() == action);
+    }
+
+    public boolean has(Action action, String etcd) {
+        return steps.stream().anyMatch(step -> step.is(action, etcd));
+    }
+
+    /** Whether etcd needs no step, so that only the final checks and snapshots are left. */
+    public boolean onlyCloses() {
+        return !isAbort && hasWork() && steps.get(0).action() == Action.START_SERVING;
+    }
+
+    public List<Rebuild> rebuilds() {
+        return strategy.rebuilds();
+    }
+
+    /** How long the steps usually take. */
+    public Duration duration() {
+        return Duration.ofSeconds(steps.stream().mapToLong(PlannedStep::seconds).sum());
+    }
+
+    public Causes causes() {
+        boolean stopsOrWaits =
+                strategy.hasRebuilds()
+                        || !strategy.volumeSteps().isEmpty()
+                        || !now.emptyMembers().isEmpty()
+                        || has(Action.START_STOPPED)
+                        || has(Action.SWITCH_BACK);
+        return new Causes(now, stopsOrWaits);
+    }
+
+    /** Whether it repairs damaged members or the quota, and nothing else is wrong. */
+    public boolean isRepair() {
+        boolean areVolumesHealthy = now.etcds().stream().allMatch(e -> e.isAtHome(now.facts()));
+        return areVolumesHealthy && strategy.hasRebuilds() && causes().mayBeRepaired();
+    }
+
+    /** The S3 backup that is ahead of the survivors of a rebuild. */
+    public Optional<String> backupAhead() {
+        return strategy.risks().stream()
+                .filter(risk -> risk.is(ProblemCode.BACKUP_NEWER))
+                .filter(risk -> strategy.rebuild(risk.resource()).isPresent())
+                .findFirst()
+                .flatMap(risk -> now.store(risk.resource()).flatMap(BackupStore::newest));
+    }
+
+    /** With the launch time, a confirmation does not apply to the node's next boot. */
+    List<String> stopKeys() {
+        return now.toStop().stream().map(n -> "stop " + n.id() + " " + n.launchedAt()).toList();
+    }
+
+    /**
+     * Covers the changes, the data loss and the risks, but not the steps that only save or read.
+     */
+    public String id() {
+        List<String> lines = new ArrayList<>(List.of(now.cluster()));
+        for (Step step : strategy.volumeSteps()) {
+            if (step instanceof NodeStep onNodes) {
+                lines.add(lines.size() + " " + onNodes.words() + onNodes.etcds());
+            } else if (step instanceof CommandStep.Change change) {
+                lines.add(lines.size() + " " + change.words() + List.of());
+            }
+        }
+        strategy.restorePoints().forEach(point -> lines.add(point.etcd() + " " + point.loss()));
+        rebuilds().forEach(rebuild -> lines.add(rebuild.key() + " " + rebuild.loss()));
+        lines.addAll(stopKeys());
+        strategy.risks().forEach(risk -> lines.add(Consent.key(risk)));
+        if (isAbort) {
+            lines.add("abort");
+        }
+        return Plan.fingerprint(lines);
+    }
+}

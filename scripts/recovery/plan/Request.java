@@ -1,0 +1,14 @@
+package scripts.recovery.plan;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the command line asks for.
+ *
+ * @param target the recovery point after --to
+ * @param offersRebuilds false for a plain --yes, which only continues a confirmed rebuild
+ * @param stopNodes the instances after --stop-node
+ */
+public record Request(
+        Optional<String> target, boolean offersRebuilds, List<String> stopNodes, boolean isAbort) {}

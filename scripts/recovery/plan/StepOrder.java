@@ -1,0 +1,120 @@
+package scripts.recovery.plan;
+
+import cluster.Instance;
+
+import scripts.recovery.state.EtcdVersions;
+import scripts.recovery.state.Observation;
+
+import steps.CommandStep;
+import steps.QuestionStep;
+import steps.Step;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Lists every step in its order. A step is listed until its effect is observed or recorded, so the
+ * first one is always the next thing to do.
+ *
+ * @param bumps the etcd clusters whose revision must be bumped before the API servers start
+ */
+record StepOrder(Observation now, Strategy strategy, List<String> bumps, History history) {
+    List<PlannedStep> steps() {
+        if (history.has(Action.START_SERVING)) {
+            return afterApiIsBack();
+        }
+        List<PlannedStep> steps = new ArrayList<>(preparations());
+        steps.addAll(new UndoSteps(now, history).ofDiscontinued(strategy));
+        steps.addAll(new RebuildSteps(now, strategy, history).steps());
+        if (!strategy.hasRebuilds()) {
+            steps.addAll(waits());
+        }
+        strategy.volumeSteps().forEach(step -> steps.add(PlannedStep.of(step)));
+        if (strategy.endsWithQuestion()) {
+            return steps;
+        }
+        if (isUpgrading() && !history.has(Action.AWAIT_UPGRADE)) {
+            steps.add(Action.AWAIT_UPGRADE.of("wait until etcd-manager has upgraded etcd"));
+        }
+        bumps.forEach(etcd -> steps.addAll(SwitchSteps.ofBump(etcd, now)));
+        if (!steps.isEmpty() || isUnfinished()) {
+            steps.add(startServing());
+            steps.add(takeSet());
+        }
+        return steps;
+    }
+
+    /** A recovery that was interrupted can have healthy volumes and still lack its last steps. */
+    private boolean isUnfinished() {
+        boolean lacksOnlyApi =
+                now.silent().isEmpty() && !now.hasAlarm() && !now.runsAllApiServers();
+        return now.record().isOpen() || !now.emptyMembers().isEmpty() || lacksOnlyApi;
+    }
+
+    private List<PlannedStep> preparations() {
+        List<PlannedStep> steps = new ArrayList<>();
+        List<String> hung = now.toStop().stream().map(Instance::id).toList();
+        if (!hung.isEmpty()) {
+            String does = "have EC2 force-stop " + String.join(" and ", hung);
+            steps.add(Action.STOP_NODES.on(List.of(), hung, does));
+        }
+        for (String etcd : now.etcdNames()) {
+            // These copies are in addition to the snapshots, so a run tries them only once.
+            if (!SafetyCopy.missingFor(etcd, now, strategy).isEmpty()
+                    && !history.has(Action.KEEP_COPIES, etcd)) {
+                String what = strategy.replacesData(etcd) ? "keep a copy of the" : "copy data and";
+                steps.add(Action.KEEP_COPIES.on(etcd, what + " S3 backup of " + etcd));
+            }
+        }
+        return steps;
+    }
+
+    /** What must happen by itself before the first step on volumes. */
+    private List<PlannedStep> waits() {
+        List<PlannedStep> steps = new ArrayList<>();
+        if (strategy.volumeSteps().isEmpty()) {
+            return steps;
+        }
+        Step next = strategy.volumeSteps().get(0);
+        boolean readsEarlierSnapshots =
+                !(next instanceof CommandStep.Save || next instanceof QuestionStep)
+                        && !history.has(Action.ON_VOLUMES)
+                        && !history.has(Action.AWAIT_SNAPSHOTS);
+        if (readsEarlierSnapshots
+                && !strategy.pendingReads(now.facts().snapshots().values(), now).isEmpty()) {
+            steps.add(Action.AWAIT_SNAPSHOTS.of("wait for the survivors' snapshots"));
+        }
+        for (String etcd : new EtcdGuard(now).awaitedBy(next)) {
+            steps.add(Action.AWAIT_LEADER.on(etcd, "wait for a leader of " + etcd));
+        }
+        return steps;
+    }
+
+    private boolean isUpgrading() {
+        return EtcdVersions.isUpgradingRestoredData(now);
+    }
+
+    private PlannedStep startServing() {
+        List<String> empty = now.emptyMembers();
+        String first =
+                empty.isEmpty()
+                        ? "check etcd"
+                        : "replace the lost member " + String.join(" and ", empty);
+        return Action.START_SERVING.of(first + ", wait for the API servers");
+    }
+
+    private static PlannedStep takeSet() {
+        return Action.TAKE_SET.of("take a new snapshot set");
+    }
+
+    /** Nothing stops the API again. What is wrong from here on is for the next run. */
+    private List<PlannedStep> afterApiIsBack() {
+        if (!history.has(Action.TAKE_SET)) {
+            return List.of(takeSet());
+        }
+        boolean isSettled = !now.hasLeaders() || now.areApiServersReady();
+        return isSettled || history.has(Action.AWAIT_API_SERVERS)
+                ? List.of()
+                : List.of(Action.AWAIT_API_SERVERS.of("check the API servers again"));
+    }
+}

@@ -1,0 +1,144 @@
+package scripts.recovery.plan;
+
+import cluster.EtcdCluster;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+
+import scripts.recovery.state.EtcdRecord.BackupLead;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RecoveryRecord;
+
+import sets.RecoveryPoint;
+
+import steps.CommandStep;
+import steps.Question;
+import steps.QuestionStep;
+import steps.Recovery;
+import steps.Step;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * From which data each etcd cluster gets its quorum, and what that may lose.
+ *
+ * @param onVolumes the steps for the etcd clusters that are not rebuilt
+ * @param risks signs of newer data, which a person must accept
+ * @param notes what else the plan must say
+ * @param isBackupAhead by etcd cluster, if its S3 backup was compared with the survivors
+ */
+public record Strategy(
+        List<Rebuild> rebuilds,
+        Recovery onVolumes,
+        List<Problem> risks,
+        List<Problem> notes,
+        Map<String, Boolean> isBackupAhead) {
+    private static final Set<Question> WITHOUT_SET =
+            Set.of(Question.EXPORT_SURVIVOR, Question.WHICH_BACKUP, Question.WHICH_SNAPSHOTS);
+
+    static Strategy of(Recovery onVolumes) {
+        return new Strategy(List.of(), onVolumes, List.of(), List.of(), Map.of());
+    }
+
+    public boolean hasRebuilds() {
+        return !rebuilds.isEmpty();
+    }
+
+    public Optional<Rebuild> rebuild(String etcd) {
+        return rebuilds.stream().filter(rebuild -> rebuild.etcd().equals(etcd)).findFirst();
+    }
+
+    boolean replacesData(String etcd) {
+        return rebuild(etcd).filter(rebuild -> !rebuild.keepsData()).isPresent();
+    }
+
+    public List<Step> volumeSteps() {
+        return onVolumes.steps();
+    }
+
+    boolean restoresQuorum(String etcd) {
+        return volumeSteps().stream().anyMatch(step -> step.restoresQuorum(etcd));
+    }
+
+    /** The steps that create or retag volumes. */
+    public List<CommandStep.Change> changes() {
+        return volumeSteps().stream()
+                .filter(CommandStep.Change.class::isInstance)
+                .map(CommandStep.Change.class::cast)
+                .toList();
+    }
+
+    /** The worst result of the restores of volumes, for each etcd cluster. */
+    List<RecoveryPoint> restorePoints() {
+        Map<String, RecoveryPoint> worst = new LinkedHashMap<>();
+        for (Step step : volumeSteps()) {
+            for (RecoveryPoint point : step.recoveryPoints()) {
+                worst.merge(point.etcd(), point, Strategy::worse);
+            }
+        }
+        return List.copyOf(worst.values());
+    }
+
+    private static RecoveryPoint worse(RecoveryPoint one, RecoveryPoint other) {
+        return other.loss().compareTo(one.loss()) > 0 ? other : one;
+    }
+
+    /** A question can only be the last step. */
+    public boolean endsWithQuestion() {
+        return volumeSteps().stream().anyMatch(QuestionStep.class::isInstance);
+    }
+
+    /** Whether the steps end by asking for a backup, because no snapshot set can be restored. */
+    public boolean asksForBackup() {
+        return volumeSteps().stream().anyMatch(Strategy::asksForBackup);
+    }
+
+    static boolean asksForBackup(Step step) {
+        return step instanceof QuestionStep asked && WITHOUT_SET.contains(asked.question());
+    }
+
+    /** The etcd clusters whose survivors could not be compared with the S3 backup. */
+    public List<String> notCompared() {
+        return notes.stream()
+                .filter(note -> note.is(ProblemCode.BACKUP_NOT_COMPARED))
+                .map(Problem::resource)
+                .toList();
+    }
+
+    /** The latest comparison of the S3 backup with the survivors, in this plan or before it. */
+    public BackupLead backupLead(String etcd, RecoveryRecord record) {
+        if (isBackupAhead.containsKey(etcd)) {
+            return isBackupAhead.get(etcd) ? BackupLead.AHEAD : BackupLead.NOT_AHEAD;
+        }
+        return notCompared().contains(etcd) ? BackupLead.UNKNOWN : record.of(etcd).backupLead();
+    }
+
+    /**
+     * Those of the snapshots that are pending, and whose contents can change the next steps.
+     * Without a quorum, the survivors' data shows damage, membership changes and the start order.
+     */
+    public List<String> pendingReads(Collection<Snapshot> snapshots, Observation now) {
+        boolean inspects =
+                volumeSteps().stream()
+                        .anyMatch(s -> s instanceof CommandStep.Verify verify && verify.inspects());
+        Set<String> read = new HashSet<>();
+        for (EtcdCluster etcd : now.etcds()) {
+            boolean isInDoubt = inspects || endsWithQuestion() || !now.serves(etcd.etcd());
+            if (isInDoubt && !etcd.isAtHome(now.facts())) {
+                etcd.claimsNotRetired().forEach(claim -> read.add(claim.volume().id()));
+            }
+        }
+        return snapshots.stream()
+                .filter(snapshot -> read.contains(snapshot.volume()))
+                .filter(snapshot -> !snapshot.isCompleted() && !snapshot.isFailed())
+                .map(Snapshot::id)
+                .toList();
+    }
+}

@@ -1,0 +1,29 @@
+//SOURCES Action.java
+//SOURCES BegunRebuilds.java
+//SOURCES Consent.java
+//SOURCES EtcdGuard.java
+//SOURCES History.java
+//SOURCES PlannedStep.java
+//SOURCES Planner.java
+//SOURCES Readings.java
+//SOURCES RebuildChecks.java
+//SOURCES RebuildChoice.java
+//SOURCES RebuildSources.java
+//SOURCES RebuildSteps.java
+//SOURCES RebuildVolumes.java
+//SOURCES RecoveryPlan.java
+//SOURCES Request.java
+//SOURCES RevisionBumps.java
+//SOURCES Risks.java
+//SOURCES SafetyCopy.java
+//SOURCES StepOrder.java
+//SOURCES Strategy.java
+//SOURCES SurvivorComparison.java
+//SOURCES SwitchSteps.java
+//SOURCES UndoSteps.java
+
+/**
+ * Turns an observation and a request into one list of steps, and says what they may lose. It
+ * changes nothing.
+ */
+package scripts.recovery.plan;

@@ -1,0 +1,130 @@
+package scripts.recovery.run;
+
+import cluster.EtcdCluster;
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.state.EtcdVersions;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+
+import store.BackupStore;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** The last steps of a recovery. The volumes are healthy, but only etcd can say whether it is. */
+final class Closing {
+    /** etcd-manager takes a backup within this time once all members are up. */
+    private static final Duration FIRST_BACKUP = Duration.ofMinutes(2);
+
+    private static final Duration UPGRADE = Duration.ofMinutes(5);
+
+    private final Watch seen;
+    private final NodeActions nodes;
+    private final VolumeActions volumes;
+    private final Progress progress;
+    private Optional<String> newSet = Optional.empty();
+
+    Closing(Watch seen, NodeActions nodes, VolumeActions volumes, Progress progress) {
+        this.seen = seen;
+        this.nodes = nodes;
+        this.volumes = volumes;
+        this.progress = progress;
+    }
+
+    Optional<String> newSet() {
+        return newSet;
+    }
+
+    /** The upgrade restarts every member, so the result can be checked only afterwards. */
+    void awaitUpgrade() throws Halt {
+        BooleanSupplier isUpgrading = () -> EtcdVersions.isUpgradingRestoredData(seen.now());
+        waitWhile(isUpgrading, UPGRADE);
+        if (isUpgrading.getAsBoolean()) {
+            warn("etcd-manager has not upgraded the restored data yet. Check its log.");
+        }
+    }
+
+    void startServing() throws Halt {
+        Observation now = seen.now();
+        List<String> compared = seen.history().justCompared(now.nodeIds());
+        for (EtcdCluster etcd : now.etcds()) {
+            if (!compared.contains(etcd.etcd()) || now.silent().contains(etcd)) {
+                nodes.awaitMembers(etcd.etcd(), now.holders(etcd));
+            }
+            seen.record().of(etcd.etcd()).stopped(false);
+        }
+        if (compared.isEmpty() || !now.runsAllApiServers()) {
+            nodes.startApiServers(apiServers());
+        }
+        seen.record().stoppedApi(false);
+        awaitApiServers();
+        progress.announce("Ready", "The Kubernetes API is back.");
+    }
+
+    void awaitApiServers() throws Halt {
+        nodes.awaitApiServers(apiServers());
+    }
+
+    private List<String> apiServers() {
+        return seen.now().allNodes().stream().map(Node::id).toList();
+    }
+
+    void takeSet() throws Halt {
+        // etcd-manager does not sync the keys of a new member, so an early snapshot can lack them.
+        attempt("sync", () -> nodes.syncFiles(seen.now().nodeIds()));
+        waitWhile(this::awaitsBackup, FIRST_BACKUP);
+        newSet = volumes.takeSet();
+        progress.haltIfInterrupted();
+        if (newSet.isEmpty()) {
+            warn("etcd is up, but the new snapshot set failed. Run snapshot-all.");
+        }
+    }
+
+    private void waitWhile(BooleanSupplier condition, Duration longest) throws Halt {
+        Instant limit = progress.clock().instant().plus(longest);
+        while (condition.getAsBoolean() && progress.clock().instant().isBefore(limit)) {
+            progress.pause(Duration.ofSeconds(5));
+            seen.refresh();
+        }
+    }
+
+    /**
+     * Only a backup shows snapshot-all and verify-quorum-volumes that empty volumes were filled.
+     */
+    private boolean awaitsBackup() {
+        Map<String, Instant> served = BackupStore.served(seen.now().stores());
+        for (EtcdCluster etcd : seen.now().etcds()) {
+            Instant last = served.getOrDefault(etcd.etcd(), Instant.MAX);
+            boolean isRebuilt = seen.record().of(etcd.etcd()).rebuilt().isPresent();
+            if (isRebuilt && !etcd.volumes().stream().allMatch(v -> v.isAttachedSince(last))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether it succeeded. A failure is only a warning. */
+    boolean attempt(String what, Progress.Work work) throws Halt {
+        try {
+            work.run();
+            return true;
+        } catch (Halt failed) {
+            progress.haltIfInterrupted();
+            warn(what + " failed: " + failed.getMessage());
+            return false;
+        }
+    }
+
+    private void warn(String summary) {
+        String code = ProblemCode.STEP_FAILED.word();
+        seen.record().followUp(new Problem(code, Problem.Severity.WARNING, "", summary, ""));
+    }
+}

@@ -1,0 +1,181 @@
+package scripts.recovery.run;
+
+import aws.AwsFailure;
+
+import cluster.ProblemCode;
+
+import scripts.recovery.observe.StoredRecords;
+import scripts.recovery.plan.Action;
+import scripts.recovery.plan.Consent;
+import scripts.recovery.plan.EtcdGuard;
+import scripts.recovery.plan.PlannedStep;
+import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RecoveryRecord.Status;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Observes, plans, checks the plan, and takes its first step, until no step is left. */
+record ControlLoop(
+        Watch seen, StepActions actions, Journal journal, ClusterLock lock, Progress progress) {
+    /** Saving and reading recur in one recovery, but no step is needed more often than this. */
+    private static final int MOST_REPEATS = 4;
+
+    /** What a failed rebuild may do without a confirmation, because it only undoes our stops. */
+    private static final Set<Action> RESTARTS =
+            Set.of(Action.START_STOPPED, Action.START_API_SERVERS);
+
+    void run() throws Halt, IOException {
+        progress.begin();
+        RecoveryPlan previous = seen.plan();
+        observe();
+        try {
+            while (seen.plan().hasWork()) {
+                RecoveryPlan plan = seen.plan();
+                check(plan, previous);
+                take(plan, plan.steps().get(0));
+                previous = plan;
+                observe();
+            }
+            EtcdGuard.check(seen.plan());
+        } catch (Halt failed) {
+            restartAfterFailure(previous);
+            throw failed;
+        }
+        end();
+    }
+
+    private void observe() throws Halt, IOException {
+        seen.refresh();
+        lock.extendTo(seen.now());
+        if (hasOtherRecord()) {
+            throw new Halt(
+                    ProblemCode.PLAN_DIFFERS,
+                    "The nodes have the record of another recovery. Review the plan again.");
+        }
+    }
+
+    private boolean hasOtherRecord() {
+        return StoredRecords.on(seen.now().nodes()).unknownTo(seen.record()).isPresent();
+    }
+
+    private void check(RecoveryPlan plan, RecoveryPlan previous) throws Halt {
+        EtcdGuard.check(plan);
+        Preflight.checkBeforeStep(plan.now());
+        List<Rebuild> known = new ArrayList<>(plan.rebuilds());
+        known.addAll(seen.record().finishedRebuilds());
+        List<String> keys = known.stream().map(Rebuild::key).toList();
+        boolean hasChanged =
+                previous.rebuilds().stream().anyMatch(r -> !r.isBump() && !keys.contains(r.key()));
+        if (hasChanged || plan.isAbort() != previous.isAbort()) {
+            throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
+        }
+        Optional<String> missing = new Consent(plan).missing();
+        if (missing.isPresent()) {
+            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Continue?");
+        }
+        checkProgress(plan.steps().get(0), previous);
+    }
+
+    private void checkProgress(PlannedStep step, RecoveryPlan previous) throws Halt {
+        List<Object> taken = seen.history().steps().stream().map(PlannedStep::identity).toList();
+        boolean hadNoEffect =
+                !step.action().has(Action.Effect.ONLY_WAITS)
+                        && !taken.isEmpty()
+                        && taken.get(taken.size() - 1).equals(step.identity())
+                        && previous.now().facts().volumes().equals(seen.now().facts().volumes());
+        if (hadNoEffect || Collections.frequency(taken, step.identity()) >= MOST_REPEATS) {
+            throw new Halt(ProblemCode.STEP_REPEATS, "This step had no effect: " + step.does());
+        }
+    }
+
+    private void take(RecoveryPlan plan, PlannedStep step) throws Halt {
+        if (!plan.isAbort()) {
+            plan.now().etcdNames().forEach(etcd -> recordRebuild(etcd, plan, step));
+            plan.strategy().notes().stream()
+                    .filter(note -> note.is(ProblemCode.GO_BACK_CANCELLED))
+                    .forEach(seen.record()::followUp);
+        }
+        seen.record().confirm(new Consent(plan).carriedOver());
+        journal.save();
+        seen.beginStep();
+        progress.step(step, plan.steps().size() - 1, actions.of(step));
+        seen.took(step);
+    }
+
+    /**
+     * From its first change on, a rebuild is continued and no longer chosen. A repair begins with
+     * its snapshots, because those of damaged data would lead to other steps.
+     */
+    private void recordRebuild(String etcd, RecoveryPlan plan, PlannedStep step) {
+        EtcdRecord record = seen.record().of(etcd);
+        Optional<Rebuild> planned = plan.strategy().rebuild(etcd);
+        boolean isDropped = !record.begun().map(Rebuild::key).equals(planned.map(Rebuild::key));
+        if (isDropped && plan.has(Action.SWITCH_BACK, etcd)) {
+            return; // The record must name the staged data until its members are switched back.
+        }
+        if (isDropped) {
+            record.begun().ifPresent(seen.record()::abandon);
+        }
+        boolean onlyPrepares = step.action().has(Action.Effect.ONLY_PREPARES);
+        if (planned.filter(rebuild -> !onlyPrepares || !rebuild.discarded().isEmpty())
+                .isPresent()) {
+            record.begin(planned.get());
+            record.backupLead(plan.strategy().backupLead(etcd, seen.record()));
+        }
+    }
+
+    /** Before the first switch nothing is owed, so a failed rebuild must not keep the API down. */
+    private void restartAfterFailure(RecoveryPlan failed) throws IOException {
+        try {
+            progress.haltIfInterrupted();
+            if (hasOtherRecord()) {
+                return;
+            }
+            journal.save();
+            if (failed.strategy().hasRebuilds() && seen.record().hasStoppedApi()) {
+                restart();
+            }
+        } catch (Halt | AwsFailure alsoFailed) {
+            // The first failure is the one to report. The result lists what is still stopped.
+            progress.detail(alsoFailed.getMessage());
+        }
+    }
+
+    private void restart() throws Halt, IOException {
+        for (int round = 0; round <= seen.now().etcds().size(); round++) {
+            observe();
+            RecoveryPlan abort = seen.abortPlan();
+            if (!abort.hasWork() || !RESTARTS.contains(abort.steps().get(0).action())) {
+                break;
+            }
+            PlannedStep step = abort.steps().get(0);
+            progress.undo(step, actions.of(step));
+            seen.forgetSteps();
+            journal.save();
+        }
+        seen.refresh();
+    }
+
+    private void end() throws Halt {
+        boolean isAbort = seen.plan().isAbort();
+        Observation now = seen.now();
+        if (!isAbort && (!now.hasLeaders() || now.hasAlarm())) {
+            journal.save();
+            throw new Halt(
+                    ProblemCode.ETCD_SILENT,
+                    now.hasLeaders()
+                            ? "etcd is up, but an alarm blocks all writes."
+                            : "etcd has lost its leader again.");
+        }
+        journal.end(isAbort ? Status.ABORTED : Status.FINISHED);
+    }
+}

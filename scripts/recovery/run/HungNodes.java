@@ -1,0 +1,104 @@
+package scripts.recovery.run;
+
+import aws.AwsFailure;
+
+import cluster.EtcdCluster;
+import cluster.Instance;
+import cluster.ProblemCode;
+
+import ec2.Ec2Queries;
+import ec2.Ec2Writer;
+
+import scripts.recovery.state.Check;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Decides whether EC2 may stop nodes that cannot be asked, and stops them. */
+public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
+    /** EC2 forces the stop after a clean shutdown has timed out. */
+    private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
+
+    /**
+     * The nodes for --stop-node. A failed login alone usually means a problem with the access, so
+     * EC2's status checks must fail, and the login must work elsewhere.
+     */
+    public List<String> suggested(Observation now) {
+        List<String> silent =
+                now.nodes().stream().filter(n -> n.failure().isPresent()).map(Node::id).toList();
+        boolean worksElsewhere = silent.size() < now.nodes().size();
+        if (silent.isEmpty() || !worksElsewhere || !impaired(silent).containsAll(silent)) {
+            return List.of();
+        }
+        return objection(now, silent).isEmpty() ? silent : List.of();
+    }
+
+    Check check(Observation now) {
+        List<String> ids = now.toStop().stream().map(Instance::id).toList();
+        Optional<String> failure = objection(now, ids);
+        try {
+            ids.forEach(writer::tryStop);
+        } catch (AwsFailure denied) {
+            failure = failure.or(() -> Optional.of(denied.getMessage()));
+        }
+        String hint = "See runbooks/restore-troubleshooting.md, A node cannot be reached";
+        return new Check("stop node", failure.stream().toList(), hint, true);
+    }
+
+    private Optional<String> objection(Observation now, List<String> ids) {
+        String nodes = String.join(" and ", ids);
+        for (EtcdCluster etcd : now.etcds()) {
+            int serving = now.serving(etcd).size();
+            if (serving > 0 && serving < etcd.quorum()) {
+                return Optional.of("The quorum of " + etcd.etcd() + " needs " + nodes + ".");
+            }
+            boolean mayServeAlone = serving == 0 && ids.size() >= etcd.quorum();
+            if (mayServeAlone && !impaired(ids).containsAll(ids)) {
+                return Optional.of(
+                        "%s may be serving on %s, and EC2 does not report failed status checks."
+                                .formatted(etcd.etcd(), nodes));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The read is optional, because deployed IAM policies lack it. */
+    private List<String> impaired(List<String> ids) {
+        try {
+            return ec2.impairedInstances(ids);
+        } catch (AwsFailure unknown) {
+            return List.of();
+        }
+    }
+
+    void stop(Observation now, Progress progress) throws Halt {
+        List<String> ids = now.toStop().stream().map(Instance::id).toList();
+        Optional<String> objection = objection(now, ids);
+        if (objection.isPresent()) {
+            throw new Halt(ProblemCode.CHECK_FAILED, objection.get());
+        }
+        try {
+            ids.forEach(writer::forceStop);
+        } catch (AwsFailure failure) {
+            throw new Halt(ProblemCode.STEP_FAILED, failure.getMessage());
+        }
+        Instant limit = progress.clock().instant().plus(LONGEST_STOP);
+        while (!areOff(ec2.instances(ids))) {
+            if (progress.clock().instant().isAfter(limit)) {
+                throw new Halt(ProblemCode.STEP_FAILED, "EC2 has not stopped the node yet.");
+            }
+            progress.pause(Duration.ofSeconds(3));
+        }
+        ids.forEach(id -> progress.detail("Stopped " + id));
+    }
+
+    private static boolean areOff(Map<String, Instance> instances) {
+        return instances.values().stream().allMatch(Instance::isOff);
+    }
+}

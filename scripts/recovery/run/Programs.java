@@ -1,0 +1,70 @@
+package scripts.recovery.run;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+
+import java.util.List;
+
+/** Stops and starts etcd and the API servers. Every stop is recorded before it happens. */
+record Programs(Watch seen, NodeActions nodes, Journal journal) {
+    /** Also those without a process: the kubelet restarts them as soon as etcd is back. */
+    void stopApiServers() throws Halt {
+        List<String> all = seen.now().nodeIds();
+        if (!all.isEmpty()) {
+            stopping(all, List.of());
+            nodes.stopApiServers(all);
+        }
+    }
+
+    /** The volumes stay mounted. */
+    void pause(String etcd, List<String> ids) throws Halt {
+        stopping(ids, List.of(etcd));
+        nodes.pauseEtcd(etcd, ids);
+    }
+
+    void stopAndDetach(String etcd) throws Halt {
+        stopping(seen.now().nodeIds(), List.of(etcd));
+        nodes.stopAndDetach(etcd, seen.now().nodeIds());
+    }
+
+    /** Stopping etcd on a node also stops its API server. */
+    void stopping(List<String> ids, List<String> etcds) throws Halt {
+        seen.record().stoppedApi(true);
+        etcds.forEach(etcd -> seen.record().of(etcd).stopped(true));
+        journal.save();
+        seen.stopped().stopping(ids, etcds, seen.now());
+    }
+
+    /** It waits for a leader only if the volumes can have one. */
+    void startStopped(String etcd, List<String> ids) throws Halt {
+        nodes.startEtcd(etcd, ids);
+        List<String> voters =
+                seen.now().disks(etcd).stream()
+                        .filter(disk -> disk.is(Kind.MEMBER))
+                        .map(MemberDisk::nodeId)
+                        .toList();
+        if (voters.size() >= seen.now().etcd(etcd).quorum()) {
+            nodes.awaitLeader(etcd, voters);
+        }
+        seen.record().of(etcd).stopped(false);
+    }
+
+    /** After an abort, etcd may be as broken as it was before the recovery. */
+    void startApiServers() throws Halt {
+        Observation now = seen.now();
+        nodes.startApiServers(now.allNodes().stream().map(Node::id).toList());
+        List<String> working =
+                now.nodes().stream()
+                        .filter(node -> now.etcdNames().stream().allMatch(node::serves))
+                        .map(Node::id)
+                        .toList();
+        if (!working.isEmpty()) {
+            nodes.awaitApiServers(working);
+        }
+        seen.record().stoppedApi(false);
+    }
+}

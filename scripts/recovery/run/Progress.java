@@ -1,0 +1,109 @@
+package scripts.recovery.run;
+
+import cluster.ProblemCode;
+
+import process.Clock;
+import process.Stop;
+
+import scripts.recovery.plan.PlannedStep;
+import scripts.recovery.state.Halt;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * Announces each step with its number in the plan and the elapsed time, and records how it ended.
+ */
+public final class Progress {
+    /** A step that was begun. */
+    public record Taken(PlannedStep step, Duration took, boolean isDone) {}
+
+    /** The work of a step. */
+    interface Work {
+        void run() throws Halt;
+    }
+
+    private final Consumer<String> output;
+    private final Stop stop;
+    private final List<Taken> taken = new ArrayList<>();
+    private Instant begun;
+    private int number;
+
+    public Progress(Consumer<String> output, Stop stop) {
+        this.output = output;
+        this.stop = stop;
+    }
+
+    /** Starts the clock, once the plan is confirmed. */
+    void begin() {
+        begun = stop.clock().instant();
+    }
+
+    /**
+     * @param later how many steps are planned after this one
+     */
+    void step(PlannedStep step, int later, Work work) throws Halt {
+        number++;
+        run("Step " + number + "/" + (number + later), step, work);
+    }
+
+    /** A step that restarts what a failed run has stopped. */
+    void undo(PlannedStep step, Work work) throws Halt {
+        run("Undo", step, work);
+    }
+
+    private void run(String label, PlannedStep step, Work work) throws Halt {
+        String does = step.does();
+        haltIfInterrupted();
+        Instant start = stop.clock().instant();
+        announce(label, does);
+        boolean isDone = false;
+        try {
+            work.run();
+            isDone = true;
+        } catch (Halt failed) {
+            throw new Halt(failed.code(), label + " failed (" + does + "): " + failed.getMessage());
+        } finally {
+            taken.add(new Taken(step, Duration.between(start, stop.clock().instant()), isDone));
+        }
+    }
+
+    void announce(String label, String text) {
+        Duration elapsed = Duration.between(begun, stop.clock().instant());
+        output.accept(
+                String.format(
+                        Locale.ROOT,
+                        "%s [%d:%02d] %s",
+                        label,
+                        elapsed.toMinutes(),
+                        elapsed.toSecondsPart(),
+                        text));
+    }
+
+    Clock clock() {
+        return stop.clock();
+    }
+
+    void pause(Duration duration) throws Halt {
+        stop.pause(duration);
+        haltIfInterrupted();
+    }
+
+    synchronized void detail(String line) {
+        output.accept("  " + line.replace('\t', ' '));
+    }
+
+    void haltIfInterrupted() throws Halt {
+        if (stop.isAsked()) {
+            throw new Halt(ProblemCode.STEP_FAILED, "Interrupted.");
+        }
+    }
+
+    List<Taken> taken() {
+        return List.copyOf(taken);
+    }
+}

@@ -1,0 +1,320 @@
+package scripts.recovery.run;
+
+import cluster.EtcdCluster;
+import cluster.ProblemCode;
+
+import process.Clock;
+
+import report.Report;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.nodes.NodeLocks;
+import scripts.recovery.observe.RecordSearch;
+import scripts.recovery.observe.StoredRecords;
+import scripts.recovery.observe.Workers;
+import scripts.recovery.plan.Consent;
+import scripts.recovery.plan.EtcdGuard;
+import scripts.recovery.plan.Planner;
+import scripts.recovery.plan.RebuildChecks;
+import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.plan.Request;
+import scripts.recovery.state.Causes;
+import scripts.recovery.state.Check;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.RecoveryRecord.Status;
+
+import store.BackupStore;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** One run of recover: it checks that the plan can finish, has it confirmed, and carries it out. */
+public final class RecoveryRun {
+    /**
+     * What the operator has agreed to.
+     *
+     * @param planId after --plan
+     * @param onTerminal shows the plan and asks. False if there is no terminal
+     */
+    public record Answer(boolean isYes, Optional<String> planId, BooleanSupplier onTerminal) {}
+
+    /** How a run can end without a {@link Halt}. */
+    public enum Result {
+        HEALTHY,
+        /** The cluster is up, so the unfinished recovery was closed. */
+        CLOSED,
+        PLANNED,
+        DONE
+    }
+
+    private final Request request;
+    private final Wiring tools;
+    private final StoredRecords stored;
+    private final Watch seen;
+    private final Evidence evidence;
+    private final Progress progress;
+    private final NodeLocks locks;
+    private final Journal journal;
+    private final VolumeActions volumes;
+    private final StepActions actions;
+    private List<Check> checks = List.of();
+    private Map<String, List<String>> logs = Map.of();
+    private boolean isApplying;
+    private boolean hasSavedLogs;
+
+    /** Reads the cluster and its records, and plans. */
+    public RecoveryRun(Request request, Wiring tools) {
+        this.request = request;
+        this.tools = tools;
+        Clock clock = tools.stop().clock();
+        Planner planner = new Planner(request, tools.observer().readings());
+        String operator = tools.operator();
+        RecordSearch.Found found =
+                new RecordSearch(tools.observer(), planner, tools.folders())
+                        .find(tools.subject(), operator, clock.instant());
+        RecoveryRecord record = found.now().record();
+        stored = found.stored();
+        seen = new Watch(tools.observer(), planner, found.now());
+        evidence = new Evidence(stored.folderOf(record).orElse(tools.folders().newFolder(record)));
+        progress = new Progress(tools.stderr().andThen(evidence::log), tools.stop());
+        locks = new NodeLocks(tools.shell(), operator, clock.instant());
+        NodeActions nodes =
+                new NodeActions(tools.shell(), evidence.folder(), locks.run(), progress::detail);
+        journal = new Journal(seen, nodes, evidence, clock);
+        volumes = new VolumeActions(tools, seen, journal, evidence, progress);
+        Programs programs = new Programs(seen, nodes, journal);
+        actions = new StepActions(programs, volumes, hungNodes(), tools.databases(), progress);
+    }
+
+    public Result run(Answer answer) throws Halt, IOException {
+        if (plan().refusal().isPresent()) {
+            throw plan().refusal().get();
+        }
+        checkStopNodes();
+        try (ClusterLock lock =
+                new ClusterLock(new MachineLock(tools.lockName()), locks, progress.clock())) {
+            Check lockCheck = lock.check(now());
+            boolean isClosed = !answer.isYes() && !lockCheck.preventsRecovery() && closeIfUp(lock);
+            check(lockCheck);
+            if (!plan().hasWork()) {
+                compareData();
+                return isClosed ? Result.CLOSED : Result.HEALTHY;
+            }
+            return confirmAndApply(answer, lock);
+        }
+    }
+
+    /** In a recovery that has begun, the node may have been replaced already. */
+    private void checkStopNodes() throws Halt {
+        String cluster = now().cluster();
+        for (String id : record().isOpen() ? List.<String>of() : request.stopNodes()) {
+            if (now().facts().nodes(cluster).stream().noneMatch(node -> node.id().equals(id))) {
+                throw new Halt(
+                        ProblemCode.CHECK_FAILED,
+                        id + " is not a control-plane node of " + cluster + ".");
+            }
+        }
+    }
+
+    /** The recovery was finished by hand, or was interrupted when only its snapshots were left. */
+    private boolean closeIfUp(ClusterLock lock) throws Halt, IOException {
+        boolean isUp = now().silent().isEmpty() && !now().hasAlarm() && now().areApiServersReady();
+        if (!record().isOpen()
+                || !plan().onlyCloses()
+                || !isUp
+                || stored.formatCheck().isPresent()) {
+            return false;
+        }
+        lock.acquire(now());
+        compareData();
+        plan().strategy().notes().stream()
+                .filter(note -> note.is(ProblemCode.GO_BACK_CANCELLED))
+                .forEach(record()::followUp);
+        journal.end(Status.FINISHED);
+        return true;
+    }
+
+    private void check(Check lockCheck) throws Halt {
+        saveLogs();
+        boolean hasWork = plan().hasWork();
+        boolean isDrill = !hasWork && plan().causes().isEmpty();
+        checks = new ArrayList<>();
+        // What another run is doing would fail the other checks.
+        if (lockCheck.preventsRecovery()) {
+            checks.add(lockCheck);
+            throw new Halt(ProblemCode.CHECK_FAILED, lockCheck.failures().get(0));
+        }
+        checks.addAll(new Preflight(plan(), isDrill, tools.queries(), tools.writer()).run());
+        checks.addAll(furtherChecks(isDrill));
+        stored.formatCheck().ifPresent(checks::add);
+        if (hasWork) {
+            checks.add(lockCheck);
+        }
+        boolean isDown =
+                now().isEveryMemberKnown() && !now().silent().isEmpty() || now().hasAlarm();
+        if (!hasWork && isDown) {
+            throw new Halt(ProblemCode.ETCD_SILENT, now().silence());
+        }
+        Optional<Check> failed = checks.stream().filter(Check::preventsRecovery).findFirst();
+        if (failed.isPresent()) {
+            throw new Halt(ProblemCode.CHECK_FAILED, failed.get().failures().get(0));
+        }
+    }
+
+    /** The checks that only some plans need. They read the backups. */
+    private List<Check> furtherChecks(boolean isDrill) {
+        List<Check> further = new ArrayList<>();
+        if (!now().toStop().isEmpty()) {
+            further.add(hungNodes().check(now()));
+        }
+        RebuildChecks ofRebuilds = new RebuildChecks(seen.sources(), now());
+        if (plan().strategy().hasRebuilds()) {
+            further.add(ofRebuilds.of(plan().rebuilds()));
+        }
+        if (isDrill && now().silent().isEmpty()) {
+            further.add(ofRebuilds.readiness());
+        }
+        if (!plan().isAbort()) {
+            ofRebuilds.replacement(plan().strategy()).ifPresent(further::add);
+        }
+        return further;
+    }
+
+    private Result confirmAndApply(Answer answer, ClusterLock lock) throws Halt, IOException {
+        EtcdGuard.check(plan());
+        Consent consent = new Consent(plan());
+        if (answer.planId().filter(id -> !consent.knows(id)).isPresent()) {
+            throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
+        }
+        if (!answer.isYes() && !answer.onTerminal().getAsBoolean()) {
+            return Result.PLANNED;
+        }
+        boolean hasSeenPlan = !answer.isYes() || answer.planId().equals(Optional.of(plan().id()));
+        Optional<String> missing =
+                hasSeenPlan ? Optional.empty() : consent.missingAtStart(request.target());
+        if (missing.isPresent()) {
+            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Continue?");
+        }
+        lock.acquire(now());
+        evidence.create();
+        evidence.keepDamaged(stored.damagedFiles());
+        if (hasSeenPlan || !record().confirmation().isGiven()) {
+            confirm(consent);
+        }
+        record().become(plan().isAbort() ? Status.ABORTING : Status.RUNNING);
+        isApplying = true;
+        Node.access(now().allNodes()).ifPresent(how -> tools.stderr().accept("Access: " + how));
+        tools.stderr().accept("Evidence: " + evidence.folder());
+        new ControlLoop(seen, actions, journal, lock, progress).run();
+        return Result.DONE;
+    }
+
+    private void confirm(Consent consent) {
+        record().confirm(consent.accepted(progress.clock().instant()));
+        for (String etcd : now().etcdNames()) {
+            now().revision(etcd).ifPresent(record().of(etcd)::sawRevision);
+            now().store(etcd)
+                    .flatMap(BackupStore::newestAt)
+                    .ifPresent(record().of(etcd)::sawBackup);
+        }
+    }
+
+    private void compareData() throws Halt {
+        for (EtcdCluster etcd : now().etcds()) {
+            Optional<String> failure = tools.queries().checkSameData(etcd, now());
+            if (failure.isPresent()) {
+                throw new Halt(ProblemCode.ETCD_SILENT, failure.get());
+            }
+        }
+    }
+
+    private void saveLogs() {
+        Causes causes = plan().causes();
+        if (!causes.isEmpty()) {
+            hasSavedLogs |= tools.queries().saveLogs(now(), causes, evidence.folder());
+        }
+    }
+
+    /** After a failure, reads what the members that do not answer have logged. */
+    public void readLogs() {
+        if (isApplying) {
+            seen.refresh();
+            saveLogs();
+        }
+        logs = tools.queries().lastLogLines(now());
+    }
+
+    public HungNodes hungNodes() {
+        return new HungNodes(tools.ec2(), tools.writer());
+    }
+
+    public Workers workers() {
+        return new Workers(tools.ec2(), tools.queries());
+    }
+
+    public Request request() {
+        return request;
+    }
+
+    public RecoveryPlan plan() {
+        return seen.plan();
+    }
+
+    public boolean canAbort() {
+        return seen.abortPlan().refusal().isEmpty();
+    }
+
+    public Observation now() {
+        return seen.now();
+    }
+
+    public RecoveryRecord record() {
+        return seen.record();
+    }
+
+    public StoppedPrograms stopped() {
+        return seen.stopped();
+    }
+
+    public List<Check> checks() {
+        return checks;
+    }
+
+    /** By node and etcd cluster, the last log lines of a member that does not answer. */
+    public Map<String, List<String>> logs() {
+        return logs;
+    }
+
+    public List<Progress.Taken> taken() {
+        return progress.taken();
+    }
+
+    public List<Report.Change> changes() {
+        return volumes.changes();
+    }
+
+    public Optional<String> newSet() {
+        return actions.newSet();
+    }
+
+    /** Whether it has passed the confirmation. */
+    public boolean isApplying() {
+        return isApplying;
+    }
+
+    public boolean hasSavedLogs() {
+        return hasSavedLogs;
+    }
+
+    public Path evidence() {
+        return evidence.folder();
+    }
+}

@@ -1,0 +1,213 @@
+package scripts.recovery.run;
+
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.observe.Databases;
+import scripts.recovery.plan.RebuildChecks;
+import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.LocalCopy;
+import scripts.recovery.state.ManagerState;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.MemberUrls;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RestoreSupport;
+import scripts.recovery.state.StagedData;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/** Restores one database on every member, next to its old data and under a new token. */
+record Staging(
+        Watch seen,
+        NodeActions nodes,
+        Programs programs,
+        Databases databases,
+        Progress progress,
+        Rebuild rebuild) {
+    /** More than a cluster writes between staging and stopping. */
+    private static final long MARGIN = 1_000_000;
+
+    /**
+     * A revision above any that clients have seen. The old cluster may be gone, and may have been
+     * bumped before. Microseconds since 1970 grow faster than any cluster writes, so they exceed
+     * every earlier bump without a record of it.
+     */
+    static long bumpedRevision(Instant now, long highestKnown) {
+        return Math.max(ChronoUnit.MICROS.between(Instant.EPOCH, now), highestKnown + MARGIN);
+    }
+
+    /** Changes nothing that etcd uses. */
+    void stageBackup() throws Halt {
+        startManagers();
+        checkNoUnexpectedData();
+        stage(database());
+    }
+
+    /** The data is intact, so a bump that cannot be staged is skipped and keeps no API down. */
+    void copyAndStop() throws Halt {
+        String etcd = rebuild.etcd();
+        programs.stopApiServers();
+        nodes.awaitMembers(etcd, seen.now().holders(seen.etcd(rebuild)));
+        seen.recheck();
+        seen.record().of(etcd).begin(rebuild);
+        try {
+            stageOwnDataAndStop();
+        } catch (Halt failed) {
+            progress.haltIfInterrupted();
+            seen.record().abandon(rebuild);
+            seen.record().of(etcd).bump(EtcdRecord.Bump.SKIPPED);
+            String summary = "The revision of " + etcd + " was not bumped: " + failed.getMessage();
+            ProblemCode code = ProblemCode.REVISION;
+            seen.record().followUp(Problem.warning(code, etcd, summary, code.remedy()));
+        }
+    }
+
+    /**
+     * Stages the running cluster's own data, and stops it. Any client can write until the quorum is
+     * gone, so the leader is stopped last, and is copied again if it has moved on.
+     */
+    private void stageOwnDataAndStop() throws Halt {
+        String etcd = rebuild.etcd();
+        RebuildChecks.checkSpace(etcd, 2 * seen.now().databaseBytes(etcd), seen.now());
+        long copied = stageCopyOf(leader());
+        seen.recheck();
+        MemberDisk leader = leader();
+        List<String> others = new ArrayList<>(seen.now().nodeIds());
+        others.remove(leader.nodeId());
+        if (!others.isEmpty()) {
+            programs.pause(etcd, others);
+            seen.recheck();
+        }
+        if (revisionOf(leader) != copied) {
+            progress.detail("A client has written to " + etcd + ". Copying it again");
+            copied = stageCopyOf(leader);
+        }
+        programs.pause(etcd, List.of(leader.nodeId()));
+        seen.recheck();
+        for (MemberDisk disk : seen.disks(rebuild)) {
+            if (disk.starts(leader.state().token())) {
+                nodes.checkEndedAt(etcd, disk, copied);
+            }
+        }
+    }
+
+    /** During an election, any member that serves. */
+    private MemberDisk leader() throws Halt {
+        String etcd = rebuild.etcd();
+        return seen.disks(rebuild).stream()
+                .filter(disk -> disk.node().isPresent() && disk.node().get().serves(etcd))
+                .max(Comparator.comparing(disk -> disk.node().get().state(etcd)))
+                .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, etcd + " has no leader."));
+    }
+
+    private long revisionOf(MemberDisk member) throws Halt {
+        String unknown = "Member " + member.member() + " does not report its revision.";
+        return member.volume()
+                .flatMap(seen.now()::holderOf)
+                .map(node -> node.revision(rebuild.etcd()))
+                .orElse(OptionalLong.empty())
+                .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, unknown));
+    }
+
+    /** Returns a revision that the copy certainly includes. */
+    private long stageCopyOf(MemberDisk member) throws Halt {
+        long revision = revisionOf(member);
+        Path file = newFile();
+        nodes.fetchDatabase(rebuild.etcd(), member.nodeId(), file);
+        stage(file);
+        return revision;
+    }
+
+    private void stage(Path database) throws Halt {
+        Observation now = seen.now();
+        String version = new RebuildChecks(seen.sources(), now).version(rebuild);
+        boolean bumps =
+                seen.sources().readings().restoreSupport(rebuild.etcd(), version, now)
+                        == RestoreSupport.BUMP;
+        if (!bumps && !rebuild.restoresBackup()) {
+            throw new Halt(ProblemCode.STEP_FAILED, "The nodes have no program that can do it.");
+        }
+        long known =
+                Math.max(
+                        now.revision(rebuild.etcd()).orElse(0),
+                        seen.record().of(rebuild.etcd()).revisionBefore().orElse(0L));
+        long revision = bumps ? bumpedRevision(progress.clock().instant(), known) : 0;
+        String token = seen.record().id() + "-" + UUID.randomUUID().toString().substring(0, 8);
+        List<MemberUrls> urls = MemberUrls.of(seen.etcd(rebuild), now);
+        List<NodeActions.Recipient> members = new ArrayList<>();
+        for (MemberDisk disk : seen.disks(rebuild)) {
+            members.add(new NodeActions.Recipient(disk, urls.get(members.size())));
+        }
+        nodes.stage(rebuild.etcd(), database, new ManagerState(token, version), revision, members);
+        seen.record().of(rebuild.etcd()).staged(new StagedData(token, version, bumps, false));
+    }
+
+    /** The programs that restore a database are in the container of etcd-manager. */
+    private void startManagers() throws Halt {
+        List<String> stopped = new ArrayList<>();
+        for (MemberDisk disk : seen.disks(rebuild)) {
+            if (disk.node().isEmpty()) {
+                throw new Halt(
+                        ProblemCode.STEP_FAILED,
+                        "No node has mounted a volume for member " + disk.member() + ".");
+            }
+            if (disk.node().get().manager(rebuild.etcd()).isEmpty()) {
+                stopped.add(disk.nodeId());
+            }
+        }
+        if (!stopped.isEmpty()) {
+            nodes.startEtcd(rebuild.etcd(), stopped);
+            seen.recheck();
+        }
+    }
+
+    /** The plan may have taken an unmounted volume for empty. */
+    private void checkNoUnexpectedData() throws Halt {
+        for (MemberDisk disk : seen.disks(rebuild)) {
+            boolean isExpected = rebuild.discarded().contains(disk.member());
+            // A serving quorum fills a new volume with the data that is discarded anyway.
+            if (disk.is(Kind.MEMBER)
+                    && !isExpected
+                    && seen.now().serving(seen.etcd(rebuild)).isEmpty()) {
+                seen.record().abandon(rebuild);
+                throw new Halt(
+                        ProblemCode.STEP_FAILED,
+                        disk.volumeId() + " holds a member. Run recover again for a new plan.");
+            }
+        }
+    }
+
+    /** A compressed etcd snapshot on this machine. */
+    private Path database() throws Halt {
+        RebuildChecks checks = new RebuildChecks(seen.sources(), seen.now());
+        List<MemberDisk> disks = seen.disks(rebuild);
+        LocalCopy data = checks.checkBackup(rebuild);
+        if (rebuild.origin() == Rebuild.Origin.S3_BACKUP) {
+            return data.path();
+        }
+        Path file = newFile();
+        nodes.replay(rebuild.etcd(), disks.get(0), checks.version(rebuild), data.path(), file);
+        return file;
+    }
+
+    private Path newFile() {
+        try {
+            return databases.newFolder().resolve("db.gz");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

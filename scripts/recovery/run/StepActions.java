@@ -1,0 +1,165 @@
+package scripts.recovery.run;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.observe.Databases;
+import scripts.recovery.plan.PlannedStep;
+import scripts.recovery.plan.SafetyCopy;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Rebuild;
+
+import steps.CommandStep;
+import steps.NodeStep;
+import steps.Step;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Carries out one step. Each acts on what the nodes report when it begins, so it can be repeated.
+ */
+final class StepActions {
+    private final Watch seen;
+    private final NodeActions nodes;
+    private final VolumeActions volumes;
+    private final HungNodes hungNodes;
+    private final Progress progress;
+    private final Programs programs;
+    private final Switches switches;
+    private final Closing closing;
+    private final Databases databases;
+    private final Journal journal;
+
+    StepActions(
+            Programs programs,
+            VolumeActions volumes,
+            HungNodes hungNodes,
+            Databases databases,
+            Progress progress) {
+        this.seen = programs.seen();
+        this.nodes = programs.nodes();
+        this.journal = programs.journal();
+        this.programs = programs;
+        this.volumes = volumes;
+        this.hungNodes = hungNodes;
+        this.databases = databases;
+        this.progress = progress;
+        this.switches = new Switches(seen, nodes, programs, volumes, journal);
+        this.closing = new Closing(seen, nodes, volumes, progress);
+    }
+
+    Optional<String> newSet() {
+        return closing.newSet();
+    }
+
+    Progress.Work of(PlannedStep step) {
+        return switch (step.action()) {
+            case STOP_NODES -> () -> stopNodes(step.nodes());
+            case KEEP_COPIES -> () -> keepCopies(step.etcd());
+            case SAVE_VOLUMES -> this::saveVolumes;
+            case PROVIDE_VOLUMES -> () -> supply().provide(rebuild(step));
+            case STAGE -> () -> staging(rebuild(step)).stageBackup();
+            case CHECK_SURVIVORS -> () -> rejoin(step).checkSurvivors();
+            case STOP -> () -> switches.stop(step.etcds());
+            case SAVE_REPLACED_DATA -> () -> switches.saveReplacedData(step.etcds());
+            case COPY_AND_STOP -> () -> staging(Rebuild.bumping(step.etcd())).copyAndStop();
+            case SWITCH -> () -> switches.switchMembers(rebuild(step));
+            case START_SWITCHED -> () -> switches.start(rebuild(step));
+            case STOP_SWITCHED -> () -> programs.pause(step.etcd(), step.nodes());
+            case SWITCH_BACK -> () -> switches.switchBack(step.etcd());
+            case START_STOPPED -> () -> programs.startStopped(step.etcd(), step.nodes());
+            case SET_ASIDE -> () -> repairs(step).setDamagedAside();
+            case FORM_QUORUM -> () -> rejoin(step).formQuorum();
+            case ADD_MEMBERS -> () -> rejoin(step).addOthers(supply());
+            case REPLACE_DAMAGED -> () -> repairs(step).replaceDamaged();
+            case COMPACT -> () -> repairs(step).compact();
+            case DEFRAGMENT -> () -> repairs(step).defragment();
+            case DISARM -> () -> repairs(step).disarm();
+            case ON_VOLUMES -> () -> onVolumes(step.onVolumes().orElseThrow());
+            case DECIDE -> throw new IllegalStateException("The guard halts before a decision.");
+            case AWAIT_SNAPSHOTS -> volumes::awaitEarlierSnapshots;
+            case AWAIT_LEADER -> () -> awaitLeader(step.etcd());
+            case AWAIT_UPGRADE -> closing::awaitUpgrade;
+            case START_SERVING -> closing::startServing;
+            case TAKE_SET -> closing::takeSet;
+            case AWAIT_API_SERVERS -> closing::awaitApiServers;
+            case START_API_SERVERS -> programs::startApiServers;
+            case DISCARD_STAGED -> switches::discardStaged;
+        };
+    }
+
+    private Rebuild rebuild(PlannedStep step) {
+        return seen.plan().strategy().rebuild(step.etcd()).orElseThrow();
+    }
+
+    private VolumeSupply supply() {
+        return new VolumeSupply(seen, volumes, nodes, programs);
+    }
+
+    private Staging staging(Rebuild rebuild) {
+        return new Staging(seen, nodes, programs, databases, progress, rebuild);
+    }
+
+    private Rejoin rejoin(PlannedStep step) {
+        return new Rejoin(seen, nodes, rebuild(step));
+    }
+
+    private Repairs repairs(PlannedStep step) {
+        return new Repairs(seen, nodes, programs, rebuild(step));
+    }
+
+    private void stopNodes(List<String> ids) throws Halt {
+        hungNodes.stop(seen.now(), progress);
+        ids.forEach(seen.record()::forceStopped);
+    }
+
+    /** These copies are in addition to the snapshots, so they may fail. */
+    private void keepCopies(String etcd) throws Halt {
+        for (SafetyCopy copy : SafetyCopy.missingFor(etcd, seen.now(), seen.plan().strategy())) {
+            if (closing.attempt("A safety copy", () -> make(copy))) {
+                seen.record().copied(copy.key());
+            }
+        }
+    }
+
+    private void make(SafetyCopy copy) throws Halt {
+        if (copy instanceof SafetyCopy.OfMember member) {
+            nodes.saveMember(member.etcd(), member.node().id());
+        } else if (copy instanceof SafetyCopy.OfBackup backup) {
+            nodes.keepBackup(backup.store(), backup.name());
+        }
+    }
+
+    /** The snapshots are read if a survivor must still be compared with the S3 backup. */
+    private void saveVolumes() throws Halt {
+        String set = volumes.startSet(List.of()).runId();
+        seen.plan().rebuilds().forEach(rebuild -> seen.record().copied(rebuild.key()));
+        if (!seen.plan().strategy().notCompared().isEmpty()) {
+            journal.save();
+            volumes.awaitReads(set);
+        }
+    }
+
+    private void awaitLeader(String etcd) throws Halt {
+        nodes.awaitLeader(etcd, seen.now().holders(seen.now().etcd(etcd)));
+    }
+
+    private void onVolumes(Step step) throws Halt {
+        List<String> bumps = seen.plan().bumps();
+        // A waiting node starts restored data by itself, and a running API server would read it.
+        if (bumps.stream().anyMatch(step::restoresQuorum)) {
+            programs.stopApiServers();
+        }
+        if (!(step instanceof NodeStep onNodes)) {
+            volumes.execute((CommandStep) step);
+            return;
+        }
+        if (onNodes.has(NodeStep.Effect.STOPS)) {
+            programs.stopping(onNodes.targets(), onNodes.etcds());
+        }
+        nodes.execute(onNodes, !bumps.isEmpty());
+        seen.record().forgetRetags(onNodes.targets(), onNodes.etcds());
+        if (onNodes.has(NodeStep.Effect.BOOTS)) {
+            nodes.awaitBoot();
+        }
+    }
+}

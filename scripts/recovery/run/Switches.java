@@ -1,0 +1,129 @@
+package scripts.recovery.run;
+
+import cluster.ProblemCode;
+
+import report.Report;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.state.EtcdVersions;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.ManagerState;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.MemberUrls;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.StagedData;
+import scripts.recovery.state.Switchover;
+
+import sets.SnapshotSet;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Switches the members' state files to staged data, and back. */
+record Switches(
+        Watch seen, NodeActions nodes, Programs programs, VolumeActions volumes, Journal journal) {
+
+    /** etcd-manager keeps the state file in memory, so it must not run during a switch. */
+    void stop(List<String> etcds) throws Halt {
+        etcds.forEach(etcd -> seen.record().of(etcd).outdateReplacedData());
+        programs.stopApiServers();
+        for (String etcd : etcds) {
+            programs.pause(etcd, seen.now().nodeIds());
+        }
+    }
+
+    /** The set leads back only if it has the intact members of exactly one etcd cluster. */
+    void saveReplacedData(List<String> etcds) throws Halt {
+        Report report = volumes.startSet(etcds);
+        for (String etcd : etcds) {
+            List<MemberDisk> intact =
+                    seen.now().disks(etcd).stream().filter(disk -> disk.is(Kind.MEMBER)).toList();
+            for (MemberDisk disk : intact) {
+                if (report.sets().stream().noneMatch(set -> hasSnapshot(set, disk))) {
+                    throw new Halt(
+                            ProblemCode.STEP_FAILED,
+                            "%s (%s/%s) was not snapshotted."
+                                    .formatted(disk.volumeId(), etcd, disk.member()));
+                }
+            }
+            boolean leadsBack = !intact.isEmpty() && MemberDisk.areOfOneCluster(intact);
+            seen.record()
+                    .of(etcd)
+                    .savedReplacedData(Optional.of(report.runId()).filter(set -> leadsBack));
+        }
+    }
+
+    private static boolean hasSnapshot(SnapshotSet set, MemberDisk disk) {
+        return set.partOf(disk.volumeId()).filter(part -> !part.snapshot().isFailed()).isPresent();
+    }
+
+    void switchMembers(Rebuild rebuild) throws Halt {
+        String etcd = rebuild.etcd();
+        Switchover switchover = Switchover.of(etcd, seen.now()).orElseThrow();
+        StagedData data = switchover.data();
+        ManagerState state = new ManagerState(data.token(), version(rebuild, switchover));
+        String encoded = state.encode(MemberUrls.of(seen.etcd(rebuild), seen.now()));
+        List<String> running = new ArrayList<>();
+        for (MemberDisk disk : switchover.unswitched()) {
+            if (!disk.hasData(data.token())) {
+                throw new Halt(
+                        ProblemCode.STEP_FAILED,
+                        "The staged data of member " + disk.member() + " was not found.");
+            }
+            if (!disk.isStopped(etcd)) {
+                running.add(disk.nodeId());
+            }
+        }
+        if (!running.isEmpty()) {
+            if (!switchover.isDecided()) {
+                throw new Halt(ProblemCode.STEP_FAILED, "The old data of " + etcd + " runs again.");
+            }
+            programs.pause(etcd, running);
+        }
+        seen.record().of(etcd).staged(data.switching());
+        journal.save();
+        for (MemberDisk disk : switchover.unswitched()) {
+            nodes.switchMember(etcd, disk, data.token(), encoded);
+        }
+    }
+
+    /** Incident files of c8106cd do not record it. */
+    private String version(Rebuild rebuild, Switchover switchover) {
+        EtcdVersions versions = seen.now().versions(rebuild.etcd());
+        String assumed = rebuild.isBump() ? versions.current() : versions.specified();
+        return switchover.data().version().isEmpty() ? assumed : switchover.data().version();
+    }
+
+    void start(Rebuild rebuild) throws Halt {
+        List<String> holders = seen.now().holders(seen.etcd(rebuild));
+        nodes.startEtcd(rebuild.etcd(), holders);
+        nodes.awaitMembers(rebuild.etcd(), holders);
+        seen.record().finish(rebuild);
+    }
+
+    void switchBack(String etcd) throws Halt {
+        Switchover switchover = Switchover.of(etcd, seen.now()).orElseThrow();
+        seen.record().of(etcd).stopped(true);
+        journal.save();
+        for (MemberDisk disk : switchover.switched()) {
+            nodes.revertMember(etcd, disk, switchover.data().token());
+        }
+    }
+
+    /** The record forgets the data first, because missing data counts as possibly started. */
+    void discardStaged() throws Halt {
+        RecoveryRecord record = seen.record();
+        record.etcds().forEach(etcd -> etcd.begun().ifPresent(record::abandon));
+        journal.save();
+        for (String etcd : seen.now().etcdNames()) {
+            for (MemberDisk disk : seen.now().disks(etcd)) {
+                if (disk.hasStagedFiles()) {
+                    nodes.discardStaged(etcd, disk);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package scripts.recovery.run;
+
+import cluster.PlannedChange;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+
+import process.Stop;
+
+import report.Outcome;
+import report.Report;
+
+import restore.Proposal;
+import restore.RestoreRequest.GuardOverride;
+
+import scripts.recovery.nodes.Lines;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.RestorePoint;
+import scripts.recovery.state.Retag;
+
+import sets.RecoveryPoint;
+import sets.SnapshotSet;
+
+import steps.CommandStep;
+import steps.CommandStep.Command;
+
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** Carries out the steps that are commands of etcd-ops, and keeps their reports as evidence. */
+public final class VolumeActions {
+    private static final Duration LONGEST_SNAPSHOT = Duration.ofHours(1);
+
+    /** An unhealthy cluster is expected, and has other outcomes than these. */
+    private static final Set<Outcome> FAILURES =
+            Set.of(Outcome.REFUSED, Outcome.UNKNOWN, Outcome.CRASHED, Outcome.INTERRUPTED);
+
+    /** Runs another command of etcd-ops in this process. */
+    public interface Commands {
+        Report run(
+                Command command,
+                List<String> arguments,
+                Optional<String> stateStore,
+                PrintStream progress);
+    }
+
+    private final Wiring tools;
+    private final Watch seen;
+    private final Journal journal;
+    private final Evidence evidence;
+    private final Progress progress;
+    private final List<Report.Change> changes = new ArrayList<>();
+
+    VolumeActions(Wiring tools, Watch seen, Journal journal, Evidence evidence, Progress progress) {
+        this.tools = tools;
+        this.seen = seen;
+        this.journal = journal;
+        this.evidence = evidence;
+        this.progress = progress;
+    }
+
+    List<Report.Change> changes() {
+        return List.copyOf(changes);
+    }
+
+    void execute(CommandStep step) throws Halt {
+        if (step instanceof CommandStep.Change change) {
+            for (RecoveryPoint point : change.recoveryPoints()) {
+                seen.record().of(point.etcd()).restoring(RestorePoint.of(point));
+            }
+            seen.record().changingVolumes();
+            seen.changed(apply(change, List.of()));
+        } else if (step instanceof CommandStep.Save) {
+            awaitReads(startSet(List.of()).runId());
+        } else {
+            haltOn(run(step, List.of()), FAILURES);
+        }
+    }
+
+    /** Creates one volume for a rebuild. An empty one can stay if the recovery is aborted. */
+    void create(Proposal proposal) throws Halt {
+        if (proposal.kind() == Proposal.Kind.RESTORE) {
+            seen.record().changingVolumes();
+        }
+        CommandStep.Change step = new CommandStep.Change(proposal, false, "", 0);
+        apply(step, List.of(GuardOverride.FOR_REBUILD.option()));
+    }
+
+    /**
+     * Starts a snapshot set, whose name is the run id of the report.
+     *
+     * @param etcds empty for all
+     */
+    Report startSet(List<String> etcds) throws Halt {
+        // Scheduled retention would otherwise delete the set within a day.
+        List<String> options = new ArrayList<>(List.of("--no-wait", "--keep-for", "30d"));
+        etcds.forEach(etcd -> options.add("--etcd=" + etcd));
+        Report report = run(new CommandStep.Save(seen.now().cluster(), ""), options);
+        haltOn(report, FAILURES);
+        for (SnapshotSet set : report.sets()) {
+            if (set.etcd().equals("main") && !set.snapshots().isEmpty()) {
+                seen.record().savedMain(set.set());
+            }
+        }
+        return report;
+    }
+
+    /**
+     * A snapshot's contents are fixed when it starts, so only those that are read must complete.
+     */
+    void awaitReads(String set) throws Halt {
+        await(tools.ec2().snapshotsOfSet(set, seen.now().cluster()));
+    }
+
+    /** An interrupted run may have started them. */
+    void awaitEarlierSnapshots() throws Halt {
+        await(seen.now().facts().snapshots().values());
+    }
+
+    private List<String> pendingReads(Collection<Snapshot> snapshots) {
+        return seen.plan().strategy().pendingReads(snapshots, seen.now());
+    }
+
+    /** After the time limit, the planner treats the snapshots as unread. */
+    private void await(Collection<Snapshot> snapshots) throws Halt {
+        Stop stop = tools.stop();
+        Instant limit = stop.clock().instant().plus(LONGEST_SNAPSHOT);
+        List<String> pending = pendingReads(snapshots);
+        for (int round = 0; !pending.isEmpty() && stop.clock().instant().isBefore(limit); round++) {
+            if (round % 15 == 0) {
+                progress.detail("Waiting to read " + String.join(", ", pending));
+            }
+            stop.pause(Duration.ofSeconds(round < 15 ? 1 : 4));
+            progress.haltIfInterrupted();
+            pending = pendingReads(tools.ec2().snapshots(pending));
+        }
+    }
+
+    /** Returns the name of the new snapshot set, if it is restorable. */
+    Optional<String> takeSet() {
+        List<SnapshotSet> sets =
+                run(new CommandStep.Save(seen.now().cluster(), ""), List.of()).sets();
+        boolean isRestorable =
+                sets.stream().allMatch(set -> set.verdict() == SnapshotSet.Verdict.RESTORABLE);
+        return isRestorable ? sets.stream().map(SnapshotSet::set).findFirst() : Optional.empty();
+    }
+
+    private List<PlannedChange> apply(CommandStep.Change step, List<String> more) throws Halt {
+        Proposal proposal = step.proposal();
+        for (PlannedChange change : proposal.plan().changes()) {
+            Retag.of(change, seen.now()).ifPresent(seen.record()::retagging);
+        }
+        journal.save();
+        List<String> options = new ArrayList<>(List.of("--yes", "--plan", proposal.plan().id()));
+        options.addAll(more);
+        if (proposal.kind() == Proposal.Kind.RESTORE) {
+            tools.initRate().ifPresent(rate -> options.add("--init-rate=" + rate));
+        }
+        Report report = run(step, options);
+        report.problems().stream()
+                .filter(VolumeActions::needsFollowUp)
+                .forEach(seen.record()::followUp);
+        haltOn(report, FAILURES);
+        haltOn(report, Set.of(Outcome.PARTIAL));
+        return done(report);
+    }
+
+    private static boolean needsFollowUp(Problem problem) {
+        boolean isImport = problem.is(ProblemCode.TERRAFORM) && !problem.resource().isEmpty();
+        return isImport || problem.is(ProblemCode.ENCRYPTION_DIFFERS, ProblemCode.LABELS_LEFT_OUT);
+    }
+
+    private static void haltOn(Report report, Set<Outcome> outcomes) throws Halt {
+        if (outcomes.contains(report.outcome())) {
+            throw new Halt(
+                    ProblemCode.STEP_FAILED,
+                    report.failure().map(Problem::summary).orElse(report.outcome().word()));
+        }
+    }
+
+    private static List<PlannedChange> done(Report report) {
+        List<PlannedChange> done = new ArrayList<>();
+        for (Report.Change c : report.changes()) {
+            boolean isOfVolume = Set.of("create_volume", "tag", "untag").contains(c.action());
+            if (isOfVolume && c.status() == Report.Change.Status.DONE) {
+                done.add(
+                        new PlannedChange(
+                                PlannedChange.Action.valueOf(c.action().toUpperCase(Locale.ROOT)),
+                                c.resource(),
+                                c.resource(),
+                                c.etcd(),
+                                c.member(),
+                                c.reason(),
+                                c.before(),
+                                c.after()));
+            }
+        }
+        return done;
+    }
+
+    private Report run(CommandStep step, List<String> options) {
+        String file =
+                Report.RUN_TIME.format(progress.clock().instant())
+                        + "-"
+                        + step.command().alias()
+                        + ".json";
+        List<String> arguments = new ArrayList<>(step.arguments());
+        arguments.addAll(options);
+        arguments.addAll(List.of("--report", evidence.folder().resolve(file).toString()));
+        PrintStream stderr = new PrintStream(new Lines(this::show), true, StandardCharsets.UTF_8);
+        Report report =
+                tools.commands().run(step.command(), arguments, seen.now().stateStore(), stderr);
+        changes.addAll(report.changes());
+        return report;
+    }
+
+    /** Leaves out the lines that every step would repeat. */
+    private void show(String line) {
+        if (!line.startsWith("Account ") && !line.startsWith("Read snap-")) {
+            progress.detail(line);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package scripts.recovery.run;
+
+import cluster.EtcdCluster;
+import cluster.PlannedChange;
+
+import scripts.recovery.observe.Observer;
+import scripts.recovery.plan.History;
+import scripts.recovery.plan.PlannedStep;
+import scripts.recovery.plan.Planner;
+import scripts.recovery.plan.RebuildSources;
+import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RecoveryRecord;
+
+import java.util.List;
+
+/** The latest observation of a run, and the plan that follows from it. */
+public final class Watch {
+    private final Observer observer;
+    private final Planner planner;
+    private final StoppedPrograms stopped = new StoppedPrograms();
+    private History history = History.NONE;
+    private List<PlannedChange> changes = List.of();
+    private RecoveryPlan plan;
+
+    public Watch(Observer observer, Planner planner, Observation first) {
+        this.observer = observer;
+        this.planner = planner;
+        this.plan = planner.plan(first, history);
+        stopped.observe(first);
+    }
+
+    public RecoveryPlan plan() {
+        return plan;
+    }
+
+    public Observation now() {
+        return plan.now();
+    }
+
+    public RecoveryRecord record() {
+        return now().record();
+    }
+
+    public StoppedPrograms stopped() {
+        return stopped;
+    }
+
+    /** What --abort would do now. */
+    public RecoveryPlan abortPlan() {
+        return planner.abort(now(), history);
+    }
+
+    RebuildSources sources() {
+        return new RebuildSources(planner.readings());
+    }
+
+    History history() {
+        return history;
+    }
+
+    EtcdCluster etcd(Rebuild rebuild) {
+        return now().etcd(rebuild.etcd());
+    }
+
+    List<MemberDisk> disks(Rebuild rebuild) {
+        return now().disks(rebuild.etcd());
+    }
+
+    void beginStep() {
+        changes = List.of();
+    }
+
+    /** The running step has changed these volumes. */
+    void changed(List<PlannedChange> made) {
+        changes = made;
+    }
+
+    void took(PlannedStep step) {
+        history = history.then(step, changes);
+    }
+
+    /** The steps of this run were undone, so they are due again. */
+    void forgetSteps() {
+        history = History.NONE;
+    }
+
+    void refresh() {
+        Observation now = observer.observe(record(), now().damagedRecords());
+        stopped.observe(now);
+        plan = planner.plan(now, history);
+    }
+
+    /** Reads the state again, and throws if it is not safe to act on. */
+    void recheck() throws Halt {
+        refresh();
+        Preflight.checkBeforeStep(now());
+    }
+
+    /** After a change to the record alone. The plan of an abort has nothing left to show. */
+    void replan() {
+        plan = plan.isAbort() ? plan : planner.plan(now(), history);
+    }
+}

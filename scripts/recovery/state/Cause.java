@@ -1,0 +1,128 @@
+package scripts.recovery.state;
+
+import cluster.ProblemCode;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Why a member does not work. This is the one table of signals, in the order in which they are
+ * checked. The log patterns apply only to the latest start of a member that is not serving.
+ */
+public enum Cause {
+    /**
+     * No etcd-manager process exists. The evidence is in the kubelet's journal or the pod's log.
+     */
+    POD_NOT_RUNNING(
+            ProblemCode.POD_NOT_RUNNING,
+            "The etcd-manager pod is not running",
+            "restore-troubleshooting.md, A pod does not start",
+            ""),
+
+    /**
+     * A certificate's end date has passed on the node's clock. etcd-manager issues a member's
+     * certificates when it starts etcd (v3.0.20260707, pkg/pki/certs.go), and nodeup that of the
+     * API server.
+     */
+    CERTIFICATE_EXPIRED(
+            ProblemCode.CERTIFICATE_EXPIRED,
+            "A certificate has expired",
+            "certificates-expired.md, Procedure",
+            "x509: certificate has expired"),
+
+    /**
+     * ENOSPC in Go's words, or a stopped etcd without room for a WAL file. It comes before damage,
+     * because a full volume causes errors that look like it.
+     */
+    DISK_FULL(
+            ProblemCode.DISK_FULL,
+            "The volume is full",
+            "disk-full.md, Procedure",
+            "no space left on device"),
+
+    /** etcd-manager v3.0.20260707, pkg/etcd/etcdprocess.go, BindirForEtcdVersion. */
+    VERSION_MISSING(
+            ProblemCode.ETCD_VERSION_MISSING,
+            "The node lacks the etcd version of the data",
+            "before-maintenance.md, Your kops version does not ship your etcd version",
+            "unknown etcd version"),
+
+    /** etcd 3.5.35 and 3.6.11, server/etcdserver/api/rafthttp/transport.go. */
+    REMOVED(
+            ProblemCode.MEMBER_REMOVED,
+            "The member was removed from the cluster",
+            "one-member-volume-lost.md, Manual procedure",
+            "permanently removed from the cluster"),
+
+    /**
+     * The alarm CORRUPT, or an exit with one of these errors. The first two lines are from bbolt
+     * 1.3.12 and 1.4.3 (errors, db, page, freelist). The others are from etcd 3.5.35 and 3.6.11
+     * (wal, backend.go, corrupt.go) and its raft/log.go. "failed to open database" is not among
+     * them, because a lack of memory causes it too.
+     */
+    DAMAGED(
+            ProblemCode.MEMBER_DAMAGED,
+            "The data is damaged",
+            "restore-troubleshooting.md, Damaged data",
+            "invalid database|checksum error|file size too small|Page expected to be"
+                    + "|failed to get all reachable pages|invalid freelist page|already freed"
+                    + "|wal(pb)?: crc mismatch|wal: file not found|wal: max entry size"
+                    + "|failed to find database snapshot file|found data inconsistency with peers"
+                    + "|tocommit\\(\\d+\\) is out of range"),
+
+    /** The alarm NOSPACE in a member's status (etcd 3.5.35, api/v3rpc/maintenance.go, Status). */
+    QUOTA_EXCEEDED(
+            ProblemCode.QUOTA_EXCEEDED,
+            "The database is over its quota, so etcd refuses writes",
+            "quota-exceeded.md, Procedure",
+            ""),
+
+    /**
+     * Enough members run for a quorum, but this one cannot reach them (etcd 3.5.35 and 3.6.11,
+     * rafthttp/probing_status.go and cluster_util.go).
+     */
+    PEERS_UNREACHABLE(
+            ProblemCode.PEERS_UNREACHABLE,
+            "The member cannot reach its peers",
+            "restore-troubleshooting.md, Peers are unreachable",
+            "prober detected unhealthy status|failed to reach the peer URL"),
+
+    UNKNOWN(
+            ProblemCode.CAUSE_UNKNOWN,
+            "The member does not respond, and the cause is unknown",
+            "README.md, Rule out other causes",
+            "");
+
+    private final ProblemCode code;
+    private final String sentence;
+    private final String runbook;
+    private final Optional<Pattern> inLog;
+
+    Cause(ProblemCode code, String sentence, String runbook, String inLog) {
+        this.code = code;
+        this.sentence = sentence;
+        this.runbook = runbook;
+        this.inLog = Optional.of(inLog).filter(regex -> !regex.isEmpty()).map(Pattern::compile);
+    }
+
+    public ProblemCode code() {
+        return code;
+    }
+
+    public String sentence() {
+        return sentence;
+    }
+
+    public String runbook() {
+        return "runbooks/" + runbook.substring(0, runbook.indexOf(','));
+    }
+
+    public String heading() {
+        return runbook.substring(runbook.indexOf(',') + 2);
+    }
+
+    /** The latest line that shows this cause. */
+    Optional<String> evidenceIn(StartLog log) {
+        return inLog.flatMap(log::lastMatch);
+    }
+}

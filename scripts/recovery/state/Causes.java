@@ -1,0 +1,118 @@
+package scripts.recovery.state;
+
+import cluster.EtcdCluster;
+import cluster.Problem;
+
+import report.Launcher;
+
+import scripts.recovery.state.MemberHealth.Finding;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Why members do not work, and what will stop them soon. */
+public final class Causes {
+    private final List<Finding> findings = new ArrayList<>();
+    private final List<Problem> warnings = new ArrayList<>();
+
+    /**
+     * @param isRecovering whether steps are planned, which stop pods and wait for volumes on
+     *     purpose
+     */
+    public Causes(Observation now, boolean isRecovering) {
+        for (EtcdCluster etcd : now.etcds()) {
+            List<MemberHealth> members = members(etcd, now);
+            diagnose(etcd, members, now);
+            if (!concern(etcd)) {
+                members.forEach(member -> warnings.addAll(member.warnings()));
+            }
+        }
+        if (isRecovering) {
+            findings.removeIf(found -> !concernsData(found.cause()));
+        }
+        findings.sort(Comparator.comparing(Finding::cause));
+    }
+
+    private static boolean concernsData(Cause cause) {
+        return !List.of(Cause.POD_NOT_RUNNING, Cause.PEERS_UNREACHABLE, Cause.UNKNOWN)
+                .contains(cause);
+    }
+
+    private static List<MemberHealth> members(EtcdCluster etcd, Observation now) {
+        List<MemberHealth> members = new ArrayList<>();
+        for (EtcdCluster.Member member : etcd.running(now.facts())) {
+            now.holderOf(member.volume().orElseThrow())
+                    .filter(node -> node.failure().isEmpty())
+                    .map(
+                            node ->
+                                    new MemberHealth(
+                                            etcd.etcd(),
+                                            member.name(),
+                                            node,
+                                            member.volume().get()))
+                    .ifPresent(members::add);
+        }
+        return members;
+    }
+
+    /** A member that only lacks a quorum, because of the others, gets no finding. */
+    private void diagnose(EtcdCluster etcd, List<MemberHealth> members, Observation now) {
+        List<MemberHealth> waiting = new ArrayList<>();
+        for (MemberHealth member : members) {
+            Optional<Finding> fault = member.ownFault();
+            Node node = member.node();
+            if (fault.isPresent()) {
+                findings.add(fault.get());
+            } else if (!node.runs(etcd.etcd()) && !node.hasMountedEmpty(member.volume())) {
+                findings.add(member.unknown());
+            } else if (node.runs(etcd.etcd()) && !node.serves(etcd.etcd())) {
+                waiting.add(member);
+            }
+        }
+        boolean isCorrupt = now.nodes().stream().anyMatch(n -> n.hasAlarm(etcd.etcd(), "CORRUPT"));
+        boolean isExplained =
+                isCorrupt && findings.stream().anyMatch(f -> f.cause() == Cause.DAMAGED);
+        if (waiting.size() + now.serving(etcd).size() >= etcd.quorum() && !isExplained) {
+            waiting.forEach(member -> findings.add(member.isolation()));
+        }
+    }
+
+    public List<Finding> findings() {
+        return findings;
+    }
+
+    public boolean concern(EtcdCluster etcd) {
+        return findings.stream().anyMatch(found -> found.etcd().equals(etcd.etcd()));
+    }
+
+    public boolean isEmpty() {
+        return findings.isEmpty();
+    }
+
+    /** The findings, then the early warnings. */
+    public List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>(findings.stream().map(Finding::problem).toList());
+        problems.addAll(warnings);
+        return problems;
+    }
+
+    /** Whether recover has a repair for the first cause, at least in the usual case. */
+    public boolean mayBeRepaired() {
+        return !isEmpty() && isRepairable(findings.get(0).cause());
+    }
+
+    public static boolean isRepairable(Cause cause) {
+        return cause == Cause.DAMAGED || cause == Cause.QUOTA_EXCEEDED;
+    }
+
+    /** The runbook for the first cause, as a comment that can be pasted. */
+    public Optional<String> runbook(Map<String, String> env) {
+        return findings.stream()
+                .findFirst()
+                .map(Finding::cause)
+                .map(c -> "# Read " + Launcher.pathOf(c.runbook(), env) + ", " + c.heading());
+    }
+}

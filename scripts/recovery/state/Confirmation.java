@@ -1,0 +1,74 @@
+package scripts.recovery.state;
+
+import cluster.Facts;
+
+import store.BackupStore;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * What the operator has accepted. Maps are by etcd cluster, and times are in milliseconds.
+ *
+ * @param plans the ids of the confirmed plans
+ * @param rebuilds the keys of the accepted rebuilds
+ * @param stops the keys of the nodes that EC2 may stop
+ * @param risks the keys of the accepted signs of newer data
+ * @param points the accepted restores of volumes
+ * @param backups the time of the newest S3 backup that the plan knew
+ * @param volumes the usable volumes since then. The confirmation holds only while they exist
+ */
+public record Confirmation(
+        long at,
+        Set<String> plans,
+        Set<String> rebuilds,
+        Set<String> stops,
+        Set<String> risks,
+        Map<String, RestorePoint> points,
+        Map<String, Long> backups,
+        Set<String> volumes) {
+    public static final Confirmation NONE =
+            new Confirmation(
+                    0, Set.of(), Set.of(), Set.of(), Set.of(), Map.of(), Map.of(), Set.of());
+
+    private static final Duration VALID_FOR = Duration.ofDays(1);
+
+    public boolean isGiven() {
+        return !plans.isEmpty();
+    }
+
+    public boolean hasLapsed(Instant now) {
+        return Instant.ofEpochMilli(at).plus(VALID_FOR).isBefore(now);
+    }
+
+    public Confirmation keepingRebuilds(Predicate<String> isKept) {
+        Set<String> kept = new TreeSet<>(rebuilds);
+        kept.removeIf(isKept.negate());
+        return new Confirmation(at, plans, kept, stops, risks, points, backups, volumes);
+    }
+
+    public Confirmation withVolumes(Collection<String> more) {
+        Set<String> all = new TreeSet<>(volumes);
+        all.addAll(more);
+        return new Confirmation(at, plans, rebuilds, stops, risks, points, backups, all);
+    }
+
+    public Optional<String> deletedVolume(Facts facts) {
+        return volumes.stream().filter(id -> facts.volume(id).isEmpty()).sorted().findFirst();
+    }
+
+    /** Whether a later S3 backup or a higher revision shows that the etcd cluster has been up. */
+    public boolean hasServedSince(String etcd, Observation now) {
+        Instant known = Instant.ofEpochMilli(backups.getOrDefault(etcd, 0L));
+        Optional<Instant> backup = now.store(etcd).flatMap(BackupStore::newestAt);
+        long revision = now.record().of(etcd).revisionBefore().orElse(0L);
+        return backup.filter(known::isBefore).isPresent()
+                || now.revision(etcd).orElse(0) > revision;
+    }
+}

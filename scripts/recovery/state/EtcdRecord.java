@@ -1,0 +1,183 @@
+package scripts.recovery.state;
+
+import sets.RecoveryPoint.DataLoss;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The part of a {@link RecoveryRecord} for one etcd cluster. Its fields are stored. */
+public final class EtcdRecord {
+    /** Whether the revision was raised above those that clients have seen. */
+    public enum Bump {
+        NOT_DONE,
+        /** The revision has gone back, although no recovery point is recorded. */
+        OWED,
+        DONE,
+        /** It failed, and is not tried again. */
+        SKIPPED
+    }
+
+    /** How the newest S3 backup compares with the survivors of a rejoin. */
+    public enum BackupLead {
+        NOT_COMPARED,
+        /** The comparison failed. */
+        UNKNOWN,
+        AHEAD,
+        NOT_AHEAD
+    }
+
+    // Null stands for "none" in the stored record.
+    private Long revisionBefore;
+    private Long backupBefore;
+    private RestorePoint restored;
+    private Rebuild begun;
+    private StagedData staged;
+    private Rebuild rebuilt;
+    private String returnSet;
+
+    private final List<Rebuild> repairs = new ArrayList<>();
+    private Bump bump = Bump.NOT_DONE;
+    private BackupLead backupLead = BackupLead.NOT_COMPARED;
+    private boolean isReplacedDataSaved;
+    private boolean isStopped;
+
+    EtcdRecord() {}
+
+    /** The revision when the recovery was first confirmed. */
+    public Optional<Long> revisionBefore() {
+        return Optional.ofNullable(revisionBefore);
+    }
+
+    public void sawRevision(long revision) {
+        revisionBefore = revisionBefore().orElse(revision);
+    }
+
+    /** The newest S3 backup from before the restore. Later ones contain the restored data. */
+    public Optional<Instant> backupBefore() {
+        return Optional.ofNullable(backupBefore).map(Instant::ofEpochMilli);
+    }
+
+    public void sawBackup(Instant time) {
+        if (!hasNewData()) {
+            backupBefore = time.toEpochMilli();
+        }
+    }
+
+    public boolean hasNewData() {
+        return restored != null || rebuilt != null;
+    }
+
+    /** The snapshots from which volumes were restored. */
+    public Optional<RestorePoint> restored() {
+        return Optional.ofNullable(restored);
+    }
+
+    /** Volumes that only catch up from a restored quorum do not change the recovery point. */
+    public void restoring(RestorePoint point) {
+        if (point.loss() != DataLoss.NONE || restored == null) {
+            restored = point;
+            rebuilt = null;
+            bump = bump == Bump.DONE ? Bump.NOT_DONE : bump;
+        }
+    }
+
+    public Optional<Rebuild> begun() {
+        return Optional.ofNullable(begun);
+    }
+
+    public void begin(Rebuild rebuild) {
+        if (begun == null || !begun.key().equals(rebuild.key())) {
+            forgetRebuild();
+            if (!rebuild.keepsData() && bump == Bump.DONE) {
+                bump = Bump.NOT_DONE;
+            }
+        }
+        begun = rebuild;
+    }
+
+    void finish(Rebuild rebuild) {
+        if (staged != null && staged.bumps()) {
+            bump = Bump.DONE;
+        }
+        if (rebuild.keepsData()) {
+            repairs.add(rebuild);
+        } else {
+            rebuilt = rebuild;
+        }
+        isStopped = false;
+    }
+
+    void forgetRebuild() {
+        begun = null;
+        staged = null;
+        isReplacedDataSaved = false;
+    }
+
+    /** The latest finished rebuild that could lose data. */
+    public Optional<Rebuild> rebuilt() {
+        return Optional.ofNullable(rebuilt);
+    }
+
+    List<Rebuild> repairs() {
+        return repairs;
+    }
+
+    public Optional<StagedData> staged() {
+        return Optional.ofNullable(staged);
+    }
+
+    public void staged(StagedData data) {
+        staged = data;
+    }
+
+    /** Whether the data that the rebuild replaces was snapshotted since it last ran. */
+    public boolean isReplacedDataSaved() {
+        return isReplacedDataSaved;
+    }
+
+    /** The snapshot set that leads back to the replaced data. */
+    public Optional<String> returnSet() {
+        return Optional.ofNullable(returnSet);
+    }
+
+    /**
+     * @param set empty if the snapshots cannot lead back
+     */
+    public void savedReplacedData(Optional<String> set) {
+        isReplacedDataSaved = true;
+        returnSet = set.orElse(null);
+    }
+
+    /** The old data runs, so that it can gain writes which its snapshots lack. */
+    public void outdateReplacedData() {
+        isReplacedDataSaved = false;
+        returnSet = rebuilt == null ? null : returnSet;
+    }
+
+    /** Whether the recovery has stopped members, and has not started them again. */
+    public boolean isStopped() {
+        return isStopped;
+    }
+
+    public void stopped(boolean areStopped) {
+        isStopped = areStopped;
+    }
+
+    public Bump bump() {
+        return bump;
+    }
+
+    public void bump(Bump state) {
+        bump = state;
+    }
+
+    public BackupLead backupLead() {
+        return backupLead;
+    }
+
+    public void backupLead(BackupLead lead) {
+        backupLead = lead;
+    }
+}

@@ -1,0 +1,105 @@
+package scripts.recovery.state;
+
+import cluster.ProblemCode;
+
+import image.EtcdVersion;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the etcd version for a rebuild. During an upgrade, the state store, the nodes and the
+ * data can each have another one.
+ */
+public record EtcdVersions(Observation now, String etcd) {
+    /** What kops has configured. Empty if it is unknown. */
+    public String specified() {
+        return now.store(etcd).map(store -> store.version()).orElse("");
+    }
+
+    /** From the members' state files. */
+    public String current() {
+        return ofMembers().stream().max(String::compareTo).orElseGet(() -> available(specified()));
+    }
+
+    private List<String> ofMembers() {
+        return MemberDisk.of(now.etcd(etcd), now).stream()
+                .map(disk -> disk.state().version())
+                .filter(version -> !version.isEmpty())
+                .toList();
+    }
+
+    /**
+     * The version that starts restored data. etcd-manager upgrades in place by one minor version.
+     * For any other difference, it moves the data to its trashcan (v3.0.20260707,
+     * pkg/etcdversions/mappings.go and pkg/controller/upgrade.go).
+     */
+    public String forData(String written, String description) throws Halt {
+        EtcdVersion data = new EtcdVersion(written);
+        EtcdVersion wanted = new EtcdVersion(specified());
+        if (!data.upgradesInPlaceTo(wanted)) {
+            throw new Halt(
+                    ProblemCode.CHECK_FAILED,
+                    "The %s is from etcd %s, but %s is configured for etcd %s."
+                            .formatted(description, known(written), etcd, known(specified())));
+        }
+        return available(data.minor().equals(wanted.minor()) ? specified() : written);
+    }
+
+    private static String known(String version) {
+        return version.isEmpty() ? "of an unknown version" : version;
+    }
+
+    /**
+     * If a node lacks this version, the newest patch of its minor version that all of them have.
+     */
+    private String available(String preferred) {
+        if (isOnAllNodes(preferred)) {
+            return preferred;
+        }
+        String minor = new EtcdVersion(preferred).minor();
+        return now.nodes().stream()
+                .flatMap(node -> node.etcdVersions().stream())
+                .filter(version -> version.startsWith(minor + ".") && isOnAllNodes(version))
+                .reduce((older, newer) -> newer)
+                .orElse(preferred);
+    }
+
+    private boolean isOnAllNodes(String version) {
+        return now.nodes().stream().noneMatch(node -> node.lacksVersion(version));
+    }
+
+    /** Whether etcd-manager has yet to restart restored members with the configured version. */
+    public static boolean isUpgradingRestoredData(Observation now) {
+        return now.etcdNames().stream()
+                .filter(
+                        etcd ->
+                                now.record()
+                                        .of(etcd)
+                                        .rebuilt()
+                                        .filter(Rebuild::restoresBackup)
+                                        .isPresent())
+                .anyMatch(etcd -> now.versions(etcd).isUpgrading());
+    }
+
+    private boolean isUpgrading() {
+        return isOnAllNodes(specified()) && !ofMembers().stream().allMatch(specified()::equals);
+    }
+
+    /**
+     * Why a removed member would not be added again. The etcd-manager with the lowest name leads,
+     * and does nothing without the configured version (v3.0.20260707, controller.go,
+     * verifyEtcdVersion).
+     */
+    public Optional<String> whyNoMemberIsAdded() {
+        String why =
+                "etcd-manager on %s lacks the configured etcd %s, so it cannot add a member to %s.";
+        return MemberDisk.of(now.etcd(etcd), now).stream()
+                .filter(disk -> disk.node().isPresent())
+                .min(Comparator.comparing(MemberDisk::member))
+                .flatMap(MemberDisk::node)
+                .filter(leader -> !specified().isEmpty() && leader.lacksVersion(specified()))
+                .map(leader -> why.formatted(leader.id(), specified(), etcd));
+    }
+}

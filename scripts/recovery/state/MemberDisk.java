@@ -1,0 +1,157 @@
+package scripts.recovery.state;
+
+import cluster.EtcdCluster;
+import cluster.Reason;
+import cluster.Volume;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A member's volume, and what its node found on it.
+ *
+ * @param node the node that has mounted the volume
+ */
+public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Optional<Node> node) {
+    /** These concern only the data, about which the node knows better than EC2. */
+    private static final Set<Reason.Code> OF_DATA =
+            EnumSet.of(
+                    Reason.Code.NO_VOLUME,
+                    Reason.Code.BLANK_SUSPECT,
+                    Reason.Code.SKEWED_SET,
+                    Reason.Code.BEHIND_QUORUM,
+                    Reason.Code.DATA_UNFIT);
+
+    public enum Kind {
+        MISSING,
+        UNMOUNTED,
+        EMPTY,
+        /** etcd-manager starts a member from it. */
+        MEMBER,
+        /** etcd keeps exiting because of its data. */
+        DAMAGED,
+        /** It is not empty, but its state file names no cluster. */
+        LEFTOVERS
+    }
+
+    public static List<MemberDisk> of(EtcdCluster etcd, Observation now) {
+        return etcd.members().stream().map(member -> of(etcd.etcd(), member, now)).toList();
+    }
+
+    private static MemberDisk of(String etcd, EtcdCluster.Member member, Observation now) {
+        if (member.claims().isEmpty()) {
+            return new MemberDisk(member.name(), Kind.MISSING, Optional.empty(), Optional.empty());
+        }
+        Volume volume = member.claims().get(0).volume();
+        Optional<Node> node = now.holderOf(volume).filter(holder -> holder.hasMounted(volume));
+        boolean isStoppedByUs = now.record().of(etcd).isStopped();
+        Kind kind =
+                node.map(holder -> new MemberHealth(etcd, member.name(), holder, volume))
+                        .map(health -> kind(health, isStoppedByUs))
+                        .orElse(Kind.UNMOUNTED);
+        return new MemberDisk(member.name(), kind, Optional.of(volume), node);
+    }
+
+    private static Kind kind(MemberHealth member, boolean isStoppedByUs) {
+        Node node = member.node();
+        Volume volume = member.volume();
+        boolean isDamaged = member.exitsOnDamage() || isStoppedByUs && member.hasEndedOnDamage();
+        if (isDamaged && !node.hasMountedEmpty(volume)) {
+            return Kind.DAMAGED;
+        }
+        if (node.hasMountedEmpty(volume)) {
+            return Kind.EMPTY;
+        }
+        return node.managerState(volume).token().isEmpty() ? Kind.LEFTOVERS : Kind.MEMBER;
+    }
+
+    /** Why it is not certain that each member has at most one volume, which its node can mount. */
+    public static Optional<String> doubt(EtcdCluster etcd) {
+        if (!etcd.agreed() || etcd.members().isEmpty()) {
+            return Optional.of("The members of " + etcd.etcd() + " are not known.");
+        }
+        for (EtcdCluster.Claim other : etcd.nearMisses()) {
+            if (!other.has(Reason.Code.RETIRED)) {
+                return Optional.of(
+                        other.volume().id() + " may be an old volume of " + etcd.etcd() + ".");
+            }
+        }
+        for (EtcdCluster.Member member : etcd.members()) {
+            for (Reason reason : member.reasons()) {
+                if (!OF_DATA.contains(reason.code())) {
+                    return Optional.of(
+                            "%s/%s: %s.".formatted(etcd.etcd(), member.name(), reason.sentence()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    public boolean is(Kind... kinds) {
+        return List.of(kinds).contains(kind);
+    }
+
+    public String nodeId() {
+        return node.orElseThrow().id();
+    }
+
+    public String volumeId() {
+        return volume.orElseThrow().id();
+    }
+
+    public ManagerState state() {
+        return node.map(holder -> holder.managerState(volume.get())).orElse(ManagerState.NONE);
+    }
+
+    /** Whether the volume has data under this token, staged or in place. */
+    public boolean hasData(String token) {
+        return node.filter(holder -> holder.tokens(volume.get()).contains(token)).isPresent();
+    }
+
+    public boolean starts(String token) {
+        return state().token().equals(token);
+    }
+
+    boolean hasStarted(String token) {
+        return node.filter(holder -> holder.hasStarted(volume.get(), token)).isPresent();
+    }
+
+    /** Whether it has data under this token that has never run. */
+    boolean isWaiting(String token) {
+        return hasData(token) && !hasStarted(token);
+    }
+
+    /** Whether its node has mounted it, and does not run etcd-manager. */
+    public boolean isStopped(String etcd) {
+        return node.filter(holder -> holder.manager(etcd).isEmpty()).isPresent();
+    }
+
+    /** Whether the copy of the state file from before a switch to this token names no cluster. */
+    public boolean hasDamagedStateBefore(String token) {
+        return node.flatMap(holder -> holder.stateBefore(volume.get(), token))
+                .filter(before -> before.token().isEmpty())
+                .isPresent();
+    }
+
+    /** The space for a restore, if it is mounted. A restore first discards what was staged. */
+    public Optional<Long> usableBytes() {
+        return node.map(
+                holder -> holder.freeBytes(volume.get()) + holder.stagedBytes(volume.get()));
+    }
+
+    /** Whether the members' state files name at most one etcd cluster. */
+    public static boolean areOfOneCluster(List<MemberDisk> disks) {
+        return disks.stream()
+                        .map(disk -> disk.state().token())
+                        .filter(token -> !token.isEmpty())
+                        .distinct()
+                        .count()
+                <= 1;
+    }
+
+    public boolean hasStagedFiles() {
+        return node.filter(holder -> holder.stagedBytes(volume.get()) > 0).isPresent();
+    }
+}

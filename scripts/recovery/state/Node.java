@@ -1,0 +1,336 @@
+package scripts.recovery.state;
+
+import cluster.Instance;
+import cluster.Volume;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What a running control-plane node says about itself.
+ *
+ * @param values the output of {@code describe_here} in {@code runbooks/on-a-node.sh}
+ * @param failure why the node could not be asked
+ */
+public record Node(Instance instance, Map<String, String> values, Optional<String> failure) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** etcd 3.5.35, server/etcdserver/quota.go. kops sets no other. */
+    private static final long DEFAULT_QUOTA = 2L << 30;
+
+    /** The state of one etcd member. */
+    public enum State {
+        UNKNOWN,
+        NOT_RUNNING,
+        NO_ANSWER,
+        NO_LEADER,
+        FOLLOWER,
+        LEADER
+    }
+
+    public static Node parse(Instance instance, boolean isSuccess, List<String> lines) {
+        Map<String, String> values = new HashMap<>();
+        for (String line : lines) {
+            String[] pair = line.split("=", 2);
+            if (pair.length == 2 && pair[0].endsWith(".log")) {
+                values.merge(pair[0], pair[1], (earlier, later) -> earlier + "\n" + later);
+            } else if (pair.length == 2) {
+                values.put(pair[0], pair[1]);
+            }
+        }
+        if (isSuccess && values.containsKey("runtime")) {
+            return new Node(instance, values, Optional.empty());
+        }
+        // Each failed login has a line of its own.
+        String failure = String.join("; ", lines).replace(instance.id() + ": ", "");
+        return new Node(
+                instance,
+                Map.of(),
+                Optional.of(failure.isEmpty() ? "The node did not report its state." : failure));
+    }
+
+    public String id() {
+        return instance.id();
+    }
+
+    private Optional<String> value(String name) {
+        return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    public boolean runsApiServer() {
+        return value("api_server").isPresent();
+    }
+
+    public boolean isApiServerReady() {
+        return value("api_ready").isPresent();
+    }
+
+    /** The user that EC2 Instance Connect logged in as. Empty for the operator's own access. */
+    public Optional<String> temporaryKeyUser() {
+        return value("temporary_key_user");
+    }
+
+    /** How the nodes were reached. Empty if none was. */
+    public static Optional<String> access(List<Node> nodes) {
+        return nodes.stream()
+                .filter(node -> node.failure().isEmpty())
+                .map(Node::access)
+                .distinct()
+                .reduce((one, other) -> one + "; " + other);
+    }
+
+    private String access() {
+        return temporaryKeyUser()
+                .map(user -> "EC2 Instance Connect as " + user + ", with a temporary key")
+                .orElse("Your ssh configuration");
+    }
+
+    /** Whether the machine confirmed that it is this instance. */
+    public boolean isIdentified() {
+        return value("identified").isPresent();
+    }
+
+    public boolean hasBooted() {
+        return value("booted").isPresent();
+    }
+
+    public boolean hasRuntime() {
+        return value("runtime").isPresent();
+    }
+
+    public boolean lacksCurl() {
+        return value("lacks_curl").isPresent();
+    }
+
+    /** The versions that etcd-manager can start, oldest first. Empty if it is not running. */
+    List<String> etcdVersions() {
+        return value("etcd_versions").map(all -> List.of(all.split(" "))).orElse(List.of());
+    }
+
+    boolean lacksVersion(String version) {
+        return !etcdVersions().isEmpty() && !etcdVersions().contains(version);
+    }
+
+    /** From the manifest of etcd-manager. Empty if there is none. */
+    public Optional<String> backupStore(String etcd) {
+        return value(etcd + ".store").map(url -> url.replaceFirst("/+$", ""));
+    }
+
+    /** The process id of etcd-manager, which changes when it restarts. */
+    public Optional<String> manager(String etcd) {
+        return value(etcd + ".manager");
+    }
+
+    /** Whether the node has mounted this volume, and found no member on it. */
+    boolean hasMountedEmpty(Volume volume) {
+        return List.of(value("empty_volumes").orElse("").split(" ")).contains(volume.id());
+    }
+
+    /** Whether the node has mounted this volume, and can read it. */
+    boolean hasMounted(Volume volume) {
+        return values.containsKey(volume.id() + ".state");
+    }
+
+    ManagerState managerState(Volume volume) {
+        return value(volume.id() + ".state").map(ManagerState::parse).orElse(ManagerState.NONE);
+    }
+
+    /** The tokens under which the volume has data. */
+    List<String> tokens(Volume volume) {
+        return List.of(value(volume.id() + ".tokens").orElse("").split(" "));
+    }
+
+    /**
+     * Whether etcd-manager has ever started this token here. It first writes the member's keys to
+     * pki/TOKEN (v3.0.20260707, pkg/etcd/etcdserver.go, startEtcdProcess).
+     */
+    boolean hasStarted(Volume volume, String token) {
+        return List.of(value(volume.id() + ".started").orElse("").split(" ")).contains(token);
+    }
+
+    /** The state file that a switch to this token has replaced. Empty if there was none. */
+    Optional<ManagerState> stateBefore(Volume volume, String token) {
+        return Optional.ofNullable(values.get(volume.id() + ".state-before-" + token))
+                .map(ManagerState::parse);
+    }
+
+    /** The space that the next staging frees first. */
+    long stagedBytes(Volume volume) {
+        return number(volume.id() + ".staged_kib") * 1024;
+    }
+
+    public Optional<LockHolder> lock() {
+        return value("lock").flatMap(LockHolder::parse);
+    }
+
+    /** The stored copies of the record of a recovery, in Base64, by their place. */
+    public Map<String, String> records() {
+        Map<String, String> records = new TreeMap<>();
+        values.forEach(
+                (name, text) -> {
+                    if (name.equals("record")) {
+                        records.put(id() + ":/var/lib/etcd-ops/recovery", text);
+                    } else if (name.matches("vol-\\w+\\.record")) {
+                        String volume = name.substring(0, name.indexOf('.'));
+                        records.put(volume + ":etcd-ops/recovery-" + volume, text);
+                    }
+                });
+        return records;
+    }
+
+    long freeBytes(Volume volume) {
+        return number(volume.id() + ".free_kib") * 1024;
+    }
+
+    long usedBytes(Volume volume) {
+        return number(volume.id() + ".used_kib") * 1024;
+    }
+
+    /** By the node's clock, which decides whether a certificate has expired. */
+    Instant time() {
+        return Instant.ofEpochSecond(number("time"));
+    }
+
+    boolean runsKubelet() {
+        return value("kubelet").equals(Optional.of("active"));
+    }
+
+    /** Whether the manifest of etcd-manager is where the kubelet reads it. */
+    boolean hasManifest(String etcd) {
+        return value(etcd + ".manifest").isPresent();
+    }
+
+    /** Empty while the member serves. */
+    StartLog startLog(String etcd) {
+        return new StartLog(value(etcd + ".log").orElse("").lines().toList());
+    }
+
+    StartLog kubeletLog(String etcd) {
+        return new StartLog(value(etcd + ".kubelet_log").stream().toList());
+    }
+
+    /** Of the member's certificates, its CAs' and that of the API server's client. */
+    Optional<Certificate> firstToExpire(String etcd, Volume volume) {
+        String ofMember = volume.id() + ".certificate.pki/" + managerState(volume).token() + "/";
+        return values.keySet().stream()
+                .filter(
+                        name ->
+                                name.startsWith(etcd + ".certificate.")
+                                        || name.startsWith(ofMember))
+                .flatMap(name -> Certificate.parse(name, values.get(name)).stream())
+                .min(Comparator.comparing(Certificate::expiresAt).thenComparing(Certificate::path));
+    }
+
+    public long quotaBytes(String etcd) {
+        long configured = number(etcd + ".quota");
+        return configured > 0 ? configured : DEFAULT_QUOTA;
+    }
+
+    /** An alarm of any member applies to the whole etcd cluster. */
+    boolean hasAlarm(String etcd, String name) {
+        return alarms(etcd, name).findAny().isPresent();
+    }
+
+    /** Whether the alarm names this member. An alarm without a member id concerns them all. */
+    boolean hasRaised(String etcd, String name) {
+        String own = "memberID:" + status(etcd).at("/header/member_id").asText() + " ";
+        return alarms(etcd, name).anyMatch(a -> a.startsWith(own) || !a.startsWith("memberID:"));
+    }
+
+    private Stream<String> alarms(String etcd, String name) {
+        return status(etcd)
+                .path("errors")
+                .valueStream()
+                .map(JsonNode::asText)
+                .filter(error -> error.contains("alarm:" + name));
+    }
+
+    private long number(String name) {
+        return value(name).filter(text -> text.matches("\\d{1,15}")).map(Long::valueOf).orElse(0L);
+    }
+
+    /** From the manifest of etcd-manager. Empty if it is not set. */
+    String flag(String etcd, String name) {
+        return value(etcd + "." + name).orElse("");
+    }
+
+    public long databaseBytes(String etcd) {
+        return status(etcd).path("dbSize").asLong();
+    }
+
+    /** The size that the database has after a defragmentation. */
+    public long liveBytes(String etcd) {
+        return status(etcd).path("dbSizeInUse").asLong();
+    }
+
+    /** Why it is unknown whether the running member has a quorum. */
+    public Optional<String> etcdctlFailure(String etcd) {
+        return value(etcd + ".error")
+                .map(EtcdctlError::new)
+                .filter(error -> !error.meansNotServing())
+                .map(EtcdctlError::cause);
+    }
+
+    /** Whether the member answers a linearizable read, which needs a quorum. */
+    public boolean serves(String etcd) {
+        return value(etcd + ".serves").isPresent();
+    }
+
+    public boolean runs(String etcd) {
+        return value(etcd + ".process").isPresent();
+    }
+
+    /** Whether the member reported no leader, and was not given time to elect one. */
+    public boolean skippedRead(String etcd) {
+        return value(etcd + ".read_skipped").isPresent();
+    }
+
+    public State state(String etcd) {
+        JsonNode status = status(etcd);
+        if (failure.isPresent() || etcdctlFailure(etcd).isPresent()) {
+            return State.UNKNOWN;
+        }
+        if (serves(etcd)) {
+            boolean leads = status.path("leader").equals(status.at("/header/member_id"));
+            return leads && status.has("leader") ? State.LEADER : State.FOLLOWER;
+        }
+        if (!runs(etcd)) {
+            return State.NOT_RUNNING;
+        }
+        return status.isMissingNode() ? State.NO_ANSWER : State.NO_LEADER;
+    }
+
+    public OptionalLong revision(String etcd) {
+        JsonNode revision = status(etcd).at("/header/revision");
+        return revision.isNumber() ? OptionalLong.of(revision.asLong()) : OptionalLong.empty();
+    }
+
+    /** In hexadecimal, as a database lists it. */
+    public String memberId(String etcd) {
+        return status(etcd).at("/header/member_id").bigIntegerValue().toString(16);
+    }
+
+    /** 0 if the member does not answer. Its WAL can have later entries. */
+    public long committedIndex(String etcd) {
+        return status(etcd).path("raftIndex").asLong();
+    }
+
+    private JsonNode status(String etcd) {
+        try {
+            return JSON.readTree(value(etcd + ".status").orElse("[]")).at("/0/Status");
+        } catch (JsonProcessingException garbled) {
+            return JSON.missingNode();
+        }
+    }
+}

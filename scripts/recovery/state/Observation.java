@@ -1,0 +1,184 @@
+package scripts.recovery.state;
+
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Generation;
+import cluster.Instance;
+import cluster.Problem;
+import cluster.Volume;
+
+import store.BackupStore;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * What EC2, S3 and the nodes say at one time.
+ *
+ * @param generation the tag scheme that the operator named
+ * @param apiNodes the nodes that run only an API server
+ * @param stateStore empty if neither the user nor a node names one
+ * @param toStop the nodes after --stop-node. Everything else describes the state without them
+ * @param record of the unfinished recovery, or a new one
+ * @param damagedRecords the copies of a record that could not be read when this run began
+ */
+public record Observation(
+        String cluster,
+        Instant time,
+        Optional<Generation> generation,
+        Facts facts,
+        List<EtcdCluster> etcds,
+        List<Node> nodes,
+        List<Node> apiNodes,
+        Optional<String> stateStore,
+        List<BackupStore> stores,
+        List<Problem> problems,
+        List<Instance> toStop,
+        RecoveryRecord record,
+        List<Problem> damagedRecords) {
+
+    public EtcdCluster etcd(String name) {
+        return etcds.stream().filter(etcd -> etcd.etcd().equals(name)).findFirst().orElseThrow();
+    }
+
+    public List<String> etcdNames() {
+        return etcds.stream().map(EtcdCluster::etcd).toList();
+    }
+
+    /** In the order of the members. */
+    public List<MemberDisk> disks(String etcd) {
+        return MemberDisk.of(etcd(etcd), this);
+    }
+
+    public Optional<BackupStore> store(String etcd) {
+        return stores.stream().filter(store -> store.etcd().equals(etcd)).findFirst();
+    }
+
+    public EtcdVersions versions(String etcd) {
+        return new EtcdVersions(this, etcd);
+    }
+
+    public long databaseBytes(String etcd) {
+        return nodes.stream().mapToLong(node -> node.databaseBytes(etcd)).max().orElse(0);
+    }
+
+    /** The highest revision that a member reports. */
+    public OptionalLong revision(String etcd) {
+        return nodes.stream().flatMapToLong(node -> node.revision(etcd).stream()).max();
+    }
+
+    public boolean hasAlarm(String etcd, String name) {
+        return nodes.stream().anyMatch(node -> node.hasAlarm(etcd, name));
+    }
+
+    /** Whether any etcd cluster refuses writes because of an alarm. */
+    public boolean hasAlarm() {
+        return etcds.stream()
+                .anyMatch(e -> hasAlarm(e.etcd(), "NOSPACE") || hasAlarm(e.etcd(), "CORRUPT"));
+    }
+
+    public List<String> nodeIds() {
+        return nodes.stream().map(Node::id).toList();
+    }
+
+    /** The control-plane nodes that answered. */
+    public List<Node> reachable() {
+        return nodes.stream().filter(node -> node.failure().isEmpty()).toList();
+    }
+
+    /** Every node that should run an API server. */
+    public List<Node> allNodes() {
+        return Stream.concat(nodes.stream(), apiNodes.stream()).toList();
+    }
+
+    public Optional<Node> holderOf(Volume volume) {
+        return nodes.stream()
+                .filter(node -> volume.attachedTo().equals(Optional.of(node.id())))
+                .findFirst();
+    }
+
+    /** The running nodes that hold a member's volume. */
+    public List<String> holders(EtcdCluster etcd) {
+        return etcd.running(facts).stream()
+                .flatMap(member -> member.volume().flatMap(facts::runningHolderOf).stream())
+                .toList();
+    }
+
+    /** The nodes on which etcd answers a read. */
+    public List<String> serving(EtcdCluster etcd) {
+        return nodes.stream().filter(node -> node.serves(etcd.etcd())).map(Node::id).toList();
+    }
+
+    public boolean serves(String etcd) {
+        return nodes.stream().anyMatch(node -> node.serves(etcd));
+    }
+
+    /** The nodes that answered, and do not run the etcd-manager of this etcd cluster. */
+    public List<String> withoutManager(String etcd) {
+        return reachable().stream().filter(n -> n.manager(etcd).isEmpty()).map(Node::id).toList();
+    }
+
+    /** The members that wait on an empty volume alongside a serving quorum, as etcd/member. */
+    public List<String> emptyMembers() {
+        List<String> empty = new ArrayList<>();
+        for (EtcdCluster etcd : etcds) {
+            for (EtcdCluster.Member member : etcd.running(facts)) {
+                Volume volume = member.volume().orElseThrow();
+                boolean isEmpty =
+                        holderOf(volume).filter(node -> node.hasMountedEmpty(volume)).isPresent();
+                if (isEmpty && serving(etcd).size() >= etcd.quorum()) {
+                    empty.add(etcd.etcd() + "/" + member.name());
+                }
+            }
+        }
+        return empty;
+    }
+
+    public boolean hasLeaders() {
+        return etcdNames().stream().allMatch(this::serves);
+    }
+
+    /** The etcd clusters without a leader, or with a member that has its volume and is silent. */
+    public List<EtcdCluster> silent() {
+        return etcds.stream()
+                .filter(e -> serving(e).isEmpty() || !serving(e).containsAll(holders(e)))
+                .toList();
+    }
+
+    /** Says that healthy volumes do not make a healthy cluster here. */
+    public String silence() {
+        List<String> parts = new ArrayList<>();
+        for (EtcdCluster etcd : silent()) {
+            List<String> quiet = new ArrayList<>(holders(etcd));
+            quiet.removeAll(serving(etcd));
+            String where = " does not respond on " + String.join(", ", quiet);
+            parts.add(etcd.etcd() + (serving(etcd).isEmpty() ? " has no leader" : where));
+        }
+        if (parts.isEmpty()) {
+            parts.add("refuses writes");
+        }
+        return "The volumes are in place, but etcd " + String.join(" and ", parts) + ".";
+    }
+
+    /** Whether every node could be reached, and could ask its members. */
+    public boolean isEveryMemberKnown() {
+        for (EtcdCluster etcd : etcds) {
+            if (nodes.stream().anyMatch(node -> node.state(etcd.etcd()) == Node.State.UNKNOWN)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public boolean runsAllApiServers() {
+        return allNodes().stream().allMatch(Node::runsApiServer);
+    }
+
+    public boolean areApiServersReady() {
+        return allNodes().stream().allMatch(Node::isApiServerReady);
+    }
+}

@@ -1,0 +1,166 @@
+package scripts.recovery.state;
+
+import scripts.recovery.state.MemberDisk.Kind;
+
+import sets.RecoveryPoint;
+import sets.RecoveryPoint.DataLoss;
+import sets.RecoveryPoint.Source;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How one etcd cluster is rebuilt or repaired on the nodes, without restoring a quorum of volumes.
+ * The record stores it, so it has only plain values.
+ *
+ * @param survivors the members whose data is kept
+ * @param discarded the members whose data is replaced
+ * @param token by which etcd-manager knew the cluster when this was planned; empty if unknown
+ * @param isGoBack whether the operator chose it with --to
+ */
+public record Rebuild(
+        String etcd,
+        Origin origin,
+        Data data,
+        List<String> survivors,
+        List<String> discarded,
+        DataLoss loss,
+        String token,
+        boolean isGoBack) {
+
+    /** Where the data comes from. */
+    public enum Origin {
+        SURVIVORS,
+        /** A volume from this snapshot becomes the survivor. */
+        LONE_SNAPSHOT,
+        SNAPSHOT_SET,
+        S3_BACKUP,
+        /** The cluster's own data is restored again, to bump its revision. */
+        RUNNING_CLUSTER,
+        /** Damaged members are replaced, and get their data from the others. */
+        QUORUM,
+        /** The cluster's own data, without its history, so that it fits the quota. */
+        COMPACTION,
+        /** Data that is staged on the members, and whose record is missing or damaged. */
+        STAGED
+    }
+
+    /**
+     * A recovery point.
+     *
+     * @param name as list-snapshots shows it
+     * @param at in milliseconds
+     * @param location the snapshot that is read, or the URL of the backup's folder
+     */
+    public record Data(String name, long at, String location) {
+        public static final Data CURRENT = new Data("", 0, "");
+    }
+
+    public static Rebuild bumping(String etcd) {
+        return keepingData(etcd, Origin.RUNNING_CLUSTER, List.of());
+    }
+
+    public static Rebuild keepingData(String etcd, Origin origin, List<String> damaged) {
+        return new Rebuild(
+                etcd, origin, Data.CURRENT, List.of(), damaged, DataLoss.NONE, "", false);
+    }
+
+    public Rebuild with(DataLoss other) {
+        return new Rebuild(etcd, origin, data, survivors, discarded, other, token, isGoBack);
+    }
+
+    public Rebuild asGoBack() {
+        return new Rebuild(etcd, origin, data, survivors, discarded, loss, token, true);
+    }
+
+    /** The rest of a switch that only the state files show. */
+    public static Rebuild toStaged(String etcd, StagedData staged, List<String> members) {
+        Data data = new Data(staged.token(), 0, staged.token());
+        return new Rebuild(
+                etcd, Origin.STAGED, data, List.of(), members, DataLoss.POSSIBLE, "", true);
+    }
+
+    /** Whether it switches the members to other data than their own. */
+    public boolean replacesDatabase() {
+        return restoresBackup() || origin == Origin.STAGED;
+    }
+
+    public boolean isBump() {
+        return origin == Origin.RUNNING_CLUSTER;
+    }
+
+    /** The damaged members that are still to be emptied, or to be started afterwards. */
+    public List<MemberDisk> toSetAside(Observation now) {
+        return now.disks(etcd).stream()
+                .filter(disk -> discarded.contains(disk.member()))
+                .filter(d -> d.is(Kind.DAMAGED) || d.is(Kind.EMPTY) && d.isStopped(etcd))
+                .toList();
+    }
+
+    /** Whether a member has joined the survivors. */
+    public boolean hasNewMember(Observation now) {
+        return now.serves(etcd)
+                || now.disks(etcd).stream()
+                        .anyMatch(d -> d.is(Kind.MEMBER) && !survivors.contains(d.member()));
+    }
+
+    /** Whether it starts from a serving quorum, and keeps every key. */
+    public boolean keepsData() {
+        return loss == DataLoss.NONE;
+    }
+
+    /** Whether empty members join the survivors. */
+    public boolean rejoins() {
+        return origin == Origin.SURVIVORS || origin == Origin.LONE_SNAPSHOT;
+    }
+
+    public boolean restoresBackup() {
+        return origin == Origin.SNAPSHOT_SET || origin == Origin.S3_BACKUP;
+    }
+
+    public boolean isTo(Optional<String> target) {
+        return target.equals(Optional.of(data.name()));
+    }
+
+    /** What the operator confirms. With the token, a confirmation does not apply a second time. */
+    public String key() {
+        return String.join(
+                " ",
+                etcd,
+                origin.name(),
+                data.location(),
+                survivors.toString(),
+                discarded.toString(),
+                token);
+    }
+
+    Optional<Source> source() {
+        return switch (origin) {
+            case SURVIVORS, RUNNING_CLUSTER, QUORUM, COMPACTION, STAGED -> Optional.empty();
+            case LONE_SNAPSHOT -> source(Source.Kind.SNAPSHOT);
+            case SNAPSHOT_SET -> source(Source.Kind.SNAPSHOT_SET);
+            case S3_BACKUP -> source(Source.Kind.S3_BACKUP);
+        };
+    }
+
+    private Optional<Source> source(Source.Kind kind) {
+        return Optional.of(new Source(data.name(), kind, Instant.ofEpochMilli(data.at()), false));
+    }
+
+    public String description() {
+        String own = origin == Origin.STAGED ? "the staged data " + data.name() : "its own data";
+        return source().map(Source::description).orElse(own);
+    }
+
+    /** Empty if it keeps every key, or if the origin of its data is unknown. */
+    public Optional<RecoveryPoint> point(String cluster) {
+        if (keepsData() || origin == Origin.STAGED) {
+            return Optional.empty();
+        }
+        List<String> kept = origin == Origin.SURVIVORS ? survivors : List.of();
+        boolean goesBack = loss.compareTo(DataLoss.POSSIBLE) >= 0;
+        return Optional.of(
+                new RecoveryPoint(cluster, etcd, source(), kept, discarded, loss, goesBack));
+    }
+}

@@ -1,0 +1,65 @@
+package scripts.recovery.state;
+
+import cluster.Plan;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import java.io.IOException;
+import java.util.List;
+
+/** The stored form of a {@link RecoveryRecord}: JSON, with a format number and a checksum. */
+public final class RecordFile {
+    private static final int FORMAT = 1;
+
+    private static final ObjectMapper JSON =
+            new ObjectMapper()
+                    .setVisibility(PropertyAccessor.FIELD, Visibility.ANY)
+                    .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    private record Envelope(int format, String checksum, JsonNode record) {}
+
+    /** A later release wrote the file, so it is not damaged and must not be replaced. */
+    public static final class NewerFormat extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private RecordFile() {}
+
+    public static byte[] encode(RecoveryRecord record) {
+        try {
+            JsonNode tree = JSON.valueToTree(record);
+            return JSON.writeValueAsBytes(new Envelope(FORMAT, checksum(tree), tree));
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /** Throws if the file is damaged. */
+    public static RecoveryRecord decode(byte[] file) throws IOException {
+        Envelope envelope = JSON.readValue(file, Envelope.class);
+        if (envelope == null
+                || envelope.record() == null
+                || !checksum(envelope.record()).equals(envelope.checksum())) {
+            throw new IOException("wrong checksum");
+        }
+        if (envelope.format() > FORMAT) {
+            throw new NewerFormat();
+        }
+        RecoveryRecord record = JSON.treeToValue(envelope.record(), RecoveryRecord.class);
+        // The id becomes the name of a folder, and part of a shell command.
+        if (record == null || !record.id().matches("incident-[\\d-]+")) {
+            throw new IOException("invalid id");
+        }
+        return record;
+    }
+
+    private static String checksum(JsonNode record) {
+        return Plan.fingerprint(List.of(record.toString()));
+    }
+}

@@ -1,0 +1,78 @@
+package scripts.recovery.state;
+
+import cluster.EtcdCluster;
+
+import scripts.recovery.state.MemberDisk.Kind;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How far the members have been switched to staged data, according to their state files. A volume
+ * starts either the old cluster or the new one, so at most one of them has a quorum.
+ */
+public record Switchover(EtcdCluster etcd, StagedData data, List<MemberDisk> disks) {
+    /** Empty if the record has no staged data for this etcd cluster. */
+    public static Optional<Switchover> of(String etcd, Observation now) {
+        return now.record()
+                .of(etcd)
+                .staged()
+                .map(data -> new Switchover(now.etcd(etcd), data, now.disks(etcd)));
+    }
+
+    /**
+     * A switch that the volumes show by themselves: one member starts a token, and one has data of
+     * that token which etcd-manager has never started.
+     */
+    public static Optional<StagedData> shownBy(List<MemberDisk> disks) {
+        return disks.stream()
+                .map(MemberDisk::state)
+                .filter(state -> !state.token().isEmpty())
+                .filter(state -> disks.stream().anyMatch(disk -> disk.isWaiting(state.token())))
+                .findFirst()
+                .map(state -> new StagedData(state.token(), state.version(), false, true));
+    }
+
+    public List<MemberDisk> switched() {
+        return disks.stream().filter(disk -> disk.starts(data.token())).toList();
+    }
+
+    /** A volume that was created after the staging is empty, and joins like any other. */
+    public List<MemberDisk> unswitched() {
+        return disks.stream()
+                .filter(disk -> !disk.starts(data.token()))
+                .filter(disk -> disk.hasData(data.token()) || !disk.is(Kind.EMPTY))
+                .toList();
+    }
+
+    public boolean isStagedEverywhere() {
+        return disks.stream().allMatch(disk -> disk.hasData(data.token()));
+    }
+
+    /**
+     * Whether a quorum may have started the new data. A volume that is gone, replaced or not
+     * mounted counts as started.
+     */
+    public boolean mayHaveServed() {
+        String token = data.token();
+        long started = disks.stream().filter(d -> d.hasStarted(token) || !d.hasData(token)).count();
+        return data.isSwitching() && started >= etcd.quorum();
+    }
+
+    /** Whether the old data can no longer have a quorum, or must not get one again. */
+    public boolean isDecided() {
+        return switched().size() >= etcd.quorum() || mayHaveServed();
+    }
+
+    /** Whether so many volumes are gone that the new data cannot have a quorum as it is. */
+    public boolean isLost() {
+        long left =
+                disks.stream().filter(d -> d.hasData(data.token()) || d.is(Kind.UNMOUNTED)).count();
+        return mayHaveServed() && left < etcd.quorum();
+    }
+
+    /** Whether it has passed its commit point, which is the first switched member. */
+    public boolean isUnderWay() {
+        return !isLost() && (!switched().isEmpty() || mayHaveServed());
+    }
+}

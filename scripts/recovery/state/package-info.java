@@ -1,0 +1,34 @@
+//SOURCES Cause.java
+//SOURCES Causes.java
+//SOURCES Certificate.java
+//SOURCES Check.java
+//SOURCES Confirmation.java
+//SOURCES DataCopy.java
+//SOURCES EtcdRecord.java
+//SOURCES EtcdVersions.java
+//SOURCES EtcdctlError.java
+//SOURCES Halt.java
+//SOURCES LocalCopy.java
+//SOURCES LockHolder.java
+//SOURCES ManagerState.java
+//SOURCES MemberDisk.java
+//SOURCES MemberHealth.java
+//SOURCES MemberUrls.java
+//SOURCES Node.java
+//SOURCES Observation.java
+//SOURCES Rebuild.java
+//SOURCES RecordFile.java
+//SOURCES RecoveryRecord.java
+//SOURCES Registration.java
+//SOURCES RestorePoint.java
+//SOURCES RestoreSupport.java
+//SOURCES Retag.java
+//SOURCES StagedData.java
+//SOURCES StartLog.java
+//SOURCES Switchover.java
+
+/**
+ * What is known about a cluster: its members, their disks, the causes of an outage, and the record
+ * of an unfinished recovery.
+ */
+package scripts.recovery.state;

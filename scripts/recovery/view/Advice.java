@@ -1,0 +1,277 @@
+package scripts.recovery.view;
+
+import aws.AwsFailure;
+
+import cluster.Ledger;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Restores;
+
+import command.AwsErrors;
+import command.CommandLines;
+import command.RecoverySteps;
+
+import report.Console;
+import report.Foreseen;
+import report.Launcher;
+import report.Outcome;
+import report.Report;
+
+import scripts.recovery.nodes.NodeCommands;
+import scripts.recovery.plan.Strategy;
+import scripts.recovery.run.RecoveryRun;
+import scripts.recovery.state.Causes;
+import scripts.recovery.state.Halt;
+
+import sets.RecoveryPoint;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Turns the end of a run into an outcome and the next commands.
+ *
+ * @param store the options that name the state store again
+ */
+public record Advice(
+        RecoveryRun run,
+        Report report,
+        CommandLines commands,
+        RecoverySteps steps,
+        AwsErrors awsErrors,
+        List<String> store,
+        Console console) {
+
+    /** A restore that began this long before its recovery's record may still belong to it. */
+    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
+
+    public Outcome after(RecoveryRun.Result result) {
+        return switch (result) {
+            case HEALTHY -> Outcome.HEALTHY;
+            case CLOSED -> {
+                report.next(commands.of(List.of("snapshot-all", "--cluster", cluster()), store));
+                suggestFollowUp();
+                yield Outcome.HEALTHY;
+            }
+            case PLANNED -> planned();
+            case DONE -> {
+                report.next("kubectl get --raw /readyz");
+                suggestFollowUp();
+                yield Outcome.DONE;
+            }
+        };
+    }
+
+    private String cluster() {
+        return run.now().cluster();
+    }
+
+    private Outcome planned() {
+        run.plan().backupAhead().ifPresent(name -> report.next(recover("--to", name)));
+        report.next(confirmation());
+        offerAbort();
+        if (!run.plan().isRepair()) {
+            return Outcome.PLANNED;
+        }
+        // Monitoring must not see exit 0 for this state just because a repair can be planned.
+        report.add(Problem.error(ProblemCode.ETCD_SILENT, "", run.now().silence()));
+        return run.now().hasLeaders() ? Outcome.DEGRADED : Outcome.LOST;
+    }
+
+    private void offerAbort() {
+        if (!run.plan().isAbort() && run.plan().strategy().hasRebuilds() && run.canAbort()) {
+            report.next(recover("--abort"));
+        }
+    }
+
+    private String confirmation() {
+        return commands.same(List.of("--yes", "--plan", run.plan().id()));
+    }
+
+    /** It has no --yes, so it shows its plan first. */
+    private String recover(String... options) {
+        List<String> words = new ArrayList<>(List.of("recover", "--cluster", cluster()));
+        words.addAll(List.of(options));
+        return commands.withStore(words);
+    }
+
+    private void suggestFollowUp() {
+        if (run.record().hasRestored()) {
+            kubeletRestart().ifPresent(report::next);
+            report.next(afterRestore());
+            comparison().ifPresent(report::next);
+        }
+        suggestWayBack();
+    }
+
+    private void suggestWayBack() {
+        new WayBack(run.now()).sets().forEach(set -> report.undo(recover("--to", set)));
+    }
+
+    /** Reports the workers that have lost their Node object, and returns the command for them. */
+    private Optional<String> kubeletRestart() {
+        List<String> missing =
+                run.workers().check(run.now(), run.plan().recoveryPoints(), report::add);
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        String[] call = NodeCommands.call(missing, "restart_kubelets").toArray(String[]::new);
+        return Optional.of(commands.onNodes(cluster(), "main", call));
+    }
+
+    /** The command that lists the keys which the restore lost. */
+    private Optional<String> comparison() {
+        Optional<String> before = run.record().safetySet();
+        Optional<String> after = run.newSet();
+        if (before.isEmpty() || after.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> command = List.of("inspect-snapshot", "--cluster", cluster());
+        List<String> sets = List.of("--set", before.get(), "--not-in", after.get());
+        return Optional.of(commands.of(command, List.of("--etcd", "main"), sets));
+    }
+
+    private String afterRestore() {
+        boolean wentBack =
+                run.plan().recoveryPoints().stream().anyMatch(RecoveryPoint::revisionGoesBack);
+        return read(
+                "after-a-restore.md",
+                wentBack
+                        ? "Procedure: restart the API servers, controllers and kubelets"
+                        : "Follow-up");
+    }
+
+    private String read(String runbook, String heading) {
+        return "# Read " + Launcher.pathOf("runbooks/" + runbook, console.env()) + ", " + heading;
+    }
+
+    /** On a terminal, an error about the symptom would come before the cause. */
+    public boolean isExplainedOnScreen(Halt halt) {
+        return console.outIsTerminal()
+                && console.errIsTerminal()
+                && !run.isApplying()
+                && halt.code() == ProblemCode.ETCD_SILENT
+                && !run.plan().causes().isEmpty();
+    }
+
+    /** AWS cannot be read any more, for example because the credentials expired. */
+    public Foreseen cutOff(AwsFailure failure) {
+        Foreseen cause = awsErrors.explain(failure);
+        report.next(cause.tryCommand());
+        report.next(commands.same(List.of()));
+        return new Foreseen(
+                Outcome.PARTIAL,
+                cause.problem(),
+                "The recovery is unfinished: " + cause.getMessage(),
+                cause.tryCommand());
+    }
+
+    public Foreseen halted(Halt halt) {
+        suggestAfter(halt.code());
+        Outcome outcome = run.isApplying() ? Outcome.PARTIAL : Outcome.REFUSED;
+        if (halt.code() == ProblemCode.ETCD_SILENT || halt.code() == ProblemCode.STEP_FAILED) {
+            Outcome ofEtcd = run.now().hasLeaders() ? Outcome.DEGRADED : Outcome.LOST;
+            outcome = run.isApplying() ? outcome : ofEtcd;
+            readLogs();
+        }
+        if (run.isApplying() || halt.code() == ProblemCode.LOSS_NOT_CONFIRMED) {
+            offerAbort();
+        }
+        Problem problem =
+                run.checks().stream()
+                        .flatMap(check -> check.problems().stream())
+                        .filter(failed -> failed.summary().equals(halt.getMessage()))
+                        .findFirst()
+                        .orElse(Problem.error(halt.code(), "", halt.getMessage()));
+        return new Foreseen(outcome, problem, halt.getMessage(), report.next().get(0));
+    }
+
+    private void suggestAfter(ProblemCode code) {
+        switch (code) {
+            case DECISION_NEEDED -> suggestDecision();
+            case LOSS_NOT_CONFIRMED -> report.next(confirmation());
+            case QUORUM_ANSWERS -> report.next("kubectl get namespaces");
+            case NO_SNAPSHOT -> report.next(listing());
+            case QUOTA_TOO_SMALL -> report.next(read("quota-exceeded.md", "Raise the quota"));
+            case ETCD_SILENT, CHECK_FAILED -> report.next(afterDiagnosis());
+            case NOTHING_TO_ABORT, RECOVERY_UNFINISHED -> report.next(recover());
+            case ABORT_REFUSED -> {
+                report.next(recover());
+                suggestRollback();
+                suggestWayBack();
+            }
+            default -> report.next(commands.same(List.of()));
+        }
+    }
+
+    private void suggestDecision() {
+        Strategy strategy = run.plan().strategy();
+        // Without --yes, recover would plan a rebuild.
+        if (!run.request().offersRebuilds() && strategy.asksForBackup()) {
+            report.next(commands.same(List.of()));
+        }
+        report.next(steps.line(strategy.volumeSteps().get(0), cluster(), store));
+        strategy.onVolumes().aid().ifPresent(aid -> report.next(steps.line(aid, cluster(), store)));
+    }
+
+    private void suggestRollback() {
+        if (!run.record().hasChangedVolumes()) {
+            return;
+        }
+        report.next(read("roll-back-a-restore.md", "Procedure"));
+        Restores restores = Ledger.of(run.now().facts(), cluster()).restores();
+        Instant since = run.record().startedAt().minus(CLOCK_SKEW);
+        for (String name : restores.standing()) {
+            if (restores.begunAt(name).filter(since::isBefore).isPresent()) {
+                List<String> words =
+                        List.of("restore-volume", "--cluster", cluster(), "--rollback", name);
+                report.undo(commands.withStore(words));
+            }
+        }
+    }
+
+    /** What helps against the cause. Without a finding, the command is simply repeated. */
+    private String afterDiagnosis() {
+        boolean maySuggestStop = run.request().stopNodes().isEmpty() && !run.request().isAbort();
+        List<String> hung = maySuggestStop ? run.hungNodes().suggested(run.now()) : List.of();
+        List<String> options = new ArrayList<>();
+        for (String node : hung) {
+            String summary = node + " accepts no login, and fails EC2's status checks.";
+            String hint = "Have EC2 stop it, with --stop-node.";
+            report.add(Problem.warning(ProblemCode.NODE_HUNG, node, summary, hint));
+            options.addAll(List.of("--stop-node", node));
+        }
+        Causes causes = run.plan().causes();
+        boolean isRepairWithheld = !run.request().offersRebuilds() && causes.mayBeRepaired();
+        String again = commands.same(options);
+        if (!hung.isEmpty() || isRepairWithheld || run.plan().strategy().hasRebuilds()) {
+            return again;
+        }
+        return causes.runbook(console.env()).orElse(again);
+    }
+
+    private String listing() {
+        List<String> words = new ArrayList<>(List.of("list-snapshots", "--cluster", cluster()));
+        run.now().stateStore().ifPresent(url -> words.addAll(List.of("--state-store", url)));
+        return commands.of(words);
+    }
+
+    /** If this fails too, the failed step remains the error of the run. */
+    private void readLogs() {
+        try {
+            run.readLogs();
+        } catch (AwsFailure failure) {
+            Foreseen cause = awsErrors.explain(failure);
+            report.add(
+                    new Problem(
+                            cause.problem().code(),
+                            Problem.Severity.WARNING,
+                            "",
+                            "The state shown is from before the failed step: " + cause.getMessage(),
+                            cause.tryCommand()));
+        }
+    }
+}

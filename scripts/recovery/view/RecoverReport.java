@@ -1,0 +1,175 @@
+package scripts.recovery.view;
+
+import cluster.EtcdCluster;
+import cluster.VolumeSummary;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import command.RecoverySteps;
+
+import report.Report;
+
+import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.observe.Workers;
+import scripts.recovery.plan.PlannedStep;
+import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.plan.Strategy;
+import scripts.recovery.run.Progress;
+import scripts.recovery.run.RecoveryRun;
+import scripts.recovery.state.Check;
+import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.EtcdRecord.BackupLead;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RecoveryRecord.Status;
+
+import store.BackupStore;
+
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Puts a run into the report: the fields that all commands share, and those of recover alone. */
+public record RecoverReport(RecoveryRun run) {
+    /**
+     * @param store the options that name the state store again
+     */
+    public void describe(Report report, RecoverySteps steps, List<String> store) {
+        RecoveryPlan plan = run.plan();
+        Observation now = plan.now();
+        Strategy strategy = plan.strategy();
+        report.judged(now.etcds());
+        for (BackupStore backups : now.stores()) {
+            EtcdRecord record = now.record().of(backups.etcd());
+            Optional<Instant> newest =
+                    record.hasNewData() ? record.backupBefore() : backups.newestAt();
+            report.backups(now.cluster(), backups.etcd(), newest);
+        }
+        report.backupsCompared(comparedBackups());
+        report.recovery(plan.recoveryPoints());
+        List<VolumeSummary> volumes = strategy.onVolumes().inQuestion();
+        report.way(steps.describe(strategy.volumeSteps(), volumes, now.cluster(), store));
+        report.changes(run.changes());
+        if (plan.hasWork()) {
+            report.planId(plan.id());
+            Workers.forecast(plan.recoveryPoints()).ifPresent(report::add);
+        }
+        if (!run.isApplying()) {
+            new Unfinished(now).warning().ifPresent(report::add);
+        }
+        plan.causes().problems().forEach(report::add);
+        run.checks().forEach(check -> check.problems().forEach(report::add));
+        strategy.risks().forEach(report::add);
+        strategy.notes().forEach(report::add);
+        plan.warnings().forEach(report::add);
+        strategy.changes().stream()
+                .flatMap(change -> change.proposal().restore().stream())
+                .forEach(restore -> restore.differingSettings().forEach(report::add));
+        now.record().followUps().forEach(report::add);
+    }
+
+    /** By etcd cluster, whether its S3 backup is ahead of its survivors. */
+    private Map<String, Boolean> comparedBackups() {
+        Map<String, Boolean> results = new LinkedHashMap<>();
+        for (String etcd : run.now().etcdNames()) {
+            BackupLead lead = run.plan().strategy().backupLead(etcd, run.record());
+            if (lead == BackupLead.AHEAD || lead == BackupLead.NOT_AHEAD) {
+                results.put(etcd, lead == BackupLead.AHEAD);
+            }
+        }
+        return results;
+    }
+
+    public void fill(ObjectNode json) {
+        Observation now = run.now();
+        ArrayNode nodes = json.putArray("nodes");
+        now.nodes().forEach(node -> fillMembers(addNode(nodes, node), node));
+        ArrayNode apiNodes = json.putArray("api_nodes");
+        now.apiNodes().forEach(node -> addNode(apiNodes, node));
+        ArrayNode checked = json.putArray("checks");
+        for (Check check : run.checks()) {
+            checked.addObject()
+                    .put("check", check.name())
+                    .put("passed", check.failures().isEmpty())
+                    .put("required", check.isRequired());
+        }
+        fillSteps(json);
+        WayBack wayBack = new WayBack(now);
+        json.put("new_set", run.newSet().orElse(null));
+        json.put("return_set", wayBack.first().orElse(null));
+        ArrayNode rebuilds = json.putArray("rebuilds");
+        List<Rebuild> all = now.record().finishedRebuilds();
+        all.addAll(run.plan().rebuilds());
+        for (Rebuild rebuild : all) {
+            rebuilds.addObject()
+                    .put("etcd", rebuild.etcd())
+                    .put("from", word(rebuild.origin()))
+                    .put("return_set", wayBack.of(rebuild.etcd()).orElse(null));
+        }
+        new CauseView(run.plan().causes()).fill(json.putArray("causes"));
+        new Unfinished(now).fill(json);
+        boolean isBegunHere =
+                now.record().status() != Status.NEW && Files.isDirectory(run.evidence());
+        json.put("evidence", isBegunHere || run.hasSavedLogs() ? run.evidence().toString() : null);
+    }
+
+    private void fillSteps(ObjectNode json) {
+        ArrayNode planned = json.putArray("planned_steps");
+        for (PlannedStep step : run.plan().steps()) {
+            ObjectNode entry = planned.addObject();
+            entry.put("action", word(step.action())).put("does", step.does());
+            step.etcds().forEach(entry.putArray("etcds")::add);
+            entry.put("usually_ms", step.seconds() * 1000L);
+        }
+        ArrayNode taken = json.putArray("steps");
+        for (Progress.Taken step : run.taken()) {
+            taken.addObject()
+                    .put("action", word(step.step().action()))
+                    .put("does", step.step().does())
+                    .put("status", step.isDone() ? "done" : "failed")
+                    .put("took_ms", step.took().toMillis());
+        }
+    }
+
+    private ObjectNode addNode(ArrayNode nodes, Node node) {
+        ObjectNode json = nodes.addObject();
+        json.put("instance", node.id())
+                .put("zone", node.instance().zone())
+                .put("reachable", node.failure().isEmpty())
+                .put("api_server", node.failure().isEmpty() ? node.runsApiServer() : null)
+                .put("api_server_ready", node.failure().isEmpty() ? node.isApiServerReady() : null);
+        String method = node.temporaryKeyUser().isPresent() ? "instance_connect" : "ssh_config";
+        json.put("access", node.failure().isEmpty() ? method : null);
+        run.stopped().on(node.id()).forEach(json.putArray("stopped")::add);
+        return json;
+    }
+
+    private void fillMembers(ObjectNode json, Node node) {
+        ArrayNode members = json.putArray("members");
+        for (EtcdCluster etcd : run.now().etcds()) {
+            OptionalLong revision = node.revision(etcd.etcd());
+            String name = RecoverView.member(node, etcd);
+            ObjectNode member =
+                    members.addObject()
+                            .put("etcd", etcd.etcd())
+                            .put("member", name.isEmpty() ? null : name)
+                            .put("state", word(node.state(etcd.etcd())))
+                            .put("revision", revision.isPresent() ? revision.getAsLong() : null);
+            ArrayNode log = member.putArray("log");
+            run.logs()
+                    .getOrDefault(NodeQueries.logName(etcd, node.id()), List.of())
+                    .forEach(log::add);
+        }
+    }
+
+    static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}

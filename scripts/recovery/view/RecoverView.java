@@ -1,0 +1,239 @@
+package scripts.recovery.view;
+
+import cluster.EtcdCluster;
+import cluster.Plural;
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import report.Console;
+import report.Report;
+import report.ReportView;
+import report.Row;
+import report.RowText;
+import report.Rows;
+import report.Tone;
+
+import scripts.recovery.plan.PlannedStep;
+import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.run.RecoveryRun;
+import scripts.recovery.state.Causes;
+import scripts.recovery.state.Check;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RecoveryRecord.Status;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/** Shows a run as a table. */
+public record RecoverView(RecoveryRun run, Console console) {
+    /** Everything above the next commands. */
+    public void printState(Report report, PrintWriter out) {
+        RowText text = new RowText(out, console.hasColour(), console.width());
+        text.headline(report);
+        blocks(report).forEach(text::print);
+    }
+
+    public void printNext(Report report, PrintWriter out) {
+        List<String> next = new ArrayList<>(report.next());
+        next.removeAll(report.undo());
+        List<Row> undo = report.undo().stream().map(Row::line).toList();
+        RowText text = new RowText(out, console.hasColour(), console.width());
+        if (!run.plan().hasWork() && !run.plan().causes().isEmpty() && !run.plan().isAbort()) {
+            next.removeIf(line -> line.startsWith("# Read ")); // It is shown with the cause.
+        }
+        if (!next.isEmpty()) {
+            text.print(new Rows("Next", next.stream().map(Row::line).toList()));
+        }
+        if (!undo.isEmpty()) {
+            text.print(new Rows("To return to the replaced data (shows a plan first)", undo));
+        }
+    }
+
+    private List<Rows> blocks(Report report) {
+        RecoveryPlan plan = run.plan();
+        boolean hasWork = run.isApplying() || plan.hasWork();
+        ReportView common = new ReportView(report, false);
+        Causes causes = plan.causes();
+        CauseView causeView = new CauseView(causes);
+        String next = hasWork || report.next().isEmpty() ? "" : report.next().get(0);
+        boolean isRefused = run.checks().stream().anyMatch(Check::preventsRecovery);
+        List<Rows> blocks = new ArrayList<>();
+        if (run.record().isOpen() && !run.isApplying()) {
+            blocks.add(labelled("Unfinished", new Unfinished(run.now()).sentences()));
+        }
+        blocks.addAll(causeView.blocks(plan.strategy().hasRebuilds() && !isRefused, next));
+        blocks.addAll(common.first());
+        if (common.first().isEmpty() && hasWork) {
+            blocks.add(labelled("Data loss", lossWithoutRecoveryPoint()));
+        }
+        blocks.addAll(etcds(causes));
+        if (run.isApplying()) {
+            blocks.add(result());
+        } else if (causes.isEmpty()) {
+            blocks.add(checkResults());
+        } else if (run.hasSavedLogs()) {
+            blocks.add(labelled("Logs", run.evidence().toString()));
+        }
+        List<Row> stopped = run.stopped().lines().stream().map(Row::of).toList();
+        if (run.record().status() != Status.NEW && !stopped.isEmpty()) {
+            blocks.add(new Rows("Still stopped, as last known", stopped));
+        }
+        if (plan.hasWork()) {
+            blocks.add(plannedSteps());
+        }
+        if (causes.isEmpty()) {
+            blocks.addAll(logLines());
+        }
+        Predicate<Problem> isShown =
+                problem -> causeView.shows(problem) || problem.is(ProblemCode.RECOVERY_UNFINISHED);
+        for (Rows problems : common.problemsExcept(isShown)) {
+            blocks.add(run.record().hasEnded() ? new Rows("Follow-up", problems.rows()) : problems);
+        }
+        return blocks;
+    }
+
+    private static Rows labelled(String label, String text) {
+        return new Rows("", List.of(Row.labelled(label, text)));
+    }
+
+    private String lossWithoutRecoveryPoint() {
+        List<Rebuild> rebuilds = run.record().finishedRebuilds();
+        rebuilds.addAll(run.plan().rebuilds());
+        if (run.plan().isAbort()) {
+            return "None. etcd returns to the data that it had before the recovery.";
+        }
+        if (rebuilds.stream().anyMatch(Rebuild::replacesDatabase)) {
+            return "Unknown. The staged data replaces the old data, and its origin is not recorded.";
+        }
+        return run.plan().strategy().endsWithQuestion()
+                ? "Unknown. It depends on your decision."
+                : "None. These steps do not restore snapshots.";
+    }
+
+    /** For each etcd cluster, its volumes and what etcd says on each node. */
+    private List<Rows> etcds(Causes causes) {
+        List<Rows> blocks = new ArrayList<>();
+        for (EtcdCluster etcd : run.now().etcds()) {
+            List<Row> nodes = run.now().nodes().stream().map(node -> row(node, etcd)).toList();
+            String volumes =
+                    "%d/%d usable volumes (%d needed)"
+                            .formatted(etcd.counted(), etcd.members().size(), etcd.quorum());
+            Row head = Row.of(etcd.etcd()).and(Tone.of(etcd.verdict()), volumes);
+            if (!causes.isEmpty() && !causes.concern(etcd) && !run.now().silent().contains(etcd)) {
+                blocks.add(new Rows("", List.of(head.and("serving"))));
+                continue;
+            }
+            List<Row> below = nodes.isEmpty() ? List.of(Row.of("No node is running.")) : nodes;
+            blocks.add(new Rows("", List.of(head.with(below))));
+        }
+        return blocks;
+    }
+
+    private Row row(Node node, EtcdCluster etcd) {
+        String state = RecoverReport.word(node.state(etcd.etcd())).replace('_', ' ');
+        OptionalLong revision = node.revision(etcd.etcd());
+        Tone tone = node.serves(etcd.etcd()) ? Tone.GOOD : Tone.BAD;
+        String member = member(node, etcd);
+        return Row.of(node.id(), member.isEmpty() ? "-" : member)
+                .and(
+                        tone,
+                        state + (revision.isPresent() ? ", revision " + revision.getAsLong() : ""));
+    }
+
+    static String member(Node node, EtcdCluster etcd) {
+        for (EtcdCluster.Claim claim : etcd.claims()) {
+            if (claim.volume().attachedTo().filter(node.id()::equals).isPresent()) {
+                return claim.member();
+            }
+        }
+        return "";
+    }
+
+    private Rows checkResults() {
+        List<Row> rows = new ArrayList<>();
+        Node.access(run.now().allNodes())
+                .ifPresent(method -> rows.add(Row.labelled("Access", method)));
+        for (boolean hasPassed : List.of(true, false)) {
+            List<String> names =
+                    run.checks().stream()
+                            .filter(check -> check.failures().isEmpty() == hasPassed)
+                            .map(Check::name)
+                            .toList();
+            if (!names.isEmpty()) {
+                String label = hasPassed ? "Checks passed" : "Checks failed";
+                rows.add(Row.labelled(label, String.join(", ", names)));
+            }
+        }
+        return new Rows("", rows);
+    }
+
+    private Rows plannedSteps() {
+        List<Row> rows = new ArrayList<>();
+        for (PlannedStep step : run.plan().steps()) {
+            rows.add(Row.of((rows.size() + 1) + ".", sentence(step.does())));
+        }
+        long minutes = Math.max(1, Math.round(run.plan().duration().toSeconds() / 60.0));
+        return new Rows("Steps, about " + minutes + " min", rows);
+    }
+
+    private static String sentence(String text) {
+        return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+    }
+
+    private List<Rows> logLines() {
+        List<Rows> blocks = new ArrayList<>();
+        run.logs()
+                .forEach(
+                        (member, lines) ->
+                                blocks.add(
+                                        new Rows(
+                                                "Log of " + member,
+                                                lines.stream().map(Row::comment).toList())));
+        return blocks;
+    }
+
+    /** What a run that has taken steps leaves behind. */
+    private Rows result() {
+        List<Row> rows = new ArrayList<>();
+        List<String> revisions = new ArrayList<>();
+        for (EtcdCluster etcd : run.now().etcds()) {
+            OptionalLong now = run.now().revision(etcd.etcd());
+            run.record()
+                    .of(etcd.etcd())
+                    .revisionBefore()
+                    .filter(before -> now.isPresent())
+                    .map(
+                            before ->
+                                    etcd.etcd()
+                                            + " "
+                                            + before
+                                            + " before, "
+                                            + now.getAsLong()
+                                            + " now")
+                    .ifPresent(revisions::add);
+        }
+        if (!revisions.isEmpty()) {
+            rows.add(Row.labelled("Revisions", String.join("; ", revisions)));
+        }
+        List<Node> nodes = run.now().allNodes();
+        long ready = nodes.stream().filter(Node::isApiServerReady).count();
+        String servers = "Ready on " + ready + " of " + Plural.of(nodes.size(), "node");
+        long unknown = nodes.stream().filter(node -> node.failure().isPresent()).count();
+        rows.add(
+                Row.labelled(
+                        "API servers", servers + (unknown > 0 ? ", unknown on " + unknown : "")));
+        run.newSet()
+                .ifPresent(set -> rows.add(Row.labelled("New snapshots", "Snapshot set " + set)));
+        new WayBack(run.now())
+                .sets()
+                .forEach(set -> rows.add(Row.labelled("Replaced data", "Snapshot set " + set)));
+        rows.add(Row.labelled("Evidence", run.evidence().toString()));
+        rows.add(Row.labelled(" ", "It can contain every Secret. Delete it after the incident."));
+        return new Rows("", rows);
+    }
+}

@@ -1,0 +1,9 @@
+//SOURCES Advice.java
+//SOURCES CauseView.java
+//SOURCES RecoverReport.java
+//SOURCES RecoverView.java
+//SOURCES Unfinished.java
+//SOURCES WayBack.java
+
+/** Shows a run as a table, as JSON, and as the next commands. */
+package scripts.recovery.view;
