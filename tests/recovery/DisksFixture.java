@@ -2,7 +2,7 @@ package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
 
@@ -12,6 +12,7 @@ import practice.Worlds;
 
 import support.Checkout;
 import support.Harness;
+import support.RestoreFixture;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** An account whose nodes report what is on their volumes. */
@@ -67,16 +69,52 @@ abstract class DisksFixture extends RecoverFixture {
 
     @Override
     void killAfter(String function, String... options) {
+        killAt(function, 1, options);
+    }
+
+    /** Runs recover, and kills it once it has called this function so often. */
+    void killAt(String function, int times, String... options) {
+        AtomicInteger calls = new AtomicInteger();
         disks.afterCall =
                 called -> {
-                    if (called.equals(function)) {
+                    if (called.equals(function) && calls.incrementAndGet() == times) {
                         disks.isDead = true;
                         throw new Killed();
                     }
                 };
-        assertThrows(Killed.class, () -> recover(options));
+        try {
+            // A step that calls several nodes at once reports the kill as a crash.
+            Harness.Ran ran = recover(options);
+            assertTrue(disks.isDead, ran.shown());
+        } catch (Killed expected) {
+            assertTrue(disks.isDead);
+        }
         disks.afterCall = called -> {};
         disks.isDead = false;
+    }
+
+    /** Reads the plan and confirms it, if there is one. No recovery is unfinished afterwards. */
+    Harness.Ran confirmWhatIsProposed(String... options) {
+        Harness.Ran ran = recover(options);
+        if (ran.next().toString().contains("--yes --plan")) {
+            ran = recover(RestoreFixture.with(options, "--yes", "--plan", ran.planId()));
+            ran.mustEnd("done", 0);
+        }
+        assertTrue(ran.json().get("unfinished").isNull(), ran.shown());
+        assertEquals(List.of(), ran.texts("planned_steps", "does"), ran.shown());
+        assertEquals(List.of(), ran.texts("causes", "code"), ran.shown());
+        return ran;
+    }
+
+    void exceedQuota() {
+        raiseAlarms("alarm:NOSPACE");
+    }
+
+    void raiseAlarms(String... alarms) {
+        String errors = String.join("\",\"", alarms);
+        disks.reportOnAllNodes(
+                "main.status=[{\"Status\":{\"header\":{\"revision\":7},\"errors\":[\"%s\"]}}]"
+                        .formatted(errors));
     }
 
     /** The next run is a colleague's, with an empty home directory. */

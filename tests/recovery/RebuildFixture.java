@@ -69,6 +69,11 @@ abstract class RebuildFixture extends DisksFixture {
         assertKeys(etcd, NodesWithDisks.ALL_KEYS, disks.data.acknowledged(etcd));
     }
 
+    void assertAborted() {
+        NodesWithDisks.ETCDS.forEach(this::assertNoKeyLost);
+        account.cloud().volumes().forEach(v -> assertEquals(Set.of(), disks.staged(v.id())));
+    }
+
     /** It has the keys of the backup, and all that were written since the new data first served. */
     void assertWentBack(String etcd) {
         String token = disks.tokens.get(disks.volumes(etcd).get(0).id());

@@ -21,6 +21,7 @@ import support.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +140,26 @@ class RebuildOnNodesTest extends OnNodesFixture {
         killAt("etcd events is switched", command);
         recover(command).mustEnd("done", 0);
         assertKeys("/early", "/early");
+    }
+
+    @Test
+    void an_abort_from_another_machine_after_the_first_switch_keeps_every_key() throws Exception {
+        start("three-masters");
+        killAt("etcd main is switched", confirming("--to", "night-1"));
+        String tokens = "for m in a b c; do token_of $m; done | sort -u | wc -l";
+        assertEquals("2", shell(tokens), "some members are switched, and some are not");
+        Path colleague = Files.createDirectory(folder.resolve("colleague"));
+        env.put("INCIDENTS", colleague.toString());
+        env.put("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + colleague);
+
+        assertEquals(List.of("CHECK_FAILED lock"), recover("--abort").refusals());
+        shell("wait_until 120 on_nodes 'lock_holder | grep -q ^-' $(nodes)");
+        recover("--abort", "-o", "table");
+        confirm("--abort").mustEnd("done", 0);
+
+        assertRecovered(ALL_KEYS);
+        assertEquals("1", shell(tokens));
+        recover().mustEnd("healthy", 0);
     }
 
     @Test

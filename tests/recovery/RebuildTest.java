@@ -109,14 +109,6 @@ class RebuildTest extends RebuildFixture {
     }
 
     @Test
-    void no_id_is_reused_if_the_survivor_knows_other_members() {
-        start(SURVIVOR);
-        disks.knownMembers = List.of("a", "b");
-        assertEquals(List.of("STEP_FAILED"), recover(confirming()).errors());
-        assertFalse(calls().contains("write_first_state"), calls());
-    }
-
-    @Test
     void a_usable_snapshot_set_is_preferred() {
         start(LOST);
         assertEquals(0, recover().mustEnd("planned", 0).json().get("rebuilds").size());
@@ -224,16 +216,6 @@ class RebuildTest extends RebuildFixture {
         assertEquals(List.of("PLAN_DIFFERS"), recover(command).errors());
         recover(confirming("--to", BACKUP)).mustEnd("done", 0);
         assertTrue(disks.revision > first);
-    }
-
-    /** {@link InterruptedRebuildTest} has the other points. */
-    @Test
-    void going_back_continues_after_a_kill_between_two_switches() {
-        start(HEALTHY);
-        String[] command = confirming("--to", BACKUP);
-        killAfter("switch_member", command);
-        recover(command).mustEnd("done", 0);
-        assertRestored();
     }
 
     @Test

@@ -130,8 +130,10 @@ public final class RestoreProxy implements AutoCloseable {
             } else if (reply.isPresent()) {
                 reply.get().headers().firstValue("Content-Type").ifPresent(
                         type -> exchange.getResponseHeaders().set("Content-Type", type));
-                byte[] edited = edit.apply(new String(reply.get().body(), StandardCharsets.UTF_8))
-                        .getBytes(StandardCharsets.UTF_8);
+                String text = new String(reply.get().body(), StandardCharsets.UTF_8);
+                String changed = edit.apply(text);
+                // An object from S3 may not be text.
+                byte[] edited = changed.equals(text) ? reply.get().body() : changed.getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(reply.get().statusCode(), edited.length);
                 exchange.getResponseBody().write(edited);
             }

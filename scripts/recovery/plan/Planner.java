@@ -110,8 +110,8 @@ public record Planner(Request request, Readings readings) {
         }
         risks.addAll(rest.risks());
         List<Problem> notes = new ArrayList<>(chosen.notes());
-        boolean changesSomething = chosen.hasRebuilds() || !rest.volumeSteps().isEmpty();
-        boolean mayHideFacts = changesSomething && !now.record().confirmation().isGiven();
+        // A damaged copy is harmless next to an intact one, which has the confirmation.
+        boolean mayHideFacts = !now.record().confirmation().isGiven();
         (mayHideFacts ? risks : notes).addAll(now.damagedRecords());
         return new Strategy(
                 chosen.rebuilds(),

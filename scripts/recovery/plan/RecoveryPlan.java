@@ -78,7 +78,8 @@ public record RecoveryPlan(
                         || !strategy.volumeSteps().isEmpty()
                         || !now.emptyMembers().isEmpty()
                         || has(Action.START_STOPPED)
-                        || has(Action.SWITCH_BACK);
+                        || has(Action.SWITCH_BACK)
+                        || refusal.isPresent() && now.record().isOpen();
         return new Causes(now, stopsOrWaits);
     }
 
@@ -119,7 +120,7 @@ public record RecoveryPlan(
         lines.addAll(stopKeys());
         strategy.risks().forEach(risk -> lines.add(Consent.key(risk)));
         if (isAbort) {
-            lines.add("abort");
+            lines.add("abort " + (now.record().isUnrecorded() ? "" : now.record().id()));
         }
         return Plan.fingerprint(lines);
     }

@@ -136,8 +136,7 @@ record ControlLoop(
     /** Before the first switch nothing is owed, so a failed rebuild must not keep the API down. */
     private void restartAfterFailure(RecoveryPlan failed) throws IOException {
         try {
-            progress.haltIfInterrupted();
-            if (hasOtherRecord()) {
+            if (progress.isInterrupted() || hasOtherRecord()) {
                 return;
             }
             journal.save();

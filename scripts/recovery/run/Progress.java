@@ -97,8 +97,12 @@ public final class Progress {
         output.accept("  " + line.replace('\t', ' '));
     }
 
+    boolean isInterrupted() {
+        return stop.isAsked();
+    }
+
     void haltIfInterrupted() throws Halt {
-        if (stop.isAsked()) {
+        if (isInterrupted()) {
             throw new Halt(ProblemCode.STEP_FAILED, "Interrupted.");
         }
     }

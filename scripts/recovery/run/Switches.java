@@ -50,6 +50,11 @@ record Switches(
                 }
             }
             boolean leadsBack = !intact.isEmpty() && MemberDisk.areOfOneCluster(intact);
+            String what =
+                    leadsBack
+                            ? "Saved " + etcd
+                            : "There is no way back to the data of " + etcd + ". It is kept";
+            nodes.progress().accept(what + " in snapshot set " + report.runId());
             seen.record()
                     .of(etcd)
                     .savedReplacedData(Optional.of(report.runId()).filter(set -> leadsBack));

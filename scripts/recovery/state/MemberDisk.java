@@ -118,9 +118,16 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return node.filter(holder -> holder.hasStarted(volume.get(), token)).isPresent();
     }
 
-    /** Whether it has data under this token that has never run. */
-    boolean isWaiting(String token) {
-        return hasData(token) && !hasStarted(token);
+    /**
+     * Whether it has data under this token that has never run. An etcd without TLS leaves no sign
+     * of its start, so a token in use counts only if a switch has put it there.
+     */
+    boolean awaitsSwitch(String token) {
+        boolean wasSwitched = node.flatMap(n -> n.stateBefore(volume.get(), token)).isPresent();
+        return !token.isEmpty()
+                && hasData(token)
+                && !hasStarted(token)
+                && (wasSwitched || !starts(token));
     }
 
     /** Whether its node has mounted it, and does not run etcd-manager. */

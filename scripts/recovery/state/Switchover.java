@@ -20,15 +20,11 @@ public record Switchover(EtcdCluster etcd, StagedData data, List<MemberDisk> dis
                 .map(data -> new Switchover(now.etcd(etcd), data, now.disks(etcd)));
     }
 
-    /**
-     * A switch that the volumes show by themselves: one member starts a token, and one has data of
-     * that token which etcd-manager has never started.
-     */
+    /** A switch that the volumes show by themselves. */
     public static Optional<StagedData> shownBy(List<MemberDisk> disks) {
         return disks.stream()
                 .map(MemberDisk::state)
-                .filter(state -> !state.token().isEmpty())
-                .filter(state -> disks.stream().anyMatch(disk -> disk.isWaiting(state.token())))
+                .filter(state -> disks.stream().anyMatch(disk -> disk.awaitsSwitch(state.token())))
                 .findFirst()
                 .map(state -> new StagedData(state.token(), state.version(), false, true));
     }

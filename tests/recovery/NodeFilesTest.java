@@ -1,0 +1,181 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import etcd.EtcdProgram;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import scripts.recovery.state.ManagerState;
+
+import support.Checkout;
+import support.Processes;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs the functions of {@code runbooks/on-a-node.sh} that stage, switch and abort, on real files
+ * with a real etcd. Like etcd-manager, the test starts the data that the state file names.
+ */
+@Tag("ci")
+class NodeFilesTest {
+    private static final String NODE =
+            """
+            . runbooks/on-a-node.sh && cd "$0" || exit
+            RECORD=$0/root/recovery LOCK=$0/run/lock
+            export ETCDCTL_API=3
+            mount_points() { echo "$HERE/master-vol-1"; }
+            restore_program() { echo "$RESTORER"; }
+            manager_processes() { cat "$HERE/pid" 2>/dev/null || :; }
+            pod_processes() { manager_processes; }
+            ask() { "$CLIENT" --endpoints unix://127.0.0.1:1 "$@"; }
+            etcdctl() { ask "$@"; }
+            start() {
+                token=$(grep -aoE 'token-[a-z]+' master-vol-1/state) && mkdir -p "master-vol-1/pki/$token" || return
+                "$SERVER" --name a --data-dir "master-vol-1/data/$token" --listen-peer-urls unix://127.0.0.1:2 \\
+                    --listen-client-urls unix://127.0.0.1:1 --advertise-client-urls unix://127.0.0.1:1 \\
+                    --heartbeat-interval 10 --election-timeout 100 >log 2>&1 &
+                echo $! >pid && within 60 ask get / >/dev/null 2>&1
+            }
+            stop() { [ ! -e pid ] || { kill "$(cat pid)" && wait; rm pid; }; }
+            trap stop EXIT
+            keys() { ask get --prefix --keys-only / | xargs; }
+            stage() {
+                cp backup "$(open_inbox vol-1)/db" &&
+                    stage_member vol-1 any token-new 0 a http://localhost:2380 a=http://localhost:2380 >&2
+            }
+            """;
+
+    private static final String OLD = new ManagerState("token-old", "3.5.0").encode(List.of());
+    private static final String NEW = new ManagerState("token-new", "3.5.0").encode(List.of());
+
+    @TempDir private Path folder;
+    private Path volume;
+
+    @BeforeEach
+    void mount() throws IOException {
+        volume = Files.createDirectory(folder.resolve("master-vol-1"));
+    }
+
+    private Processes.Ended run(String script) throws Exception {
+        Optional<EtcdProgram> etcd =
+                EtcdProgram.installed().stream()
+                        .filter(e -> e.minor().matches("3[.][45]"))
+                        .findFirst();
+        assumeTrue(etcd.isPresent(), "etcd 3.4 or 3.5 is not on the PATH");
+        Path server = etcd.get().file();
+        String client =
+                server.resolveSibling(server.getFileName().toString().replace("etcd", "etcdctl"))
+                        .toString();
+        Map<String, String> env =
+                Map.of(
+                        "HERE",
+                        folder.toString(),
+                        "SERVER",
+                        server.toString(),
+                        "CLIENT",
+                        client,
+                        "RESTORER",
+                        client,
+                        "OLD",
+                        OLD,
+                        "NEW",
+                        NEW);
+        return Processes.run(Checkout.root(), env, "sh", "-c", NODE + script, folder.toString());
+    }
+
+    private String shell(String script) throws Exception {
+        Processes.Ended ended = run(script);
+        assertEquals(0, ended.code(), script + "\n" + ended.out() + ended.err());
+        return ended.out().strip();
+    }
+
+    private void writeAndStage() throws Exception {
+        shell(
+                """
+                write_first_state vol-1 $OLD && start && ask put /early v && ask snapshot save backup &&
+                    ask put /late v && stage
+                """);
+    }
+
+    @Test
+    void a_switch_is_undone_and_repeated_without_losing_a_key() throws Exception {
+        writeAndStage();
+        String whileRunning = "start && ! switch_member vol-1 token-new $NEW && keys";
+        assertEquals("/early /late", shell(whileRunning));
+
+        shell("switch_member vol-1 token-new $NEW && switch_member vol-1 token-new $NEW");
+        String described = shell("describe_volume $HERE/master-vol-1");
+        assertTrue(described.contains("vol-1.state=" + NEW), described);
+        assertTrue(described.contains("vol-1.state-before-token-new=" + OLD), described);
+        assertTrue(described.contains("vol-1.started=token-old\n"), described);
+        assertEquals("/early", shell("start && ! revert_member vol-1 token-new && keys"));
+
+        shell("revert_member vol-1 token-new && revert_member vol-1 token-new");
+        assertEquals("/early /late", shell("start && keys"));
+        assertFalse(Files.exists(volume.resolve("pki/token-new")));
+
+        assertEquals("/early", shell("switch_member vol-1 token-new $NEW >&2 && start && keys"));
+        shell("revert_member vol-1 token-new && discard_staged vol-1");
+        assertEquals("token-old", shell("ls master-vol-1/data"));
+        assertEquals("/early /late", shell("start && keys"));
+    }
+
+    @Test
+    void a_switch_that_was_cut_off_before_its_state_file_is_undone() throws Exception {
+        writeAndStage();
+        assertEquals(1, run("write_state() { false; }; switch_member vol-1 token-new $NEW").code());
+
+        assertEquals("/early /late", shell("revert_member vol-1 token-new >&2 && start && keys"));
+    }
+
+    @Test
+    void a_volume_that_was_empty_is_empty_again() throws Exception {
+        writeAndStage();
+        shell("rm -r master-vol-1/data master-vol-1/state && switch_member vol-1 token-new $NEW");
+
+        shell("revert_member vol-1 token-new && is_empty_volume master-vol-1");
+    }
+
+    @Test
+    void the_alarm_CORRUPT_is_not_disarmed() throws Exception {
+        String alarms = "etcdctl() { echo \"$*\" >>asked; echo 'memberID:1 alarm:CORRUPT'; }; ";
+
+        assertEquals("alarm list", shell(alarms + "! disarm_here && cat asked"));
+    }
+
+    @Test
+    void the_record_is_stored_twice_and_leaves_the_volume_empty() throws Exception {
+        shell("write_record e30= && is_empty_volume master-vol-1");
+
+        assertEquals("{}", Files.readString(folder.resolve("root/recovery")));
+        assertTrue(shell("describe_volume $HERE/master-vol-1").contains("vol-1.record=e30="));
+    }
+
+    @Test
+    void the_lock_admits_one_run_until_it_expires() throws Exception {
+        String at = "uptime_seconds() { echo %d; }; ";
+        shell(at.formatted(1000) + "take_lock 100 run-1 laptop-1 7 ann@one");
+
+        Processes.Ended second = run(at.formatted(1099) + "take_lock 100 run-2 laptop-2 8 bob@two");
+        assertTrue(second.code() != 0 && second.err().contains("ann@one"), second.err());
+        assertEquals("1 run-1 laptop-1 7 ann@one", shell(at.formatted(1099) + "lock_holder"));
+
+        shell(at.formatted(1100) + "take_lock 100 run-2 laptop-2 8 bob@two");
+        shell("RUN=run-1; ! refuse_other_run && ! take_lock 0 run-1 laptop-1 7 ann@one");
+        shell(
+                at.formatted(1101)
+                        + "take_lock 100 run-3 laptop-2 9 bob@two && RUN=run-3 refuse_other_run");
+    }
+}

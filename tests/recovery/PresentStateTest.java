@@ -1,0 +1,99 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.Fault;
+
+import support.Harness;
+
+import java.util.List;
+
+/** What has begun does not hide the present state, and a failure leaves nothing stopped. */
+@Tag("ci")
+class PresentStateTest extends RebuildFixture {
+    @Test
+    void an_interrupted_compaction_does_not_hide_a_lost_quorum() {
+        start(HEALTHY);
+        exceedQuota();
+        killAfter("compact_here", confirming());
+        loseMain("b", "c");
+
+        Harness.Ran plan = recover();
+
+        assertEquals(0, plan.json().get("rebuilds").size(), plan.shown());
+        assertEquals("a", plan.json().at("/recovery/survivors/0").asText(), plan.shown());
+    }
+
+    @Test
+    void an_interrupted_compaction_does_not_disarm_the_alarm_CORRUPT() {
+        start(HEALTHY);
+        exceedQuota();
+        killAfter("defragment", confirming());
+        raiseAlarms("alarm:NOSPACE", "alarm:CORRUPT");
+
+        recover("--yes").mustEnd("partial", 21);
+
+        assertFalse(calls().contains("disarm_here"), calls());
+    }
+
+    @Test
+    void a_rejoin_checks_the_survivor_before_it_stops_the_API_servers() {
+        start(SURVIVOR);
+        disks.reportOnAllNodes("lacks_curl=yes");
+        recover(confirming()).mustEnd("refused", 20);
+        disks.reported.clear();
+        disks.knownMembers = List.of("a", "b");
+
+        assertEquals(List.of("STEP_FAILED"), recover(confirming()).errors());
+
+        assertFalse(calls().matches(".*(stop_api_servers|write_first_state).*"), calls());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_failure_before_the_first_switch_restarts_the_old_data(boolean failsToSave) {
+        start(HEALTHY);
+        String[] command = confirming("--to", BACKUP);
+        if (failsToSave) {
+            Fault denied = Fault.next(100, "CreateSnapshots", Fault.Kind.SNAPSHOT_FAILS);
+            disks.effects.put("pause_etcd", call -> account.cloud().fault(denied));
+        } else {
+            disks.failing.add("switch_member");
+        }
+
+        Harness.Ran ran = recover(command).mustEnd("partial", 21);
+
+        NodesWithDisks.ETCDS.forEach(this::assertNoKeyLost);
+        assertTrue(ran.json().get("return_set").isNull(), ran.shown());
+    }
+
+    @Test
+    void its_own_staged_copy_does_not_fail_the_space_check() {
+        start(HEALTHY);
+        disks.stagedKib = disks.freeKib - 1024;
+        String[] command = confirming("--to", BACKUP);
+        killAfter("stage_database", command);
+
+        assertEquals(List.of(), recover("--to", BACKUP).mustEnd("planned", 0).errors());
+    }
+
+    @Test
+    void a_set_whose_snapshots_are_gone_is_not_offered_as_the_way_back() {
+        start(HEALTHY);
+        killAfter("start_etcd", confirming("--to", BACKUP));
+        account.cloud()
+                .snapshots()
+                .forEach(s -> account.ec2().deleteSnapshot(r -> r.snapshotId(s.id())));
+
+        Harness.Ran ran = recover("--abort").mustEnd("refused", 20);
+
+        assertEquals(0, ran.json().get("undo").size(), ran.shown());
+    }
+}

@@ -1,0 +1,201 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.PracticeClock;
+import practice.World;
+
+import support.Checkout;
+import support.Harness;
+import support.RestoreFixture;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Finishes the recoveries of {@code tests/released/recoveries}. */
+class ReleasedRecoveriesTest extends RebuildFixture {
+    private static final ObjectMapper JSON =
+            new ObjectMapper()
+                    .registerModule(new SimpleModule().addDeserializer(Instant.class, new Time()));
+
+    private static final class Time extends JsonDeserializer<Instant> {
+        @Override
+        public Instant deserialize(JsonParser text, DeserializationContext any) throws IOException {
+            return Instant.parse(text.getText());
+        }
+    }
+
+    private static List<String> lines(String kind) throws IOException {
+        String file = "tests/released/recoveries/c8106cd-" + kind + ".jsonl";
+        return Files.readAllLines(Checkout.root().resolve(file));
+    }
+
+    static List<Arguments> all() throws IOException {
+        List<Arguments> all = new ArrayList<>();
+        try (Stream<Path> files =
+                Files.list(Checkout.root().resolve("tests/released/recoveries"))) {
+            for (Path file : files.sorted().toList()) {
+                String kind = file.getFileName().toString().replaceAll("c8106cd-|\\.jsonl", "");
+                IntStream.rangeClosed(1, lines(kind).size())
+                        .forEach(n -> all.add(Arguments.of(kind, n)));
+            }
+        }
+        return all;
+    }
+
+    /** Returns the options with which the recovery was begun. */
+    private String[] load(String kind, int changes) throws IOException {
+        World world = THREE;
+        ObjectNode state = JSON.createObjectNode();
+        for (String line : lines(kind).subList(0, changes)) {
+            ObjectNode change = (ObjectNode) JSON.readTree(line);
+            state.setAll(change);
+            world = changed(world, change);
+        }
+        Instant later = Instant.parse(state.get("time").asText()).plus(Duration.ofMinutes(10));
+        start(world, RestoreFixture.quick().clock(PracticeClock.manual(later)));
+        disks.tokens.clear();
+        world.volumes().forEach(volume -> disks.data.of(volume.id()).clear());
+        for (Map.Entry<String, JsonNode> disk : state.get("disks").properties()) {
+            loadDisk(world.volume(disk.getKey()), disk.getValue());
+        }
+        state.get("stopped_managers").forEach(each -> disks.stoppedManagers.add(each.asText()));
+        state.get("stopped_api_servers")
+                .forEach(each -> disks.stoppedApiServers.add(each.asText()));
+        Path folder = Files.createDirectory(home.resolve(state.get("folder").asText()));
+        JSON.writeValue(folder.resolve("recover-state.json").toFile(), state.get("incident"));
+        return JSON.treeToValue(state.get("command"), String[].class);
+    }
+
+    private static World changed(World before, JsonNode change) throws IOException {
+        World world = before;
+        for (JsonNode id : change.path("deleted")) {
+            world = world.without(id.asText());
+        }
+        for (JsonNode json : change.path("volumes")) {
+            World.Volume volume = JSON.treeToValue(json, World.Volume.class);
+            boolean exists = world.volumes().stream().anyMatch(v -> v.id().equals(volume.id()));
+            world = exists ? world.withVolume(volume.id(), old -> volume) : world.plus(volume);
+        }
+        for (JsonNode json : change.path("snapshots")) {
+            World.Snapshot snapshot = JSON.treeToValue(json, World.Snapshot.class);
+            boolean exists = world.snapshots().stream().anyMatch(s -> s.id().equals(snapshot.id()));
+            world = (exists ? world.withoutSnapshot(snapshot.id()) : world).plus(snapshot);
+        }
+        return world;
+    }
+
+    private void loadDisk(World.Volume volume, JsonNode disk) {
+        String id = volume.id();
+        String token = disk.get("state").asText();
+        disks.data.started(id).clear();
+        disk.get("started").forEach(each -> disks.data.started(id).add(each.asText()));
+        disk.get("staged")
+                .forEach(each -> disks.data.put(id, each.asText(), SimulatedData.BACKED_UP));
+        if (!token.isEmpty()) {
+            disks.tokens.put(id, token);
+        }
+        if (disks.data.started(id).contains(NodesWithDisks.OLD)) {
+            boolean isRestored = !volume.snapshotId().isEmpty();
+            disks.data.put(
+                    id,
+                    NodesWithDisks.OLD,
+                    isRestored ? SimulatedData.BACKED_UP : NodesWithDisks.ALL_KEYS);
+            if (!token.equals(NodesWithDisks.OLD)) {
+                disks.statesBefore.put(List.of(id, token), NodesWithDisks.OLD);
+            }
+        }
+        if (disk.get("damaged").asBoolean()) {
+            damage(volume.tags().get("k8s.io/etcd/main").substring(0, 1));
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("all")
+    void the_same_command_finishes_it(String kind, int changes) throws IOException {
+        recover(load(kind, changes)).mustEnd("done", 0);
+
+        switch (kind) {
+            case "go-back" -> NodesWithDisks.ETCDS.forEach(this::assertWentBack);
+            case "s3-backup", "restore-and-bump" -> assertWentBack("main");
+            default -> assertNoKeyLost("main");
+        }
+        assertTrue(recover().json().get("unfinished").isNull());
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({"11, false", "12, true"})
+    void without_its_option_a_go_back_continues_only_after_a_switch(int changes, boolean isSwitched)
+            throws IOException {
+        load("go-back", changes);
+
+        recover("--yes").mustEnd("done", 0);
+
+        NodesWithDisks.ETCDS.forEach(isSwitched ? this::assertWentBack : this::assertNoKeyLost);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(ints = {12, 13, 14})
+    void another_machine_aborts_a_go_back_from_the_state_files(int changes) throws IOException {
+        load("go-back", changes);
+        changeMachine();
+
+        recover("--abort", "--yes").mustEnd("done", 0);
+
+        assertAborted();
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(ints = {12, 13, 14})
+    void another_machine_finishes_the_switch_that_the_state_files_show(int changes)
+            throws IOException {
+        load("go-back", changes);
+        changeMachine();
+
+        confirmWhatIsProposed();
+
+        assertWentBack("main");
+        assertNoKeyLost("events");
+    }
+
+    @Tag("ci")
+    @Test
+    void a_damaged_incident_file_is_named() throws IOException {
+        load("go-back", 11);
+        Path file = home.resolve("incident-2026-12-20-030000/recover-state.json");
+        Files.writeString(file, Files.readString(file).substring(0, 200));
+
+        Harness.Ran ran = recover("--abort", "--yes").mustEnd("done", 0);
+
+        assertTrue(ran.out().contains(file + " is damaged"), ran.shown());
+        assertAborted();
+    }
+}
