@@ -1,0 +1,16 @@
+#!/bin/sh
+# A go-back to the snapshot set night-1 is killed after its first switch, and its lock has expired.
+set -eu
+. runbooks/commands.sh
+etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the snapshots'
+./jbang snapshot-all --set night-1
+etcdctl --command-timeout 180s del /registry/namespaces/shop
+plan=$(./jbang recover --to night-1 -o json | jq -r .plan_id)
+mkfifo "$EVIDENCE/progress"
+setsid ./jbang recover --to night-1 --yes --plan "$plan" >/dev/null 2>"$EVIDENCE/progress" &
+exec 3<"$EVIDENCE/progress"
+grep -m 1 'main is switched' <&3
+kill -KILL "-$!"
+exec 3<&-
+rm "$EVIDENCE/progress"
+wait_until 120 on_nodes 'lock_holder | grep -q ^-' $(nodes)
