@@ -1,5 +1,7 @@
 package recovery;
 
+import java.time.temporal.ChronoUnit;
+import java.time.Instant;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -127,6 +129,9 @@ final class NodesWithDisks implements NodeCommands {
             return isSuccess;
         }
         effects.getOrDefault(function, any -> {}).accept(words);
+        if (words.contains("sync")) {
+            backUp();
+        }
         if (function.equals("has_ended_at")) {
             return revision <= Long.parseLong(words.get(5));
         }
@@ -222,6 +227,18 @@ final class NodesWithDisks implements NodeCommands {
         String volume = words.get(3);
         tokens.compute(volume, (id, token) -> statesBefore.remove(List.of(volume, words.get(4))));
         data.started(volume).remove(words.get(4));
+    }
+
+    /** etcd-manager takes a backup soon after all members are up. Its contents are not modelled. */
+    private void backUp() {
+        account.cloud().clock().advance(Duration.ofSeconds(2));
+        Instant now = account.cloud().clock().now().truncatedTo(ChronoUnit.SECONDS);
+        for (World.StoredObject file : RecoverFixture.THREE.objects()) {
+            String key = file.key().replace(RebuildFixture.BACKUP, now + "-000002");
+            if (!key.equals(file.key())) {
+                account.cloud().put(new World.StoredObject(file.bucket(), key, file.text(), now));
+            }
+        }
     }
 
     /** The tokens whose data is in etcd-ops/staged. */

@@ -14,10 +14,6 @@ import practice.Settings;
 import practice.World;
 import practice.Worlds;
 
-import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
 
 import support.Harness;
 import support.RestoreFixture;
@@ -97,17 +93,7 @@ abstract class RecoverFixture {
     }
 
     void put(World.StoredObject object) {
-        try (S3Client s3 =
-                S3Client.builder()
-                        .httpClientBuilder(UrlConnectionHttpClient.builder())
-                        .region(Region.EU_CENTRAL_1)
-                        .endpointOverride(account.cloud().endpoint())
-                        .forcePathStyle(true)
-                        .build()) {
-            s3.putObject(
-                    request -> request.bucket(object.bucket()).key(object.key()),
-                    RequestBody.fromString(object.text()));
-        }
+        account.cloud().put(object);
     }
 
     /** Runs recover, and kills it after this function. */

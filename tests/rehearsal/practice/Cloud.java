@@ -118,6 +118,11 @@ public final class Cloud implements AutoCloseable {
         return settings.clock();
     }
 
+    /** Stores an object in S3 as a node would, whatever the caller's policy allows. */
+    public synchronized void put(World.StoredObject object) {
+        buckets.put(object.bucket(), object.key(), object.bytes(), object.at());
+    }
+
     public synchronized void fault(Fault fault) {
         if (!fault.action().equals(Fault.ANY) && !actions.has(fault.action()) && !READS.contains(fault.action())
                 && !fault.action().equals(KeyService.ACTION) && !S3.has(fault.action())) {
