@@ -96,4 +96,19 @@ class PresentStateTest extends RebuildFixture {
 
         assertEquals(0, ran.json().get("undo").size(), ran.shown());
     }
+
+    @Test
+    void the_set_of_a_cancelled_go_back_is_not_the_way_back_of_a_later_recovery() {
+        start(THREE);
+        disks.failing.add("switch_member");
+        recover(confirming("--to", BACKUP)).mustEnd("partial", 21);
+        disks.failing.clear();
+        damage("b", "c");
+
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+
+        assertEquals("survivors", ran.json().at("/rebuilds/0/from").asText());
+        assertEquals(0, ran.json().get("undo").size(), ran.shown());
+        assertNoKeyLost("main");
+    }
 }

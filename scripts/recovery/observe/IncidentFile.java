@@ -121,7 +121,10 @@ public final class IncidentFile {
 
     private static void readRebuilds(Rebuilds old, RecoveryRecord record) {
         old.repairs.forEach(record::finish);
-        old.finished.values().forEach(record::finish);
+        for (Rebuild finished : old.finished.values()) {
+            readWayBack(old, finished, record);
+            record.finish(finished);
+        }
         old.saved.forEach(record::copied);
         old.stopped.forEach(record::forceStopped);
         old.inDoubt.forEach(etcd -> record.of(etcd).backupLead(BackupLead.UNKNOWN));
@@ -137,17 +140,18 @@ public final class IncidentFile {
             boolean mayBeGoBack = begun.restoresBackup() && !begun.discarded().isEmpty();
             etcd.begin(mayBeGoBack ? begun.asGoBack() : begun);
             etcd.stopped(true);
+            readWayBack(old, begun, record);
             String token = old.tokens.get(begun.etcd());
             if (token != null) {
                 etcd.staged(new StagedData(token, "", old.bumped.contains(begun.etcd()), true));
             }
         }
-        for (EtcdRecord etcd : record.etcds()) {
-            boolean replaces =
-                    etcd.begun().or(etcd::rebuilt).filter(Rebuild::restoresBackup).isPresent();
-            if (replaces && !old.returnSet.isEmpty()) {
-                etcd.savedReplacedData(Optional.of(old.returnSet));
-            }
+    }
+
+    /** The file has one way back for all etcd clusters. */
+    private static void readWayBack(Rebuilds old, Rebuild rebuild, RecoveryRecord record) {
+        if (rebuild.restoresBackup() && !old.returnSet.isEmpty()) {
+            record.of(rebuild.etcd()).savedReplacedData(Optional.of(old.returnSet));
         }
     }
 

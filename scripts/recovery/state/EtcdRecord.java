@@ -35,6 +35,7 @@ public final class EtcdRecord {
     private Rebuild begun;
     private StagedData staged;
     private Rebuild rebuilt;
+    private String savedSet;
     private String returnSet;
 
     private final List<Rebuild> repairs = new ArrayList<>();
@@ -79,6 +80,7 @@ public final class EtcdRecord {
         if (point.loss() != DataLoss.NONE || restored == null) {
             restored = point;
             rebuilt = null;
+            returnSet = null;
             bump = bump == Bump.DONE ? Bump.NOT_DONE : bump;
         }
     }
@@ -105,6 +107,7 @@ public final class EtcdRecord {
             repairs.add(rebuild);
         } else {
             rebuilt = rebuild;
+            returnSet = savedSet;
         }
         isStopped = false;
     }
@@ -112,7 +115,7 @@ public final class EtcdRecord {
     void forgetRebuild() {
         begun = null;
         staged = null;
-        isReplacedDataSaved = false;
+        outdateReplacedData();
     }
 
     /** The latest finished rebuild that could lose data. */
@@ -137,7 +140,12 @@ public final class EtcdRecord {
         return isReplacedDataSaved;
     }
 
-    /** The snapshot set that leads back to the replaced data. */
+    /** The snapshot set with the data that the begun rebuild replaces. */
+    public Optional<String> savedSet() {
+        return Optional.ofNullable(savedSet);
+    }
+
+    /** The snapshot set with the data that the finished rebuild has replaced. */
     public Optional<String> returnSet() {
         return Optional.ofNullable(returnSet);
     }
@@ -147,13 +155,13 @@ public final class EtcdRecord {
      */
     public void savedReplacedData(Optional<String> set) {
         isReplacedDataSaved = true;
-        returnSet = set.orElse(null);
+        savedSet = set.orElse(null);
     }
 
     /** The old data runs, so that it can gain writes which its snapshots lack. */
     public void outdateReplacedData() {
         isReplacedDataSaved = false;
-        returnSet = rebuilt == null ? null : returnSet;
+        savedSet = null;
     }
 
     /** Whether the recovery has stopped members, and has not started them again. */

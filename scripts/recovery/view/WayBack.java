@@ -15,10 +15,9 @@ record WayBack(Observation now) {
     /** Empty unless members were switched, and the set still has an intact snapshot. */
     Optional<String> of(String etcd) {
         EtcdRecord record = now.record().of(etcd);
-        boolean isReplaced =
-                record.rebuilt().isPresent()
-                        || Switchover.of(etcd, now).filter(Switchover::isUnderWay).isPresent();
-        return record.returnSet().filter(set -> isReplaced && isUsable(set, etcd));
+        boolean isSwitching = Switchover.of(etcd, now).filter(Switchover::isUnderWay).isPresent();
+        Optional<String> set = isSwitching ? record.savedSet() : record.returnSet();
+        return set.filter(name -> isUsable(name, etcd));
     }
 
     private boolean isUsable(String name, String etcd) {
