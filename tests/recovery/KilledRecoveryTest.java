@@ -184,6 +184,7 @@ class KilledRecoveryTest extends RebuildFixture {
                 () -> {
                     start(HEALTHY);
                     killAt("switch_member", 4, confirming("--to", BACKUP));
+                    continueElsewhere();
                 },
                 new String[] {"--abort"},
                 () -> {
@@ -257,7 +258,9 @@ class KilledRecoveryTest extends RebuildFixture {
         return changes.get() >= lastChange;
     }
 
-    /** Leaves out dry runs, and the tags of snapshots, whose loss the tests of snapshot-all cover. */
+    /**
+     * Leaves out dry runs, and the tags of snapshots, whose loss the tests of snapshot-all cover.
+     */
     private boolean hasChangedEc2(String action) {
         if (!action.matches("Create.*|DeleteTags|StopInstances")) {
             return false;

@@ -14,7 +14,6 @@ import practice.Settings;
 import practice.World;
 import practice.Worlds;
 
-
 import support.Harness;
 import support.RestoreFixture;
 
