@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import practice.Cloud;
+import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -56,6 +58,20 @@ class KilledRecoveryTest extends RebuildFixture {
         NOTHING,
         /** All pods start again, and only the etcd volumes still have the record. */
         NODES_ARE_REPLACED
+    }
+
+    /** Without a running node, only the operator can name the state store. */
+    @Override
+    Harness harness() {
+        Map<String, String> env =
+                Map.of(
+                        "KOPS_CLUSTER_NAME",
+                        C,
+                        "KOPS_STATE_STORE",
+                        StateStore.URL,
+                        "HOME",
+                        home.toString());
+        return super.harness().with(env);
     }
 
     private void cause(Outage outage) {
