@@ -3,6 +3,7 @@ package image;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Deque;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -158,6 +160,28 @@ final class Database {
             mostPages = (int) meta.pages; // a tree has each page once
             walk(root, MOST_LEVELS, element -> key(element, listener));
         }
+    }
+
+    /** Passes on every record of the key-value store, in the order of the revisions. */
+    void revisions(BiConsumer<byte[], byte[]> listener) {
+        Page root = bucket("key");
+        if (root == null) {
+            throw Flaw.damaged("the database has no key-value store");
+        }
+        pagesRead = 0;
+        mostPages = (int) meta.pages;
+        walk(root, MOST_LEVELS, element -> listener.accept(read(element.key, element.keySize),
+                file.read(element.value, (int) Math.min(element.valueSize, LONGEST_PAGE))));
+    }
+
+    /** The types of the active alarms. Each key is an AlarmMember (etcd 3.5.35, api/v3alarm/alarms.go). */
+    List<Long> alarms() {
+        List<Long> types = new ArrayList<>();
+        Page root = bucket("alarm");
+        if (root != null) {
+            walk(root, MOST_LEVELS, element -> types.add(new Message(read(element.key, element.keySize)).number(2)));
+        }
+        return types;
     }
 
     private void key(Element element, KeyListener listener) {

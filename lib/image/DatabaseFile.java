@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * What a database in a file of its own holds.
@@ -14,7 +16,13 @@ import java.util.TreeMap;
  * @param term of the last entry that it has; 0 where etcd is older than 3.5, and does not say
  * @param members of the cluster
  */
-public record DatabaseFile(long revision, long applied, long term, List<Member.Peer> members) {
+public record DatabaseFile(
+        long revision, long applied, long term, List<Member.Peer> members, Set<Alarm> alarms) {
+    /** A database keeps its alarms through a backup and a restore. */
+    public enum Alarm {
+        NOSPACE,
+        CORRUPT
+    }
 
     /**
      * Looks at every page, as etcd does at its start.
@@ -29,7 +37,10 @@ public record DatabaseFile(long revision, long applied, long term, List<Member.P
                     database.revision(),
                     database.consistentIndex(),
                     database.term(),
-                    MemberData.peers(database));
+                    MemberData.peers(database),
+                    database.alarms().stream()
+                            .map(type -> type == 1 ? Alarm.NOSPACE : Alarm.CORRUPT)
+                            .collect(Collectors.toSet()));
         }
     }
 

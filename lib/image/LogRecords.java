@@ -7,7 +7,7 @@ import java.util.Arrays;
  * server/storage/wal/decoder.go of v3.6.12.
  */
 public final class LogRecords {
-    static final int METADATA = 1;
+    public static final int METADATA = 1;
     public static final int ENTRY = 2;
     public static final int STATE = 3;
     static final int CRC = 4;

@@ -24,7 +24,7 @@ public final class Message {
         return all.isEmpty() ? new byte[0] : all.get(all.size() - 1);
     }
 
-    List<byte[]> all(int field) {
+    public List<byte[]> all(int field) {
         List<byte[]> all = new ArrayList<>();
         fields(field, all);
         return all;

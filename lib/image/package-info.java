@@ -21,6 +21,7 @@
 //SOURCES MemberData.java
 //SOURCES MemberReader.java
 //SOURCES Message.java
+//SOURCES Revisions.java
 //SOURCES SnapshotReader.java
 //SOURCES StartOrder.java
 //SOURCES Superblock.java

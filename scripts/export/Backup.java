@@ -89,7 +89,7 @@ public final class Backup {
      * Packs a database as {@code etcdctl snapshot save} writes it: the file, and then its SHA-256.
      * etcd-manager restores no backup without it.
      */
-    static void pack(Path database, Path to) throws IOException {
+    public static void pack(Path database, Path to) throws IOException {
         MessageDigest sum = sha256();
         try (OutputStream packed = new GZIPOutputStream(ownersFile(to), 1 << 16);
                 InputStream in = Files.newInputStream(database)) {

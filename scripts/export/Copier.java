@@ -89,13 +89,7 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
 
     private CopiedData member(Chosen from, Path folder) throws IOException {
         Path database = MemberFiles.database(folder);
-        MemberFiles.of(
-                here.volumes(),
-                from.copy().in(),
-                volume -> {
-                    MemberFiles.writeLog(volume, from.copy().copy(), folder);
-                    MemberFiles.writeDatabase(volume, from.copy().copy(), database);
-                });
+        MemberFiles.extract(here.volumes(), from.copy().in(), from.copy().copy(), folder);
         DatabaseFile.of(database); // what is damaged is no backup
         here.say().accept("Read the data of " + from.copy().place());
         return withLog(from, folder);
@@ -131,18 +125,18 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
                             "");
         }
         long last = from.copy().copy().data().lastIndex();
-        OptionalLong cutAfter = LogEnd.cut(MemberFiles.log(folder));
-        if (cutAfter.isPresent()) {
-            last = cutAfter.getAsLong();
+        CopiedWal wal = new CopiedWal(folder, from.copy().copy().applied());
+        if (wal.isDamaged()) {
+            last = wal.last();
             String why = "the WAL is damaged after entry " + last;
             whole = new CopiedData(database, OptionalLong.empty(), Optional.empty(), why, "");
         }
         long unread = last - from.copy().copy().applied();
-        return unread <= 0 ? whole : read(whole, folder, new Unread(from.copy(), last, unread));
+        return unread <= 0 ? whole : read(whole, folder, new Unread(from.copy(), wal, unread));
     }
 
     /** Entries of a log that a database lacks. */
-    private record Unread(FoundCopy log, long last, long count) {}
+    private record Unread(FoundCopy log, CopiedWal wal, long count) {}
 
     private CopiedData read(CopiedData whole, Path folder, Unread entries) throws IOException {
         Path database = whole.database();
@@ -150,7 +144,8 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
         try {
             EtcdProgram etcd = here.programs().of(version(entries.log));
             Files.copy(database, asItWas);
-            Replay.run(etcd, folder, entries.last, here.isStopped());
+            entries.wal.commitInto(folder, entries.wal.last());
+            Replay.run(etcd, folder, here.isStopped());
             DatabaseFile.of(database);
             here.say()
                     .accept(
@@ -191,14 +186,11 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
 
         /**
          * @param folder only its owner may enter it, and it holds {@link MemberFiles#DATA}
-         * @param last the last entry of the log. A member of a quorum that is started from this log
-         *     keeps all its entries too, also those of which no commit is on the disk
          * @param isStopped whether the user wants no more of it
          */
-        static void run(EtcdProgram program, Path folder, long last, BooleanSupplier isStopped)
+        static void run(EtcdProgram program, Path folder, BooleanSupplier isStopped)
                 throws IOException {
-            List<Path> segments = MemberFiles.log(folder);
-            LogEnd.commit(segments.get(segments.size() - 1), last);
+
             List<String> options =
                     List.of(
                             "--name=copy",

@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Takes the files of a member off the image of its volume. */
 public final class MemberFiles {
@@ -58,21 +57,17 @@ public final class MemberFiles {
         return folder.resolve(DATA).resolve("member/snap/db");
     }
 
-    /** The files of the log once they are written, in their order. */
-    public static List<Path> log(Path folder) throws IOException {
-        try (Stream<Path> segments = Files.list(folder.resolve(DATA).resolve("member/wal"))) {
-            return segments.sorted().toList();
-        }
-    }
-
-    /** Writes the newest database. */
-    public static void writeDatabase(Ext4 volume, Copy copy, Path to) throws IOException {
-        write(volume, copy.folder() + "/" + copy.database(), to);
-    }
-
-    /** Writes everything but the database. */
-    public static void writeLog(Ext4 volume, Copy copy, Path folder) throws IOException {
-        write(volume, copy, folder.resolve(DATA), name -> name.endsWith(".snap"));
+    /** Writes the WAL, the Raft snapshots and the newest database of one copy on a volume. */
+    public static void extract(
+            Workplace.ImageSource source, Inspected image, Copy copy, Path folder)
+            throws IOException {
+        of(
+                source,
+                image,
+                volume -> {
+                    write(volume, copy, folder.resolve(DATA), name -> name.endsWith(".snap"));
+                    write(volume, copy.folder() + "/" + copy.database(), database(folder));
+                });
     }
 
     /**

@@ -19,7 +19,7 @@ import image.SnapshotReader;
 import report.Console;
 
 import scripts.export.Backup;
-import scripts.export.LogEnd;
+import scripts.export.CopiedWal;
 import scripts.proof.MemberFiles;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
@@ -129,18 +129,18 @@ public final class Databases implements AutoCloseable {
                         .filter(each -> !each.isTrashed())
                         .findFirst()
                         .orElseThrow(() -> Flaw.damaged("it has no data directory"));
-        Path database = MemberFiles.database(into);
-        MemberFiles.of(
+        MemberFiles.extract(
                 (of, reading) -> SnapshotReader.open(connection, of.resource(), console, reading),
                 snapshot,
-                volume -> {
-                    MemberFiles.writeLog(volume, copy, into);
-                    MemberFiles.writeDatabase(volume, copy, database);
-                });
-        List<Path> wal = MemberFiles.log(into);
-        LogEnd.commit(wal.get(wal.size() - 1), copy.data().lastIndex());
-        return new LocalCopy(
-                into, snapshot.data().version(), size(into), DatabaseFile.of(database));
+                copy,
+                into);
+        DatabaseFile contents = DatabaseFile.of(MemberFiles.database(into));
+        CopiedWal wal = new CopiedWal(into, copy.applied());
+        if (wal.last() < copy.data().lastIndex()) {
+            throw Flaw.damaged("its WAL is damaged after entry " + wal.last());
+        }
+        wal.commitInto(into, wal.last());
+        return new LocalCopy(into, snapshot.data().version(), size(into), contents);
     }
 
     private static long size(Path folder) throws IOException {

@@ -1,9 +1,11 @@
 package scripts.recovery.state;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+
 import image.Flaw;
 import image.Message;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -17,8 +19,6 @@ import java.util.List;
  */
 public record ManagerState(String token, String version) {
     static final ManagerState NONE = new ManagerState("", "");
-
-    private static final int LENGTH_DELIMITED = 2;
 
     /** A damaged file names no cluster. */
     static ManagerState parse(String base64) {
@@ -37,34 +37,26 @@ public record ManagerState(String token, String version) {
 
     /** The file in Base64. A copy of another member's file would lack members that joined later. */
     public String encode(List<MemberUrls> members) {
-        ByteArrayOutputStream cluster = new ByteArrayOutputStream();
-        field(cluster, 5, token);
+        UnknownFieldSet.Builder cluster =
+                UnknownFieldSet.newBuilder()
+                        .mergeLengthDelimitedField(5, ByteString.copyFromUtf8(token));
         for (MemberUrls member : members) {
-            ByteArrayOutputStream node = new ByteArrayOutputStream();
-            field(node, 1, member.name());
-            field(node, 2, member.peer());
-            field(node, 3, member.client());
-            field(node, 4, member.quarantined());
-            node.writeBytes(new byte[] {5 << 3, 1}); // tls_enabled = true
-            field(cluster, 7, node.toByteArray());
+            UnknownFieldSet node =
+                    UnknownFieldSet.newBuilder()
+                            .mergeLengthDelimitedField(1, ByteString.copyFromUtf8(member.name()))
+                            .mergeLengthDelimitedField(2, ByteString.copyFromUtf8(member.peer()))
+                            .mergeLengthDelimitedField(3, ByteString.copyFromUtf8(member.client()))
+                            .mergeLengthDelimitedField(
+                                    4, ByteString.copyFromUtf8(member.quarantined()))
+                            .mergeVarintField(5, 1) // tls_enabled
+                            .build();
+            cluster.mergeLengthDelimitedField(7, node.toByteString());
         }
-        ByteArrayOutputStream state = new ByteArrayOutputStream();
-        field(state, 2, cluster.toByteArray());
-        field(state, 3, version);
+        UnknownFieldSet state =
+                UnknownFieldSet.newBuilder()
+                        .mergeLengthDelimitedField(2, cluster.build().toByteString())
+                        .mergeLengthDelimitedField(3, ByteString.copyFromUtf8(version))
+                        .build();
         return Base64.getEncoder().encodeToString(state.toByteArray());
-    }
-
-    private static void field(ByteArrayOutputStream message, int number, String value) {
-        field(message, number, value.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static void field(ByteArrayOutputStream message, int number, byte[] value) {
-        message.write(number << 3 | LENGTH_DELIMITED);
-        int rest = value.length;
-        for (; rest >= 0x80; rest >>>= 7) {
-            message.write(rest & 0x7F | 0x80);
-        }
-        message.write(rest);
-        message.writeBytes(value);
     }
 }

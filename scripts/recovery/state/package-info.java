@@ -26,6 +26,7 @@
 //SOURCES StagedData.java
 //SOURCES StartLog.java
 //SOURCES Switchover.java
+//DEPS com.google.protobuf:protobuf-java:4.36.2
 
 /**
  * What is known about a cluster: its members, their disks, the causes of an outage, and the record

@@ -1,0 +1,86 @@
+package image;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/** Reads and checks every stored revision of a database file. The values include every Secret. */
+public final class Revisions {
+    /** Eight bytes, an underscore and eight bytes. A deletion has one more. */
+    private static final int NAME_LENGTH = 17;
+
+    /** A write to one key (etcd 3.5.35, api/mvccpb/kv.proto). */
+    public record Revision(long number, String key, byte[] value, boolean isDeletion) {}
+
+    private final Consumer<Revision> listener;
+    private byte[] previous = new byte[0];
+
+    private Revisions(Consumer<Revision> listener) {
+        this.listener = listener;
+    }
+
+    /**
+     * Checks every page and every revision. bbolt has no checksums, so a changed byte inside a key
+     * or a value goes unnoticed.
+     *
+     * @throws Flaw if the database is damaged
+     */
+    public static DatabaseFile verify(Path file) throws IOException {
+        DatabaseFile contents = DatabaseFile.of(file);
+        read(file, revision -> {});
+        return contents;
+    }
+
+    /** Oldest first. */
+    public static void read(Path file, Consumer<Revision> listener) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            Database.of(new Unbuffered(channel, channel.size()))
+                    .revisions(new Revisions(listener)::take);
+        }
+    }
+
+    private void take(byte[] name, byte[] stored) {
+        boolean isDeletion = name.length == NAME_LENGTH + 1 && name[NAME_LENGTH] == 't';
+        boolean isWellFormed =
+                (isDeletion || name.length == NAME_LENGTH) && name[Long.BYTES] == '_';
+        if (!isWellFormed || Arrays.compareUnsigned(previous, name) >= 0) {
+            throw Flaw.damaged("the database has an invalid revision");
+        }
+        previous = name;
+        if (stored.length == 0) {
+            return; // A revision bump leaves such a record.
+        }
+        long number = ByteBuffer.wrap(name).getLong();
+        Message pair = new Message(stored);
+        String key = new String(pair.bytes(1), StandardCharsets.ISO_8859_1);
+        if (key.isEmpty() || !isDeletion && pair.number(3) != number) {
+            throw Flaw.damaged("the database has an invalid record at revision " + number);
+        }
+        listener.accept(new Revision(number, key, pair.bytes(5), isDeletion));
+    }
+
+    /**
+     * The leaves are scattered over the file, so a cache of large blocks would read it many times.
+     */
+    private record Unbuffered(FileChannel file, long size) implements Content {
+        @Override
+        public byte[] read(long at, int length) {
+            ByteBuffer bytes = ByteBuffer.allocate(length);
+            try {
+                while (bytes.hasRemaining()) {
+                    if (at < 0 || file.read(bytes, at + bytes.position()) < 0) {
+                        throw Flaw.damaged("the database points past its end");
+                    }
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return bytes.array();
+        }
+    }
+}
