@@ -568,6 +568,11 @@ fetch_wal() ( # folder, node, volume, token
     for number in 2 1; do on_node "$2" wal_file "$3" "$4" $number >"$1/$number.gz" || exit; done
 )
 
+# Copies a member's files to FOLDER/data.
+fetch_member() { # folder, node, volume, token
+    on_node "$2" member_files "$3" "$4" >"$1/files.tgz" && mkdir "$1/data" && tar -xzf "$1/files.tgz" -C "$1/data" && rm "$1/files.tgz"
+}
+
 # Stops all nodes at once. Those on which another etcd cluster must be restarted, to release the volume, then follow one at a time.
 stop_nodes() ( # command, node...
     keep_other_etcds=yes
@@ -603,10 +608,10 @@ start_etcd() { # node...
     start_there etcd "$@"
 }
 
-# `recover` sets HOLD_API_SERVERS while it has yet to bump a revision.
+# `recover` sets HOLD_API_SERVERS if it has other steps to take first.
 start_api_servers() { # node...
     are_named "$@" || return
-    [ -z "${HOLD_API_SERVERS:-}" ] || { echo "The API servers stay off until the revision is bumped" && return; }
+    [ -z "${HOLD_API_SERVERS:-}" ] || { echo "The API servers stay off until a later step" && return; }
     dedicated=$(dedicated_api_nodes "$@") || { start_there kube-apiserver "$@"; return 1; }
     start_there kube-apiserver "$@" $dedicated
 }
@@ -703,7 +708,9 @@ join_and_compare() { # node...
 # The API servers write to main, even if only another etcd cluster was started.
 start_api_servers_after_main() ( # node...
     ETCD=main
-    if has_leader "$@" >/dev/null 2>&1; then
+    if [ -n "${HOLD_API_SERVERS:-}" ]; then
+        start_api_servers "$@"
+    elif has_leader "$@" >/dev/null 2>&1; then
         wait_for_members "$@" && start_api_servers "$@"
     else
         echo "The API servers were not started because main has no leader. Recover main next" >&2
@@ -828,6 +835,26 @@ restart_etcd() { # node...
 # Brings back the control-plane nodes of these zones. Stopped ones are started. Where there is none, the Auto Scaling groups of
 # the zone launch one: kops gives each node a group of its own.
 start_nodes() { # zone...
+    request_nodes "$@" || return
+    for zone; do wait_until 900 has_launched "$zone" || return; done
+}
+
+has_launched() { # zone
+    runs_node "$1" || { echo "waiting for a node in $1. $(launch_status "$1" 2>&1)" >&2 && return 1; }
+}
+
+# Prints why the latest activity of the zone's Auto Scaling groups failed.
+launch_status() ( # zone
+    groups=$(groups_in "$1") || exit
+    reasons=$(for group in $(printf '%s\n' "$groups" | cut -f 1); do
+        aws autoscaling describe-scaling-activities --auto-scaling-group-name "$group" --no-paginate --output text \
+            --query "Activities[:1] | [?StatusCode=='Failed' || StatusCode=='Cancelled'].[StatusMessage]" || exit
+    done) || exit
+    echo "Auto Scaling reports: $(one_line "${reasons:-no failure.}")"
+)
+
+# Like start_nodes, but does not wait.
+request_nodes() { # zone...
     [ $# -gt 0 ] || { echo "No availability zone specified" >&2 && return 1; }
     for zone; do
         stopped=$(aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
@@ -836,25 +863,30 @@ start_nodes() { # zone...
         [ -z "$stopped" ] || stopped=$(without_terminating $stopped)
         for node in $stopped; do aws ec2 start-instances --instance-ids "$node" --output text --query 'StartingInstances[].InstanceId' || return; done
         [ -n "$stopped" ] || launch_node "$zone" || return
-        wait_until 900 runs_node "$zone" || return
     done
 }
 
-# Auto Scaling replaces a stopped instance, and a lifecycle hook can keep it in the state Terminating:Wait until then.
+# Auto Scaling replaces a stopped instance once it has marked it unhealthy. A lifecycle hook can keep it in Terminating:Wait until then.
 without_terminating() ( # node...
     terminating=$(aws autoscaling describe-auto-scaling-groups --output text \
-        --query "AutoScalingGroups[].Instances[?starts_with(LifecycleState, 'Terminat')][].[InstanceId]") ||
+        --query "AutoScalingGroups[].Instances[?starts_with(LifecycleState, 'Terminat') ||
+            HealthStatus=='Unhealthy' || HealthStatus=='UNHEALTHY'][].[InstanceId]") ||
         echo "WARNING: cannot check whether Auto Scaling is terminating $*" >&2
     for node; do
         case $terminating in *"$node"*) echo "$node is not started, because Auto Scaling is terminating it" >&2 ;; *) echo "$node" ;; esac
     done
 )
 
+# Prints each control-plane Auto Scaling group of a zone, and the number of its instances.
+groups_in() { # zone
+    aws autoscaling describe-auto-scaling-groups --output text --query "AutoScalingGroups[?contains(AvailabilityZones, '$1') &&
+        Tags[?Key=='KubernetesCluster' && Value=='$KOPS_CLUSTER_NAME'] && Tags[?Key=='k8s.io/role/master']].[AutoScalingGroupName,
+        length(Instances[?starts_with(LifecycleState, 'Terminat') == \`false\`])]"
+}
+
 # A group that somebody has set to zero, or stopped from launching, makes its node again.
 launch_node() { # zone
-    groups=$(aws autoscaling describe-auto-scaling-groups --output text --query "AutoScalingGroups[?contains(AvailabilityZones, '$1') &&
-        Tags[?Key=='KubernetesCluster' && Value=='$KOPS_CLUSTER_NAME'] && Tags[?Key=='k8s.io/role/master']].[AutoScalingGroupName,
-        length(Instances[?starts_with(LifecycleState, 'Terminat') == \`false\`])]") || return
+    groups=$(groups_in "$1") || return
     page='runbooks/volumes-not-mounted.md, No node in the zone of a volume'
     if [ -z "$groups" ]; then
         echo "No control-plane Auto Scaling group found in $1" >&2
@@ -935,6 +967,13 @@ same_data() { # node...
         else "\($etcd): \(length) members have the same data at revision \($revision)" end' || return
     on_nodes node_name "$@" | sed 's/^/  /'
 }
+
+# Prints each node, the hash of its member's data at this revision, and the revision of its last compaction.
+data_hashes() ( # revision, node...
+    revision=$1 && shift
+    on_nodes "hash=\$(hash_data $revision) && echo \"\$INSTANCE \$hash\"" "$@" |
+        jq -rR 'capture("(?<node>[^ ]+) (?<json>.*)") | (.json | fromjson[0].HashKV) as $kv | "\(.node) \($kv.hash) \($kv.compact_revision)"'
+)
 
 # Runs a command on nodes. A zone stands for its nodes, which may not have been there when the line was printed.
 run_on() { # command, node or zone...

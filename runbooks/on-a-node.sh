@@ -680,19 +680,24 @@ open_inbox() ( # volume
 )
 
 # Starts the member files in the inbox as a cluster of their own, which applies their WAL, and prints its compressed snapshot.
-# This etcd listens only on sockets in the inbox.
-replay_inbox() ( # volume, version
+# This etcd listens only on sockets in the inbox. It is killed at the end, because one that hangs ignores other signals.
+replay_inbox() ( # volume, version, [seconds]
     enter_volume "$1" && cd etcd-ops/inbox || exit
     server=$(etcd_program etcd "${2%.*}") && client=$(etcd_program etcdctl "${2%.*}") || exit
     socket=unix://127.0.0.1:1
     "$server" --name copy --data-dir data --force-new-cluster --quota-backend-bytes 17179869184 --listen-peer-urls unix://127.0.0.1:2 \
         --listen-client-urls $socket --advertise-client-urls $socket </dev/null >log 2>&1 &
     pid=$!
-    trap 'kill $pid 2>/dev/null; wait $pid 2>/dev/null; rm -rf data db' EXIT
+    trap 'kill -KILL $pid 2>/dev/null; wait $pid 2>/dev/null; rm -rf data db' EXIT
     trap 'exit 130' INT TERM HUP PIPE
-    ask() { ETCDCTL_API=3 "$client" --endpoints $socket "$@" </dev/null >answer 2>&1; }
-    has_settled() { ask get --limit 1 / || ! kill -0 $pid 2>/dev/null; }
-    within 120 has_settled && ask get --limit 1 / || fail "etcd does not start from the snapshot: $(tail -n 1 log)" || exit
+    ask() { ETCDCTL_API=3 timeout 600 "$client" --endpoints $socket "$@" </dev/null >answer 2>&1; }
+    limit=$(($(uptime_seconds) + ${3:-600}))
+    until ask get --limit 1 /; do
+        why=$(grep -E -m 1 '^(panic|fatal error)|"level":"(panic|fatal)"' log || tail -n 1 log)
+        kill -0 $pid 2>/dev/null || fail "etcd does not start from the copy: $(printf %.300s "$why")" || exit
+        [ "$(uptime_seconds)" -lt $limit ] || fail "etcd does not start from the copy: no answer within ${3:-600} s" || exit
+        sleep 1
+    done
     ask snapshot save db || fail "cannot save the replayed data: $(tail -n 1 answer)" || exit
     gzip -1 <db
 )
@@ -774,6 +779,13 @@ wal_file() ( # volume, token, 1 for the newest file
     gzip -1 <"${file:-/dev/null}"
 )
 
+# Prints the database, the Raft snapshots and the WAL of a member without a quorum, as a compressed archive.
+member_files() ( # volume, token
+    enter_volume "$1" && cd "data/$2" || exit
+    # An etcd that keeps restarting touches its files, which tar reports with status 1.
+    find member -type f '(' -name db -o -name '*.snap' -o -name '*.wal' ')' | tar -I 'gzip -1' -cf - -T - || [ $? = 1 ]
+)
+
 # Prints the members that the local etcd knows, as JSON. The peer port answers even if there is no quorum.
 known_members() ( # volume, token, peer port
     enter_volume "$1" && cd "pki/$2/peers" &&
@@ -790,7 +802,7 @@ set_aside() ( # volume
         [ ! -e $name ] || { mkdir -p "$kept" && mv $name "$kept/"; } || exit
     done
     sync && is_empty_volume . || fail "$1 is not empty" || exit
-    [ ! -d "$kept" ] || echo "$INSTANCE: the damaged data is kept in $PWD/$kept"
+    [ ! -d "$kept" ] || echo "$INSTANCE: the old data is kept in $PWD/$kept"
 )
 
 # Discards the history before a revision. Current keys stay.

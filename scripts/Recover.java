@@ -93,7 +93,7 @@ import java.util.Optional;
             "2:usage error",
             "20:a check failed, a decision is needed, etcd has no leader, or --abort is refused; "
                     + "nothing was changed",
-            "21:the recovery stopped partway, a member does not respond, or an alarm is active",
+            "21:the recovery stopped partway, a member is absent or does not respond, or an alarm is active",
             "22:AWS API error",
             "130:interrupted; re-run the command to continue"
         },
@@ -111,7 +111,7 @@ public final class Recover extends OpsCommand {
             paramLabel = "NAME",
             converter = PointName.class,
             description =
-                    "go back to this snapshot set or S3 backup from list-snapshots, losing all later writes; needs a terminal or --plan")
+                    "go back to this snapshot set or S3 backup from list-snapshots, or to a copy that a plan names, losing all later writes; needs a terminal or --plan")
     private Optional<String> target = Optional.empty();
 
     @Option(
@@ -173,7 +173,7 @@ public final class Recover extends OpsCommand {
         try (CommandsFile file = new CommandsFile(console().env(), stop());
                 Databases databases = new Databases(session().connection(), console())) {
             Wiring wiring = wire(resolveCluster(), givenNodes.orElse(file), databases);
-            run = Optional.of(new RecoveryRun(request(), wiring));
+            run = Optional.of(new RecoveryRun(request(), plan.named(), wiring));
             return runOrExplain(run.get());
         }
     }

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,7 +116,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             List<BackupStore> backups = store.backups();
             List<EtcdCluster> judged = survey().judge(state.index(), cluster);
             all.addAll(judged);
-            backups(backups, cluster, judged);
+            backups(backups, cluster, judged, state.facts());
             Lifecycles.dangers(session().connection(), backups, console().time().instant()).forEach(report()::add);
             judged.forEach(this::loaded);
             if (judged.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY)) {
@@ -164,7 +165,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
     }
 
     /** What etcd-manager's backup stores say, where a state store is named. */
-    private void backups(List<BackupStore> backups, String cluster, List<EtcdCluster> judged) {
+    private void backups(List<BackupStore> backups, String cluster, List<EtcdCluster> judged, Facts facts) {
         Map<String, EtcdCluster> byName = judged.stream().collect(Collectors.toMap(EtcdCluster::etcd, e -> e));
         List<SnapshotSet> sets = null;
         for (BackupStore store : backups) {
@@ -173,9 +174,9 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             report().add(BackupFindings.backups(store, console().time().instant()));
             EtcdCluster etcd = byName.get(store.etcd());
             if (etcd.lacksData() || etcd.anew() == EtcdCluster.Anew.UNTOLD) {
-                sets = sets == null ? SnapshotSets.of(cluster, session().queries().snapshotsOfCluster(cluster)) : sets;
+                sets = sets == null ? SnapshotSets.withOtherTools(cluster, facts, Optional.empty()) : sets;
                 Optional<SnapshotSet> set = sets.stream().filter(s -> s.etcd().equals(store.etcd())
-                        && s.verdict() == SnapshotSet.Verdict.RESTORABLE).findFirst();
+                        && s.verdict() == SnapshotSet.Verdict.RESTORABLE).max(Comparator.comparing(s -> s.newestStartAt().orElseThrow()));
                 Optional<String> survivor = etcd.members().stream().filter(Member::counted).map(Member::name).findFirst();
                 Optional<Instant> takenAt = set.flatMap(SnapshotSet::newestStartAt);
                 BackupFindings.newestWay(store, survivor, set.map(SnapshotSet::set), takenAt, console().time().instant())

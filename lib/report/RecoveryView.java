@@ -53,7 +53,9 @@ record RecoveryView(Report report, RecoveryPoint point) {
         List<Row> rows = new ArrayList<>();
         rows.add(Row.labelled("Recovery point", recoveryPoint() + from));
         rows.add(Row.labelled("Data loss", dataLoss()));
-        rows.add(Row.labelled("S3 backup", s3Backup()));
+        if (point.salvage().isEmpty()) {
+            rows.add(Row.labelled("S3 backup", s3Backup()));
+        }
         if (report.outcome() == Outcome.DONE) {
             rows.add(Row.labelled("etcd revision", revision()));
         }
@@ -81,6 +83,9 @@ record RecoveryView(Report report, RecoveryPoint point) {
     }
 
     private String recoveryPoint() {
+        if (point.salvage().isPresent()) {
+            return point.salvage().get();
+        }
         if (isRejoin()) {
             return "The data of survivor " + survivors();
         }
@@ -102,6 +107,11 @@ record RecoveryView(Report report, RecoveryPoint point) {
     }
 
     private String dataLoss() {
+        if (point.salvage().isPresent() && point.loss() != DataLoss.NONE_IF_SURVIVOR_CURRENT) {
+            return point.loss() == DataLoss.NONE
+                    ? "None."
+                    : "Any writes after the last readable entry of " + survivors() + ".";
+        }
         if (isRejoin()) {
             return point.loss() == DataLoss.POSSIBLE
                     ? "All writes that " + survivors() + " missed, including some in another copy."
@@ -198,7 +208,9 @@ record RecoveryView(Report report, RecoveryPoint point) {
         if (!point.survivors().isEmpty()) {
             return time + ". Newer than the snapshots, but the survivor may be newer still.";
         }
-        return "NEWER than the snapshots: " + time + ". Consider restoring it instead.";
+        return "NEWER than the snapshots: "
+                + time
+                + ". recover without --yes plans the newest copy.";
     }
 
     private String when(Instant at) {

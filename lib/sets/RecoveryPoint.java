@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param discarded the members whose own data outlived the outage and is given up
  * @param revisionGoesBack whether clients must expect a lower revision than they have seen. It
  *     describes the whole restore, also in its second stage
+ * @param salvage what is saved from a member's files, in words
  */
 public record RecoveryPoint(
         String cluster,
@@ -20,7 +21,8 @@ public record RecoveryPoint(
         List<String> survivors,
         List<String> discarded,
         DataLoss loss,
-        boolean revisionGoesBack) {
+        boolean revisionGoesBack,
+        Optional<String> salvage) {
 
     /** Which acknowledged writes are lost, from the best case to the worst. */
     public enum DataLoss {
@@ -68,8 +70,19 @@ public record RecoveryPoint(
         discarded = List.copyOf(discarded);
     }
 
+    public RecoveryPoint(
+            String cluster,
+            String etcd,
+            Optional<Source> source,
+            List<String> survivors,
+            List<String> discarded,
+            DataLoss loss,
+            boolean revisionGoesBack) {
+        this(cluster, etcd, source, survivors, discarded, loss, revisionGoesBack, Optional.empty());
+    }
+
     /** The same data, at a revision above any that clients have seen. */
     public RecoveryPoint bumped() {
-        return new RecoveryPoint(cluster, etcd, source, survivors, discarded, loss, false);
+        return new RecoveryPoint(cluster, etcd, source, survivors, discarded, loss, false, salvage);
     }
 }

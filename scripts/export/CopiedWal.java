@@ -38,7 +38,7 @@ public final class CopiedWal {
     private final BitSet laterWrites = new BitSet();
     private long intactBytes;
     private long member;
-    private long cluster;
+
     private long last;
     private long commit;
     private boolean hasStart;
@@ -121,10 +121,7 @@ public final class CopiedWal {
     private void take(int type, byte[] data) {
         Message record = new Message(data);
         switch (type) {
-            case LogRecords.METADATA -> {
-                member = record.number(1);
-                cluster = record.number(2);
-            }
+            case LogRecords.METADATA -> member = record.number(1);
             case LogRecords.STATE -> {
                 commit = record.number(3);
                 hasState = true;
@@ -176,10 +173,6 @@ public final class CopiedWal {
     /** Empty if no header is intact. */
     public Optional<String> memberId() {
         return Optional.of(member).filter(id -> id != 0).map(Long::toHexString);
-    }
-
-    public Optional<String> clusterId() {
-        return Optional.of(cluster).filter(id -> id != 0).map(Long::toHexString);
     }
 
     /** The write requests after the database's index, up to this one. */

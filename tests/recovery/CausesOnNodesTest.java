@@ -73,12 +73,22 @@ class CausesOnNodesTest extends OnNodesFixture {
         awaitLog("no space left");
         observe("disk-full", "DISK_FULL");
         shell("on_volume c 'rm filler* && remove_empty_keys' && " + SERVES);
+        shell("on_any_node etcdctl del /filler");
 
         observe("healthy-with-old-errors", "");
 
         shell("remove_member $(holder a) etcd-c");
         awaitLog("permanently removed");
         observe("member-removed", "MEMBER_REMOVED");
+        put("/late");
+        repair("degraded", 21);
+
+        shell("on_node " + C + " 'etcdctl put /late original && save_data >/dev/null'");
+        shell(
+                "while_stopped c 'sed -i s/original/modified/g data/*/member/snap/db' && wait_for_leader "
+                        + C);
+        assertEquals(List.of("MEMBER_DIFFERS"), recover().texts("causes", "code"));
+        repair("degraded", 21);
         assertAll(checks);
     }
 
@@ -108,6 +118,10 @@ class CausesOnNodesTest extends OnNodesFixture {
         recover("--yes", "--plan", plan, "-o", "table");
         assertRecovered("/early /filler /late");
         put("/after");
+
+        assertTrue(recover("--to", "over-quota").warnings().contains("ALARM_ACTIVE"));
+        confirm("--to", "over-quota").mustEnd("done", 0);
+        put("/again");
         assertAll(checks);
     }
 

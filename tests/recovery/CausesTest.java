@@ -71,7 +71,7 @@ class CausesTest extends DisksFixture {
             version-missing     | 21 | ETCD_VERSION_MISSING | unknown etcd version       | before-maintenance.md
             peers-unreachable   | 21 | PEERS_UNREACHABLE    | dial tcp                   | Peers are unreachable
             disk-full           | 21 | DISK_FULL            | has 0 of                   | disk-full.md
-            member-removed      | 21 | MEMBER_REMOVED       | permanently removed        | one-member-volume-lost.md
+            member-removed      | 21 | MEMBER_REMOVED       | permanently removed        | --yes --plan
             unknown             | 21 | CAUSE_UNKNOWN        | unable to parse private    | Rule out other causes
             one-damaged         | 21 | MEMBER_DAMAGED       | invalid database           | --yes --plan
             two-damaged         | 20 | MEMBER_DAMAGED       | invalid database           | --yes --plan
@@ -190,6 +190,21 @@ class CausesTest extends DisksFixture {
         assertEquals(NodesWithDisks.OLD, disks.tokens.get(main("c")));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1 1 2, MEMBER_DIFFERS", "1 2 3, ''"})
+    void a_member_with_different_data_is_replaced_only_if_a_majority_agrees(
+            String hashes, String code) {
+        start(HEALTHY);
+        String[] each = hashes.split(" ");
+        disks.answers.put(
+                "data_hashes",
+                "%s %s 1%n%s %s 1%n%s %s 1"
+                        .formatted(NODE_A, each[0], NODE_B, each[1], NODE_C, each[2]));
+        Harness.Ran plan = recover();
+        assertEquals(code, String.join("", Set.copyOf(plan.texts("causes", "code"))));
+        assertEquals(!code.isEmpty(), plan.out().contains("replace main/c"), plan.shown());
+    }
+
     @Test
     void no_member_is_replaced_while_the_leading_manager_lacks_the_configured_version()
             throws IOException {
@@ -259,7 +274,7 @@ class CausesTest extends DisksFixture {
         String policy = recover("--iam-policy", "--stop-node", NODE_C).out();
         account.cloud().policy(policy.replaceFirst("\\[", "[" + ofNodes + ","));
         recover(confirming("--stop-node", NODE_C)).mustEnd("done", 0);
-        assertTrue(calls().startsWith("start_nodes"), calls());
+        assertTrue(calls().startsWith("request_nodes"), calls());
     }
 
     @Test

@@ -13,6 +13,7 @@ import practice.World;
 
 import support.Harness;
 
+import java.util.Collections;
 import java.util.Set;
 
 /** Rebuilds while the state store, the nodes and the data have different etcd versions. */
@@ -35,10 +36,9 @@ class DuringUpgradeTest extends RebuildFixture {
     void a_rejoin_does_not_leave_its_last_member_to_a_leader_that_cannot_add_it(String line) {
         start(SURVIVOR);
         disks.reportOnAllNodes(line);
-        disks.effects.put(
-                "wait_for_members",
-                call -> assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain()));
         recover(confirming()).mustEnd("done", 0);
+        assertEquals(2, Collections.frequency(disks.calls, "write_first_state"), calls());
+        assertNoKeyLost("main");
     }
 
     @ParameterizedTest

@@ -111,7 +111,7 @@ final class NodesWithDisks implements NodeCommands {
         String function = words.get(0).equals("on_node") ? words.get(2) : words.get(0);
         List<String> nodes = words.stream().filter(word -> word.startsWith("i-")).toList();
         String etcd = variables.get("ETCD").isEmpty() ? "main" : variables.get("ETCD");
-        Optional.ofNullable(answers.get(function)).ifPresent(output);
+        answers.getOrDefault(function, "").lines().forEach(output);
         if (nodes.stream().anyMatch(unreachable::contains)) {
             output.accept("ssh: connect to host 172.20.0.5 port 22: Connection timed out");
             return false;
@@ -193,7 +193,7 @@ final class NodesWithDisks implements NodeCommands {
                 reported.values().removeIf(lines -> !lines.contains("main.process="));
             }
             case "disarm_here" -> reported.clear();
-            case "start_nodes" -> startInstances();
+            case "request_nodes" -> startInstances();
             case "wait_for_members" -> {
                 fillEmpty(nodes, etcd);
                 settle();

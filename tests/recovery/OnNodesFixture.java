@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Nodes with the real etcd-manager, against which commands run as processes. */
 abstract class OnNodesFixture {
@@ -94,6 +95,10 @@ abstract class OnNodesFixture {
         env.put("KOPS_STATE_STORE", StateStore.URL);
         put("/early");
         started.sync();
+    }
+
+    void failLaunchesIn(Set<String> zones) {
+        cluster.orElseThrow().cloud().failLaunchesIn(zones);
     }
 
     void put(String key) throws Exception {

@@ -142,7 +142,7 @@ class OtherMachineTest extends RebuildFixture {
         Harness.Ran ran = recover(command).mustEnd("partial", 21);
 
         assertTrue(ran.err().contains("taken over, run by bob@laptop"), ran.err());
-        assertEquals("keep_backup", calls());
+        assertEquals("keep_backup keep_backup", calls());
     }
 
     @Test

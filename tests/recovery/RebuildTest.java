@@ -41,8 +41,8 @@ class RebuildTest extends RebuildFixture {
         assertNothingChanged();
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(
-                "keep_backup start_etcd start_etcd stop_api_servers write_first_state"
-                        + " start_api_servers",
+                "keep_backup start_etcd stop_api_servers write_first_state"
+                        + " start_api_servers start_api_servers",
                 calls());
         assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
         assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asText());
@@ -147,7 +147,7 @@ class RebuildTest extends RebuildFixture {
         byte[] whole = Base64.getMimeDecoder().decode(StateStore.BACKUP);
         String cut = Base64.getEncoder().encodeToString(Arrays.copyOf(whole, whole.length - 20));
         start(with(NO_VOLUME, DATA, cut));
-        Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("refused", 20);
+        Harness.Ran ran = recover().mustEnd("refused", 20);
         assertTrue(ran.err().contains("truncated"), ran.shown());
         assertNothingChanged();
     }

@@ -22,8 +22,8 @@ import support.RestoreFixture;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +48,7 @@ class RecoverTest extends RecoverFixture {
         start(LOST);
         Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertEquals(
-                "save_members keep_backup stop_etcd start_quorum start_all",
+                "save_members keep_backup stop_etcd start_quorum start_api_servers start_all",
                 String.join(" ", nodes.calls));
         assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asText());
         assertEquals(2, ran.out().split("terraform import").length - 1, ran.out());
@@ -145,7 +145,7 @@ class RecoverTest extends RecoverFixture {
         start(LOST);
         nodes.afterCall =
                 called -> {
-                    if (called.equals("api_servers_ready")) {
+                    if (called.equals("api_servers_ready") && nodes.calls.contains("start_all")) {
                         nodes.mainServes = Optional.of(false);
                     }
                 };
@@ -190,9 +190,14 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void a_healthy_cluster_without_snapshots_is_not_ready() {
+    void a_cluster_without_snapshots_is_not_ready_and_its_data_is_still_compared() {
         start(THREE);
-        assertEquals(Set.of("CHECK_FAILED snapshot set"), Set.copyOf(recover().refusals()));
+        nodes.hasDifferentData = true;
+        Harness.Ran ran = recover().mustEnd("refused", 20);
+        assertEquals(
+                Set.of("CHECK_FAILED snapshot set", "CHECK_FAILED same data"),
+                Set.copyOf(ran.refusals()));
+        assertTrue(ran.next().get(0).contains("snapshot-all"), ran.shown());
     }
 
     @Test
@@ -348,26 +353,19 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void progress_follows_the_plan_and_reports_the_API_before_the_last_snapshots() {
+    void progress_follows_the_plan_and_reports_the_API_before_the_last_member() {
         start(LOST);
-        List<String> planned =
-                recover("-o", "table")
-                        .out()
-                        .lines()
-                        .filter(line -> line.matches("  \\d\\.  .*"))
-                        .map(
-                                line ->
-                                        line.replaceFirst("  (\\d)\\.  ", "step $1/9 ")
-                                                .toLowerCase(Locale.ROOT))
-                        .toList();
+        List<String> expected = new ArrayList<>(recover().texts("planned_steps", "does"));
+        expected.add(
+                expected.indexOf("start the API servers of the quorum") + 1,
+                "The Kubernetes API is back.");
+        after("start_api_servers", () -> assertEquals(1, account.made().size()));
         List<String> shown =
                 recover("--yes").errLines().stream()
-                        .filter(line -> line.matches(".* \\[\\d+:\\d\\d] .*"))
-                        .map(line -> line.replaceFirst(" \\[.*]", "").toLowerCase(Locale.ROOT))
+                        .filter(line -> line.matches("(Step \\d+/10|Ready) .*"))
+                        .map(line -> line.replaceFirst(".*?] +", ""))
                         .toList();
-        assertEquals(planned.subList(0, 8), shown.subList(0, 8));
-        assertEquals(
-                List.of("ready the kubernetes api is back.", planned.get(8)), shown.subList(8, 10));
+        assertEquals(expected, shown);
     }
 
     @Test

@@ -25,6 +25,7 @@ final class SimulatedNodes implements NodeCommands {
             Set.of(
                     "describe_node",
                     "check_tools",
+                    "data_hashes",
                     "can_detach",
                     "save_logs",
                     "on_node",

@@ -75,7 +75,7 @@ class StaleSurvivorTest extends RebuildFixture {
         etcd.image("b", "late-b");
         etcd.write("a", 5);
         etcd.killAll();
-        for (String member : List.of("a", "c")) {
+        for (String member : List.of("a", "b", "c")) {
             String script =
                     """
                     . runbooks/on-a-node.sh && enter_volume() { cd "$1"; }
@@ -106,7 +106,7 @@ class StaleSurvivorTest extends RebuildFixture {
 
     private World.Snapshot snapshot(String set, String member) {
         World.Snapshot snapshot =
-                Stream.of(Worlds.set(set, THREE, RECENTLY))
+                Stream.of(Worlds.set(set, THREE, set.equals("early") ? DATA.at() : RECENTLY))
                         .filter(each -> each.volumeId().equals(main(member)))
                         .findAny()
                         .orElseThrow();

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -67,9 +68,16 @@ public record NodeActions(
         run(List.of(etcd), call(nodes, "start_etcd"));
     }
 
-    public void launch(List<String> zones) throws Halt {
-        run(List.of(), call(zones, "start_nodes"));
-        awaitBoot();
+    /** Does not wait for the node. Returns why the request failed. */
+    public Optional<String> requestNode(String zone) {
+        return run(List.of(), List.of("request_nodes", zone), false).failure();
+    }
+
+    /** What Auto Scaling says about its latest attempt in this zone. */
+    public String launchStatus(String zone) {
+        List<String> lines = new ArrayList<>();
+        commands.run(Map.of("ETCD", "main"), List.of("launch_status", zone), lines::add);
+        return String.join(" ", lines);
     }
 
     public void awaitMounts(String etcd, List<String> nodes) throws Halt {
@@ -158,23 +166,43 @@ public record NodeActions(
         run(List.of(etcd), List.of("fetch_database", to.toString(), node));
     }
 
-    /** Has this member's node apply the WAL in a member's files. */
-    public void replay(String etcd, MemberDisk on, String version, Path files, Path to)
+    /**
+     * Has this member's node apply the WAL in a member's files. Returns the error if etcd itself
+     * fails on them.
+     */
+    public Optional<String> replay(String etcd, MemberDisk on, String version, Path files, Path to)
             throws Halt {
         List<String> where = List.of(on.nodeId(), on.volumeId(), CommandWords.quoted(version));
-        run(List.of(etcd), call(where, "replay_member", files.toString(), to.toString()));
+        NodeCommands.Output result =
+                run(
+                        List.of(etcd),
+                        call(where, "replay_member", files.toString(), to.toString()),
+                        false);
+        Optional<String> crash =
+                result.lines().stream()
+                        .filter(line -> line.contains("etcd does not start from the copy"))
+                        .findFirst();
+        if (crash.isEmpty()) {
+            result.haltIfFailed();
+        }
+        return crash;
     }
 
     /**
-     * Restores a database on all members at once.
+     * Restores a database on several members at once.
      *
      * @param revision to bump it to; 0 to keep it
+     * @param all the members of the new cluster, including the absent ones
      */
     public void stage(
-            String etcd, Path database, ManagerState state, long revision, List<Recipient> members)
+            String etcd,
+            Path database,
+            ManagerState state,
+            long revision,
+            List<Recipient> members,
+            List<MemberUrls> all)
             throws Halt {
-        List<String> peers =
-                members.stream().map(each -> each.urls.name() + "=" + each.urls.peer()).toList();
+        List<String> peers = all.stream().map(each -> each.name() + "=" + each.peer()).toList();
         List<Supplier<NodeCommands.Output>> results = new ArrayList<>();
         for (Recipient member : members) {
             List<String> arguments =

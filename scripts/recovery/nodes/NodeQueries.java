@@ -25,11 +25,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -135,6 +138,33 @@ public final class NodeQueries {
         return ask(etcd, call).isSuccess()
                 ? List.of(folder.resolve("2.gz"), folder.resolve("1.gz"))
                 : List.of();
+    }
+
+    /** Copies a member's data directory to FOLDER/data. Returns why that failed. */
+    public Optional<String> fetchMember(String etcd, MemberDisk member, String token, Path folder) {
+        return ask(
+                        etcd,
+                        List.of(
+                                "fetch_member",
+                                folder.toString(),
+                                member.nodeId(),
+                                member.volumeId(),
+                                CommandWords.quoted(token)))
+                .failure();
+    }
+
+    /** By node, the hash of its data at this revision. Empty if the hashes cannot be compared. */
+    public Map<String, String> hashes(String etcd, List<String> nodes, long revision) {
+        Map<String, String> hashes = new TreeMap<>();
+        Set<String> compactions = new HashSet<>();
+        for (String line : ask(etcd, call(nodes, "data_hashes", Long.toString(revision))).lines()) {
+            String[] words = line.split(" ");
+            if (words.length == 3 && nodes.contains(words[0])) {
+                hashes.put(words[0], words[1]);
+                compactions.add(words[2]);
+            }
+        }
+        return compactions.size() == 1 ? hashes : Map.of();
     }
 
     /** The Node objects. Empty if no API server lists them. */

@@ -25,10 +25,12 @@ public final class CachedReadings implements Readings {
     private final NodeQueries nodes;
     private final Databases databases;
     private final WalReader wals;
+    private final MemberCopies members;
 
     public CachedReadings(NodeQueries nodes, Databases databases) {
         this.nodes = nodes;
         this.databases = databases;
+        this.members = new MemberCopies(nodes, databases);
         this.wals = new WalReader(nodes, databases);
     }
 
@@ -64,5 +66,11 @@ public final class CachedReadings implements Readings {
     @Override
     public Optional<Log> wal(String etcd, MemberDisk member) {
         return wals.of(etcd, member);
+    }
+
+    @Override
+    public Salvaged salvage(String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
+            throws Halt {
+        return members.salvage(etcd, member, token, base);
     }
 }

@@ -30,9 +30,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -48,8 +46,7 @@ public final class Databases implements AutoCloseable {
 
     private final Connection connection;
     private final Console console;
-    private final Map<String, LocalCopy> copies = new HashMap<>();
-    private final Map<String, String> failures = new HashMap<>();
+    private final Once<LocalCopy> copies = new Once<>();
     private Optional<PrivateFolder> folder = Optional.empty();
 
     public Databases(Connection connection, Console console) {
@@ -76,24 +73,35 @@ public final class Databases implements AutoCloseable {
         return Files.createTempDirectory(folder.get().path(), "copy").toAbsolutePath();
     }
 
+    /** Announces a read that can take long. */
+    Path folderFor(String location) throws IOException {
+        console.err().println("Reading " + location);
+        return newFolder();
+    }
+
     private LocalCopy once(String location, Copying copying) throws Halt {
-        if (!copies.containsKey(location) && !failures.containsKey(location)) {
-            console.err().println("Reading " + location);
-            try {
-                copies.put(location, copying.into(newFolder()));
-            } catch (Flaw damaged) {
-                failures.put(location, location + " is not restorable: " + damaged.getMessage());
-            } catch (AwsFailure unreadable) {
-                failures.put(location, unreadable.getMessage());
-            } catch (IOException | UncheckedIOException e) {
-                String advice = ". Set TMPDIR to a folder with more space";
-                failures.put(location, "Cannot copy " + location + ": " + e.getMessage() + advice);
-            }
-        }
-        if (failures.containsKey(location)) {
-            throw new Halt(ProblemCode.CHECK_FAILED, failures.get(location) + ".");
-        }
-        return copies.get(location);
+        return copies.get(
+                location,
+                () -> {
+                    try {
+                        return copying.into(folderFor(location));
+                    } catch (Flaw damaged) {
+                        throw new Halt(
+                                ProblemCode.CHECK_FAILED,
+                                location + " is not restorable: " + damaged.getMessage() + ".");
+                    } catch (AwsFailure unreadable) {
+                        throw new Halt(ProblemCode.CHECK_FAILED, unreadable.getMessage() + ".");
+                    } catch (IOException | UncheckedIOException e) {
+                        throw cannotCopy(location, e);
+                    }
+                });
+    }
+
+    static Halt cannotCopy(String location, Exception cause) {
+        return new Halt(
+                ProblemCode.CHECK_FAILED,
+                "Cannot copy %s: %s. Set TMPDIR to a folder with more space."
+                        .formatted(location, cause.getMessage()));
     }
 
     private LocalCopy download(String url, Path into) throws IOException {
@@ -143,7 +151,7 @@ public final class Databases implements AutoCloseable {
         return new LocalCopy(into, snapshot.data().version(), size(into), contents);
     }
 
-    private static long size(Path folder) throws IOException {
+    static long size(Path folder) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.mapToLong(file -> file.toFile().length()).sum();
         }

@@ -143,7 +143,9 @@ public final class IncidentFile {
             readWayBack(old, begun, record);
             String token = old.tokens.get(begun.etcd());
             if (token != null) {
-                etcd.staged(new StagedData(token, "", old.bumped.contains(begun.etcd()), true));
+                etcd.staged(
+                        new StagedData(
+                                token, "", old.bumped.contains(begun.etcd()), true, List.of()));
             }
         }
     }

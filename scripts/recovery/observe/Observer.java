@@ -48,6 +48,7 @@ public final class Observer {
     private final Console console;
     private final CachedReadings readings;
     private final List<String> stopNodes;
+    private final Dissenters dissenters;
     private Optional<String> stateStore;
 
     /**
@@ -62,6 +63,7 @@ public final class Observer {
             Console console) {
         this.readings = new CachedReadings(queries, databases);
         this.stopNodes = stopNodes;
+        this.dissenters = new Dissenters(queries);
         this.cluster = loader.scope().cluster().orElseThrow();
         this.template = loader;
         this.session = loader.session();
@@ -107,7 +109,7 @@ public final class Observer {
                 loader.scope().generation(),
                 facts,
                 judged,
-                nodes,
+                dissenters.marked(nodes, judged),
                 apiNodes,
                 stateStore,
                 backups,

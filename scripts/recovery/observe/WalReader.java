@@ -21,13 +21,12 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Reads the end of a survivor's WAL from its node, once per run: without a quorum, it gains no
- * write.
+ * Reads the end of a member's WAL from its node, once per run: without a quorum, it gains no write.
  */
 final class WalReader {
     private final NodeQueries nodes;
     private final Databases databases;
-    private final Map<String, Log> byVolume = new HashMap<>();
+    private final Map<String, Optional<Log>> byData = new HashMap<>();
 
     WalReader(NodeQueries nodes, Databases databases) {
         this.nodes = nodes;
@@ -36,13 +35,18 @@ final class WalReader {
 
     /** Empty if it cannot be read to its end. */
     Optional<Log> of(String etcd, MemberDisk survivor) {
-        if (!survivor.is(MemberDisk.Kind.MEMBER)) {
+        if (!survivor.is(MemberDisk.Kind.MEMBER, MemberDisk.Kind.DAMAGED)) {
             return Optional.empty();
         }
-        if (!byVolume.containsKey(survivor.volumeId())) {
-            fetch(etcd, survivor).ifPresent(log -> byVolume.put(survivor.volumeId(), log));
+        String key = survivor.volumeId() + " " + survivor.state().token();
+        if (!byData.containsKey(key)) {
+            Optional<Log> log = fetch(etcd, survivor);
+            // An intact member is asked again, because only the connection can have failed.
+            if (log.isPresent() || survivor.is(MemberDisk.Kind.DAMAGED)) {
+                byData.put(key, log);
+            }
         }
-        return Optional.ofNullable(byVolume.get(survivor.volumeId()));
+        return byData.getOrDefault(key, Optional.empty());
     }
 
     private Optional<Log> fetch(String etcd, MemberDisk survivor) {

@@ -1,9 +1,13 @@
 //SOURCES CachedReadings.java
 //SOURCES Databases.java
+//SOURCES Dissenters.java
 //SOURCES EvidenceFolders.java
 //SOURCES IncidentFile.java
+//SOURCES MemberCopies.java
 //SOURCES Observer.java
+//SOURCES Once.java
 //SOURCES RecordSearch.java
+//SOURCES Salvaging.java
 //SOURCES StoredRecords.java
 //SOURCES WalReader.java
 //SOURCES Workers.java

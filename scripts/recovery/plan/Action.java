@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,6 +10,8 @@ public enum Action {
     STOP_NODES(0, Effect.ONLY_PREPARES),
     KEEP_COPIES(0, Effect.ONLY_PREPARES),
     SAVE_VOLUMES(30, Effect.ONLY_PREPARES),
+    /** Its targets are availability zones. */
+    LAUNCH_NODES(180, Effect.ONLY_PREPARES),
     PROVIDE_VOLUMES(60),
     STAGE(30),
     CHECK_SURVIVORS(10),
@@ -24,8 +27,9 @@ public enum Action {
     START_STOPPED(50),
     SET_ASIDE(30),
     FORM_QUORUM(60, Effect.FORMS_QUORUM),
-    ADD_MEMBERS(60),
-    REPLACE_DAMAGED(90),
+    /** Starts the API servers of the quorum, before the other members are added. */
+    RESUME_API(30),
+    ADD_MEMBERS(90),
     COMPACT(30),
     DEFRAGMENT(90),
     DISARM(10),
@@ -74,5 +78,20 @@ public enum Action {
 
     PlannedStep on(List<String> etcds, List<String> nodes, String does) {
         return new PlannedStep(this, etcds, nodes, does, seconds, Optional.empty());
+    }
+
+    /**
+     * One step for all these etcd clusters. Empty if there are none.
+     *
+     * @param does with %s in place of their names
+     */
+    Optional<PlannedStep> onAll(Collection<String> etcds, String does) {
+        return etcds.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        on(
+                                List.copyOf(etcds),
+                                List.of(),
+                                does.formatted(String.join(" and ", etcds))));
     }
 }

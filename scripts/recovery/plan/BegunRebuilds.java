@@ -12,6 +12,7 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Switchover;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,7 +30,7 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
     private boolean holds(Rebuild begun) {
         return switch (begun.origin()) {
             case SURVIVORS, LONE_SNAPSHOT -> hasItsSource(begun);
-            case SNAPSHOT_SET, S3_BACKUP, STAGED -> isRestoreDue(begun);
+            case SNAPSHOT_SET, S3_BACKUP, MEMBER_FILES, STAGED -> isRestoreDue(begun);
             case RUNNING_CLUSTER -> hasCurrentCopy(begun.etcd());
             case QUORUM -> isSameRepair(begun);
             case COMPACTION -> false; // Its alarm shows whether it is still needed.
@@ -38,12 +39,15 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
 
     private boolean hasItsSource(Rebuild rejoin) {
         boolean hasSnapshot = now.facts().snapshots().containsKey(rejoin.data().location());
-        return now.disks(rejoin.etcd()).stream()
-                .filter(disk -> rejoin.survivors().contains(disk.member()))
-                .allMatch(
-                        disk ->
-                                disk.is(Kind.MEMBER, Kind.UNMOUNTED)
-                                        || hasSnapshot && disk.is(Kind.MISSING, Kind.EMPTY));
+        List<String> leftOut = MemberDisk.names(now.placement(rejoin.etcd()).leftOut());
+        return Collections.disjoint(leftOut, rejoin.survivors())
+                && now.disks(rejoin.etcd()).stream()
+                        .filter(disk -> rejoin.survivors().contains(disk.member()))
+                        .allMatch(
+                                disk ->
+                                        disk.is(Kind.MEMBER, Kind.UNMOUNTED)
+                                                || hasSnapshot
+                                                        && disk.is(Kind.MISSING, Kind.EMPTY));
     }
 
     private boolean isRestoreDue(Rebuild restore) {
@@ -66,7 +70,15 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
         }
         boolean hasServed =
                 now.serves(etcd) || history.steps().isEmpty() && given.hasServedSince(etcd, now);
-        return restore.isTo(target) || !restore.isGoBack() && !hasServed;
+        // A member that returns can give the old data a quorum again.
+        List<String> absent = switchover.map(staged -> staged.data().absent()).orElse(List.of());
+        boolean hasReturned =
+                !Collections.disjoint(absent, MemberDisk.names(now.placement(etcd).present()));
+        boolean hasSource =
+                restore.salvage().isEmpty()
+                        || RebuildSources.mounted(restore.data().name(), etcd, now).isPresent();
+        return restore.isTo(target)
+                || !restore.isGoBack() && !hasServed && !hasReturned && hasSource;
     }
 
     /** One --to covers several etcd clusters. The first switched member commits all of them. */
@@ -102,13 +114,9 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
     private boolean isSameRepair(Rebuild repair) {
         EtcdCluster etcd = now.etcd(repair.etcd());
         boolean hasOtherFault =
-                now.disks(repair.etcd()).stream()
-                        .anyMatch(
-                                disk ->
-                                        disk.node().isEmpty()
-                                                || disk.is(Kind.DAMAGED)
-                                                        && !repair.discarded()
-                                                                .contains(disk.member()));
+                !now.placement(repair.etcd()).leftOut().isEmpty()
+                        || !repair.discarded()
+                                .containsAll(MemberDisk.names(now.unfit(repair.etcd())));
         return now.serving(etcd).size() >= etcd.quorum()
                 && MemberDisk.doubt(etcd).isEmpty()
                 && !hasOtherFault;

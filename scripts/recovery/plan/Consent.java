@@ -84,7 +84,7 @@ public record Consent(RecoveryPlan plan) {
     /** Why the next step needs another confirmation. */
     public Optional<String> missing() {
         for (Rebuild rebuild : plan.rebuilds()) {
-            if (!rebuild.isBump() && !given().rebuilds().contains(rebuild.key())) {
+            if (!completesRestore(rebuild) && !given().rebuilds().contains(rebuild.key())) {
                 return Optional.of("The plan for " + rebuild.etcd() + " needs your confirmation.");
             }
         }
@@ -113,6 +113,20 @@ public record Consent(RecoveryPlan plan) {
                                 risk.is(ProblemCode.RECORD_DAMAGED)
                                         ? risk.summary()
                                         : "Newer data may exist (" + key(risk) + ").");
+    }
+
+    /**
+     * The bump, the quota of restored data and a member that returns late belong to the confirmed
+     * restore.
+     */
+    private boolean completesRestore(Rebuild rebuild) {
+        Optional<Rebuild> restore =
+                now().record().of(rebuild.etcd()).rebuilt().filter(Rebuild::replacesDatabase);
+        return rebuild.isBump()
+                || rebuild.keepsData()
+                        && given().isGiven()
+                        && restore.filter(done -> done.discarded().containsAll(rebuild.discarded()))
+                                .isPresent();
     }
 
     private boolean isAccepted(Problem risk) {

@@ -23,6 +23,15 @@ public record EtcdGuard(Observation now) {
             throw new Halt(ProblemCode.DECISION_NEEDED, "Decide: " + question);
         }
         for (EtcdCluster etcd : plan.now().etcds()) {
+            boolean isAwaited =
+                    plan.hasWork() && plan.steps().get(0).is(Action.AWAIT_LEADER, etcd.etcd());
+            if (isAwaited && plan.now().voters(etcd.etcd()).size() < etcd.quorum()) {
+                throw new Halt(
+                        ProblemCode.ETCD_SILENT,
+                        "Too few members of "
+                                + etcd.etcd()
+                                + " can start, so it cannot elect a leader.");
+            }
             if (new EtcdGuard(plan.now()).endanger(plan.steps(), etcd)) {
                 throw new Halt(
                         ProblemCode.QUORUM_ANSWERS,
@@ -60,7 +69,14 @@ public record EtcdGuard(Observation now) {
             boolean seemsToServe = usable >= etcd.quorum();
             boolean lacksMembers = running.size() < etcd.members().size();
             String name = etcd.etcd();
-            if (seemsToServe && lacksMembers && !now.serves(name) && step.starts(name)) {
+            boolean bringsVoters =
+                    !PlannedStep.of(step).zones().isEmpty()
+                            && now.voters(name).size() < etcd.quorum();
+            if (seemsToServe
+                    && !bringsVoters
+                    && lacksMembers
+                    && !now.serves(name)
+                    && step.starts(name)) {
                 awaited.add(name);
             }
         }

@@ -27,7 +27,7 @@ public record History(List<PlannedStep> steps, List<PlannedChange> lastChanges) 
         return steps.isEmpty() ? Optional.empty() : Optional.of(steps.get(steps.size() - 1));
     }
 
-    boolean has(Action action) {
+    public boolean has(Action action) {
         return steps.stream().anyMatch(step -> step.action() == action);
     }
 

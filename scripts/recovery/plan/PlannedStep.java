@@ -1,5 +1,7 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.state.Observation;
+
 import steps.CommandStep;
 import steps.NodeStep;
 import steps.QuestionStep;
@@ -12,7 +14,8 @@ import java.util.Optional;
  * One step of a plan. The table, the report, the guards and the loop all read these values.
  *
  * @param etcds the etcd clusters that it acts on; empty if it concerns none in particular
- * @param nodes the nodes that it stops or starts, if they are known in advance
+ * @param nodes the nodes that it stops or starts, if they are known in advance, or the zones in
+ *     which it launches them
  * @param seconds how long it usually takes
  * @param onVolumes the step of {@code steps.RecoveryPlanner} that it stands for
  */
@@ -61,5 +64,24 @@ public record PlannedStep(
         return onVolumes.orElse(null) instanceof CommandStep.Change change
                 ? change.proposal().plan().id()
                 : this;
+    }
+
+    static PlannedStep launching(List<String> etcds, Observation now) {
+        List<String> zones =
+                etcds.stream()
+                        .flatMap(etcd -> now.placement(etcd).zonesToLaunch().stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return Action.LAUNCH_NODES.on(
+                etcds, zones, "start the nodes in " + String.join(", ", zones));
+    }
+
+    /** The availability zones in which it launches nodes. */
+    public List<String> zones() {
+        if (onVolumes.orElse(null) instanceof NodeStep step && step.has(NodeStep.Effect.BOOTS)) {
+            return step.targets();
+        }
+        return action == Action.LAUNCH_NODES ? nodes : List.of();
     }
 }

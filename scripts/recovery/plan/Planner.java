@@ -39,10 +39,28 @@ public record Planner(Request request, Readings readings) {
         }
         Strategy usual = onVolumes(now, history, Set.of());
         try {
-            return plan(now, history, withRebuilds(usual, now, history));
+            Strategy strategy = withChoices(usual, now, history);
+            RecoveryPlan plan = plan(now, history, strategy);
+            return strategy.choices().stream()
+                    .flatMap(choice -> choice.refusal().stream())
+                    .findFirst()
+                    .map(plan::refused)
+                    .orElse(plan);
         } catch (Halt refusal) {
             return plan(now, history, usual).refused(refusal);
         }
+    }
+
+    /** A plain --yes that stops prints the id of its own plan. That id still selects that plan. */
+    public Planner forPlanId(String id, Observation now) {
+        Planner plain = new Planner(request.withoutRebuilds(), readings);
+        if (plan(now, History.NONE).id().equals(id)) {
+            return this;
+        }
+        RecoveryPlan onVolumes = plain.plan(now, History.NONE);
+        boolean isContinued =
+                new Consent(onVolumes).knows(id) && !now.record().confirmation().points().isEmpty();
+        return onVolumes.id().equals(id) || isContinued ? plain : this;
     }
 
     /** The steps back to the state before the recovery, or the reason why there are none. */
@@ -52,7 +70,7 @@ public record Planner(Request request, Readings readings) {
         RecoveryPlan plan =
                 new RecoveryPlan(
                         now,
-                        new Strategy(List.of(), none, List.of(), now.damagedRecords(), Map.of()),
+                        new Strategy(List.of(), none, List.of(), now.damagedRecords()),
                         undo.ofAbort(),
                         List.of(),
                         List.of(),
@@ -92,33 +110,41 @@ public record Planner(Request request, Readings readings) {
                 Optional.empty());
     }
 
-    /** A rebuild replaces the usual steps for its etcd cluster. */
-    private Strategy withRebuilds(Strategy usual, Observation now, History history) throws Halt {
+    /** What is done on the nodes replaces the usual steps for its etcd cluster. */
+    private Strategy withChoices(Strategy usual, Observation now, History history) throws Halt {
         RebuildSources sources = new RebuildSources(readings);
-        Strategy chosen =
-                new RebuildChoice(sources, now, planning(now), usual, history).choose(request);
+        BegunRebuilds begun = new BegunRebuilds(now, history, request.target());
+        List<Choice> choices =
+                new RebuildChoice(sources, now, planning(now), usual, begun).choose(request);
+        Set<String> others = new TreeSet<>();
+        choices.stream()
+                .filter(choice -> !choice.isOnNodes() && choice.refusal().isEmpty())
+                .forEach(choice -> others.add(choice.etcd()));
         Strategy rest = usual;
-        List<Problem> risks = new ArrayList<>(chosen.risks());
-        if (chosen.hasRebuilds()) {
-            Set<String> others = new TreeSet<>(now.etcdNames());
-            others.removeIf(etcd -> chosen.rebuild(etcd).isPresent());
+        if (others.size() < choices.size()) {
             rest =
                     others.isEmpty()
                             ? Strategy.of(usual.onVolumes().withoutSteps())
                             : onVolumes(now, history, others);
-            risks.addAll(new Risks(now).inRecycleBin());
+        }
+        List<Problem> risks = new ArrayList<>();
+        List<Problem> notes = new ArrayList<>();
+        for (Choice choice : choices) {
+            risks.addAll(new Risks(now).of(choice));
+            notes.addAll(new Notes(sources, now).of(choice));
         }
         risks.addAll(rest.risks());
-        List<Problem> notes = new ArrayList<>(chosen.notes());
+        notes.addAll(
+                begun.notes(
+                        choices.stream().flatMap(choice -> choice.rebuild().stream()).toList()));
         // A damaged copy is harmless next to an intact one, which has the confirmation.
         boolean mayHideFacts = !now.record().confirmation().isGiven();
         (mayHideFacts ? risks : notes).addAll(now.damagedRecords());
         return new Strategy(
-                chosen.rebuilds(),
+                choices,
                 rest.onVolumes(),
                 risks.stream().distinct().toList(),
-                notes,
-                chosen.isBackupAhead());
+                notes.stream().distinct().toList());
     }
 
     /**
@@ -132,7 +158,7 @@ public record Planner(Request request, Readings readings) {
                 RecoveryPlanner.plan(
                         planning(now).selecting(etcds), changes, RecoveryPlanner.MAX_STEPS);
         List<Problem> risks = new Risks(now).of(steps.steps());
-        return new Strategy(List.of(), steps, risks, List.of(), Map.of());
+        return new Strategy(List.of(), steps, risks, List.of());
     }
 
     private PlanningState planning(Observation now) {

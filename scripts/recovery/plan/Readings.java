@@ -9,6 +9,7 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Position;
 import scripts.recovery.state.RestoreSupport;
 
 import sets.SetProof;
@@ -38,4 +39,16 @@ public interface Readings {
 
     /** The end of a member's WAL. Empty if it cannot be read to its end. */
     Optional<Log> wal(String etcd, MemberDisk member);
+
+    /** A member's data on this machine, ready to be restored. */
+    record Salvaged(LocalCopy files, Position position, long writes, boolean isWhole) {}
+
+    /**
+     * Copies a member's files, and joins its WAL with a database. Throws with the reason if they do
+     * not provably fit.
+     *
+     * @param base empty for the member's own database
+     */
+    Salvaged salvage(String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
+            throws Halt;
 }

@@ -4,6 +4,8 @@ import cluster.EtcdCluster;
 import cluster.Problem;
 import cluster.ProblemCode;
 
+import image.DatabaseFile;
+
 import restore.Proposal;
 
 import scripts.recovery.state.Check;
@@ -33,7 +35,8 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
         List<String> failures = new ArrayList<>();
         for (Rebuild rebuild : rebuilds) {
             EtcdCluster etcd = now.etcd(rebuild.etcd());
-            for (Proposal volume : RebuildVolumes.proposals(rebuild, now)) {
+            for (Proposal volume :
+                    new RebuildVolumes(rebuild.etcd(), Optional.of(rebuild), now).proposals()) {
                 volume.refusals().stream().map(Problem::summary).forEach(failures::add);
             }
             try {
@@ -60,9 +63,19 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
     /** Nodes that are not running etcd-manager yet are checked when this is repeated. */
     public LocalCopy checkBackup(Rebuild rebuild) throws Halt {
         LocalCopy data = sources.fetch(rebuild, now);
+        checkNoCorruption(data.contents(), rebuild);
         checkPrograms(rebuild.etcd(), version(rebuild));
         checkSpace(rebuild.etcd(), 2 * data.bytes(), now);
         return data;
+    }
+
+    public static void checkNoCorruption(DatabaseFile data, Rebuild rebuild) throws Halt {
+        if (data.alarms().contains(DatabaseFile.Alarm.CORRUPT)) {
+            throw failure(
+                    "The alarm CORRUPT is active in "
+                            + rebuild.description()
+                            + ", so etcd would refuse all requests.");
+        }
     }
 
     /** The etcd version that starts the data. A bump keeps the one that runs. */
@@ -118,7 +131,9 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
             }
         }
         boolean hasOtherWork = strategy.hasRebuilds() || !strategy.volumeSteps().isEmpty();
-        return !hasOtherWork && now.emptyMembers().stream().anyMatch(m -> m.startsWith(etcd + "/"));
+        return !hasOtherWork
+                && !now.record().of(etcd).hasNewQuorum()
+                && now.emptyMembers().stream().anyMatch(m -> m.startsWith(etcd + "/"));
     }
 
     private void checkPrograms(String etcd, String version) throws Halt {

@@ -12,8 +12,10 @@ import image.Member;
 
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Salvage;
 
 import sets.SetProof;
 import sets.SnapshotSet;
@@ -21,7 +23,8 @@ import sets.SnapshotSets;
 
 import store.BackupStore;
 
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +34,8 @@ import java.util.stream.Stream;
 public record RebuildSources(Readings readings) {
     /** Reading more snapshots than this would delay the plan. */
     private static final int MOST_CANDIDATES = 10;
+
+    private static final int MOST_BACKUPS = 3;
 
     static Optional<Rebuild.Data> backup(BackupStore store, String name) {
         if (storedAs(store, name).isEmpty()) {
@@ -48,8 +53,19 @@ public record RebuildSources(Readings readings) {
                 .map(found -> store.url() + "/" + found);
     }
 
-    static Optional<Rebuild.Data> newestBackup(String etcd, Observation now) {
-        return now.store(etcd).flatMap(store -> store.newest().flatMap(n -> backup(store, n)));
+    /** Newest first. The older ones matter only if these are damaged. */
+    static List<Rebuild.Data> latestBackups(BackupStore store) {
+        List<String> names = new ArrayList<>(store.backups());
+        Collections.reverse(names);
+        return names.stream()
+                .filter(
+                        name ->
+                                !name.startsWith(BackupStore.KEPT)
+                                        || !names.contains(
+                                                name.substring(BackupStore.KEPT.length())))
+                .flatMap(name -> backup(store, name).stream())
+                .limit(MOST_BACKUPS)
+                .toList();
     }
 
     /** The snapshot with the newest WAL, if a snapshot set of this name has the etcd cluster. */
@@ -83,13 +99,13 @@ public record RebuildSources(Readings readings) {
         return Optional.of(new Rebuild.Data(name, newest.startAt().toEpochMilli(), newest.id()));
     }
 
-    /** The newest snapshot of any member that may hold data, if it is later than this time. */
-    Optional<MemberSnapshot> loneSnapshot(EtcdCluster etcd, Observation now, Instant after) {
+    /** A snapshot of one of the members, by its id. */
+    static Optional<Rebuild.Data> snapshot(String id, EtcdCluster etcd, Observation now) {
         return newestFirst(etcd, now)
-                .filter(each -> isAvailable(each.snapshot(), after))
-                .limit(MOST_CANDIDATES)
-                .filter(each -> mayHoldData(each.snapshot(), now))
-                .findFirst();
+                .map(MemberSnapshot::snapshot)
+                .filter(snapshot -> snapshot.id().equals(id))
+                .findFirst()
+                .map(snapshot -> new Rebuild.Data(id, snapshot.startAt().toEpochMilli(), id));
     }
 
     /** One member's snapshots by any tool, newest first, including pending ones. */
@@ -97,7 +113,7 @@ public record RebuildSources(Readings readings) {
         return newestFirst(etcd, now)
                 .filter(each -> each.member().member().equals(member))
                 .map(MemberSnapshot::snapshot)
-                .filter(each -> each.state().equals("pending") || isAvailable(each, Instant.MIN))
+                .filter(each -> each.state().equals("pending") || isAvailable(each))
                 .limit(MOST_CANDIDATES)
                 .toList();
     }
@@ -112,40 +128,59 @@ public record RebuildSources(Readings readings) {
     }
 
     /** Empty if the snapshot cannot be read. */
-    Optional<Member> read(Snapshot snapshot) {
+    Optional<Inspected> read(Snapshot snapshot) {
         return Optional.of(snapshot)
                 .filter(Snapshot::isCompleted)
                 .flatMap(readings::snapshot)
-                .map(Inspected::data)
-                .filter(data -> data.health() != Member.Health.UNREADABLE);
+                .filter(read -> read.data().health() != Member.Health.UNREADABLE);
     }
 
-    private static boolean isAvailable(Snapshot snapshot, Instant after) {
+    private static boolean isAvailable(Snapshot snapshot) {
         return snapshot.isCompleted()
                 && snapshot.tier().equals("standard")
                 && !SnapshotRecord.isMarked(snapshot)
-                && !SnapshotRecord.hidesItsAge(snapshot)
-                && snapshot.startAt().isAfter(after);
+                && !SnapshotRecord.hidesItsAge(snapshot);
     }
 
-    private boolean mayHoldData(Snapshot snapshot, Observation now) {
-        Optional<Member> read = read(snapshot);
-        if (read.isPresent()) {
-            return read.get().canStart();
-        }
-        // An unread snapshot of a volume that still exists has no more than that volume.
-        return now.facts().isGone(SnapshotRecord.sourceVolume(snapshot))
-                && !SnapshotRecord.isMaybeEmpty(snapshot);
-    }
-
-    /** The verified data of a backup or snapshot set, on this machine. */
+    /** The verified data of a rebuild, on this machine. */
     LocalCopy fetch(Rebuild rebuild, Observation now) throws Halt {
-        String location = rebuild.data().location();
-        if (rebuild.origin() == Rebuild.Origin.S3_BACKUP) {
-            Optional<String> url =
-                    now.store(rebuild.etcd())
-                            .flatMap(store -> storedAs(store, rebuild.data().name()));
-            return readings.backup(url.orElse(location));
+        if (rebuild.salvage().isEmpty()) {
+            return fetch(rebuild.etcd(), rebuild.data(), now);
+        }
+        Salvage planned = rebuild.salvage().get();
+        MemberDisk disk =
+                mounted(rebuild.data().name(), rebuild.etcd(), now)
+                        .orElseThrow(() -> refusal(rebuild.data().name() + " is not mounted."));
+        Readings.Salvaged found =
+                salvage(rebuild.etcd(), disk, rebuild.token(), planned.base(), now);
+        if (found.position().index() < planned.index()) {
+            throw refusal(
+                    "The WAL of " + disk.member() + " is shorter than when the plan was made.");
+        }
+        return found.files();
+    }
+
+    static Optional<MemberDisk> mounted(String volume, String etcd, Observation now) {
+        return now.disks(etcd).stream()
+                .filter(disk -> disk.node().isPresent() && disk.volumeId().equals(volume))
+                .findFirst();
+    }
+
+    Readings.Salvaged salvage(
+            String etcd, MemberDisk disk, String token, Rebuild.Data base, Observation now)
+            throws Halt {
+        boolean isOwn = base.equals(Rebuild.Data.CURRENT);
+        return readings.salvage(
+                etcd, disk, token, isOwn ? Optional.empty() : Optional.of(fetch(etcd, base, now)));
+    }
+
+    LocalCopy fetch(String etcd, Rebuild.Data data, Observation now) throws Halt {
+        String location = data.location();
+        if (data.isInS3()) {
+            return readings.backup(
+                    now.store(etcd)
+                            .flatMap(store -> storedAs(store, data.name()))
+                            .orElse(location));
         }
         Optional<Inspected> snapshot =
                 Optional.ofNullable(now.facts().snapshots().get(location))

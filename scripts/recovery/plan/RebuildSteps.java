@@ -1,95 +1,157 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Rebuild.Origin;
+import scripts.recovery.state.Switchover;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Predicate;
 
-/** Lists the steps of the rebuilds. Whatever can fail on bad data comes before anything stops. */
+/**
+ * Lists the steps on the nodes that lead to a writable quorum. Whatever can fail on bad data comes
+ * before anything stops. A step acts on all etcd clusters that need it, so that their waits
+ * overlap.
+ */
 record RebuildSteps(Observation now, Strategy strategy, History history) {
     List<PlannedStep> steps() {
         List<Rebuild> all = strategy.rebuilds();
-        List<Rebuild> rejoins = all.stream().filter(Rebuild::rejoins).toList();
-        List<Rebuild> leaderless = rejoins.stream().filter(r -> !now.serves(r.etcd())).toList();
+        List<Rebuild> leaderless =
+                all.stream().filter(Rebuild::rejoins).filter(r -> !now.serves(r.etcd())).toList();
         SwitchSteps switches = new SwitchSteps(now, all, history);
         List<PlannedStep> steps = new ArrayList<>();
-        List<String> unsaved = all.stream().filter(this::mustBeSaved).map(Rebuild::etcd).toList();
-        if (!unsaved.isEmpty()) {
-            steps.add(Action.SAVE_VOLUMES.on(unsaved, List.of(), "save the volumes"));
+        Action.SAVE_VOLUMES
+                .onAll(etcds(all, this::mustBeSaved), "save the volumes")
+                .ifPresent(steps::add);
+        if (launchesNodes()) {
+            steps.add(PlannedStep.launching(withoutQuorum(), now));
         }
-        all.forEach(rebuild -> providingVolumes(rebuild).ifPresent(steps::add));
+        List<RebuildVolumes> volumes =
+                withoutQuorum().stream()
+                        .map(etcd -> new RebuildVolumes(etcd, strategy.rebuild(etcd), now))
+                        .toList();
+        RebuildVolumes.step(volumes, this::mountedForQuorum).ifPresent(steps::add);
         steps.addAll(switches.staging());
-        for (Rebuild rejoin : leaderless) {
-            String does = "check that new members can join " + members(rejoin, rejoin.survivors());
-            addOnce(steps, Action.CHECK_SURVIVORS.on(rejoin.etcd(), does));
-        }
+        Action.CHECK_SURVIVORS
+                .onAll(
+                        etcds(leaderless, r -> !history.has(Action.CHECK_SURVIVORS, r.etcd())),
+                        "check that new members can join %s")
+                .ifPresent(steps::add);
         List<String> toStop = switches.toStop();
         if (!toStop.isEmpty() || !leaderless.isEmpty() && !history.has(Action.STOP)) {
             String what = toStop.isEmpty() ? "" : " and etcd " + String.join(" and ", toStop);
             steps.add(Action.STOP.on(toStop, now.nodeIds(), "stop the API servers" + what));
         }
         steps.addAll(switches.switching());
-        rejoins.forEach(rejoin -> steps.addAll(rejoining(rejoin)));
-        all.forEach(rebuild -> steps.addAll(repairing(rebuild)));
+        steps.addAll(rejoining(leaderless));
+        Action.AWAIT_LEADER
+                .onAll(
+                        withoutQuorum().stream().filter(this::electsByItself).toList(),
+                        "wait for a leader of %s")
+                .ifPresent(steps::add);
+        etcds(all, r -> r.origin() == Origin.COMPACTION)
+                .forEach(etcd -> steps.addAll(compacting(etcd)));
         return steps;
     }
 
-    private void addOnce(List<PlannedStep> steps, PlannedStep step) {
-        if (!history.has(step.action(), step.etcd())) {
-            steps.add(step);
+    /** The etcd clusters whose quorum these steps form. */
+    List<String> withoutQuorum() {
+        return strategy.onNodes().stream()
+                .filter(etcd -> !now.serves(etcd) || formsQuorum(etcd))
+                .toList();
+    }
+
+    private boolean formsQuorum(String etcd) {
+        return strategy.rebuild(etcd).filter(r -> !r.keepsData() || r.isBump()).isPresent();
+    }
+
+    private boolean electsByItself(String etcd) {
+        return !formsQuorum(etcd)
+                || now.serves(etcd) && strategy.rebuild(etcd).orElseThrow().rejoins();
+    }
+
+    boolean launchesNodes() {
+        return withoutQuorum().stream().anyMatch(this::needsAnotherNode);
+    }
+
+    private boolean needsAnotherNode(String etcd) {
+        Placement placement = now.placement(etcd);
+        List<MemberDisk> voters = new ArrayList<>(placement.present());
+        if (!formsQuorum(etcd)) {
+            voters.retainAll(Survivors.voters(etcd, now));
         }
+        Switchover.of(etcd, now)
+                .filter(Switchover::isDecided)
+                .filter(Switchover::isUnderWay)
+                .ifPresent(decided -> voters.retainAll(decided.disks()));
+        List<String> needed =
+                strategy.rebuild(etcd)
+                        .filter(Rebuild::rejoins)
+                        .map(Rebuild::survivors)
+                        .orElse(List.of());
+        boolean areEnough =
+                voters.size() >= now.etcd(etcd).quorum()
+                        && MemberDisk.names(voters).containsAll(needed);
+        return !areEnough && !placement.zonesToLaunch().isEmpty();
+    }
+
+    /** The members whose volumes these steps mount. */
+    List<MemberDisk> mountedForQuorum(String etcd) {
+        if (!withoutQuorum().contains(etcd)) {
+            return List.of();
+        }
+        Placement placement = now.placement(etcd);
+        List<MemberDisk> members =
+                new ArrayList<>(formsQuorum(etcd) ? now.disks(etcd) : Survivors.voters(etcd, now));
+        members.removeAll(launchesNodes() ? placement.leftOut() : placement.absent());
+        return members;
+    }
+
+    private static List<String> etcds(List<Rebuild> rebuilds, Predicate<Rebuild> wanted) {
+        return rebuilds.stream().filter(wanted).map(Rebuild::etcd).toList();
     }
 
     /** The data that a backup replaces is saved later, when it no longer changes. */
     private boolean mustBeSaved(Rebuild rebuild) {
-        return List.of(Origin.SURVIVORS, Origin.QUORUM, Origin.COMPACTION)
-                        .contains(rebuild.origin())
+        return List.of(Origin.SURVIVORS, Origin.COMPACTION).contains(rebuild.origin())
                 && !now.record().hasCopied(rebuild.key());
     }
 
-    /** A rejoin mounts the volumes that its quorum does not need when it adds their members. */
-    private Optional<PlannedStep> providingVolumes(Rebuild rebuild) {
-        if (rebuild.rejoins() && history.has(Action.PROVIDE_VOLUMES, rebuild.etcd())) {
-            return Optional.empty();
-        }
-        return RebuildVolumes.description(rebuild, now)
-                .map(does -> Action.PROVIDE_VOLUMES.on(rebuild.etcd(), does));
-    }
-
-    private List<PlannedStep> rejoining(Rebuild rejoin) {
-        String etcd = rejoin.etcd();
+    private List<PlannedStep> rejoining(List<Rebuild> rejoins) {
         List<PlannedStep> steps = new ArrayList<>();
-        if (!rejoin.toSetAside(now).isEmpty()) {
-            String does = "set the old data of " + members(rejoin, rejoin.discarded()) + " aside";
-            steps.add(Action.SET_ASIDE.on(etcd, does));
+        List<String> quorums = new ArrayList<>();
+        for (Rebuild rejoin : rejoins) {
+            if (!rejoin.toSetAside(now).isEmpty()) {
+                steps.add(
+                        Action.SET_ASIDE.on(
+                                rejoin.etcd(),
+                                "set the old data of %s/%s aside"
+                                        .formatted(
+                                                rejoin.etcd(),
+                                                String.join(" and ", rejoin.discarded()))));
+            }
+            quorums.add(
+                    "of " + rejoin.etcd() + " around " + String.join(" and ", rejoin.survivors()));
         }
-        if (!now.serves(etcd)) {
-            String around = " around " + String.join(" and ", rejoin.survivors());
-            steps.add(Action.FORM_QUORUM.on(etcd, "rebuild the quorum of " + etcd + around));
-        }
-        steps.add(Action.ADD_MEMBERS.on(etcd, "add the other members of " + etcd));
-        return steps;
-    }
-
-    private List<PlannedStep> repairing(Rebuild rebuild) {
-        String etcd = rebuild.etcd();
-        List<PlannedStep> steps = new ArrayList<>();
-        if (rebuild.origin() == Origin.QUORUM) {
-            String does = "replace " + members(rebuild, rebuild.discarded());
-            steps.add(Action.REPLACE_DAMAGED.on(etcd, does + ", and keep the old data"));
-        } else if (rebuild.origin() == Origin.COMPACTION) {
-            String does = "compact " + etcd + "; this discards only history";
-            addOnce(steps, Action.COMPACT.on(etcd, does));
-            addOnce(steps, Action.DEFRAGMENT.on(etcd, "defragment one member at a time"));
-            steps.add(Action.DISARM.on(etcd, "disarm the alarm"));
+        if (!rejoins.isEmpty()) {
+            steps.add(
+                    Action.FORM_QUORUM.on(
+                            etcds(rejoins, any -> true),
+                            List.of(),
+                            "rebuild the quorum " + String.join(", and ", quorums)));
         }
         return steps;
     }
 
-    private static String members(Rebuild rebuild, List<String> names) {
-        return rebuild.etcd() + "/" + String.join(" and ", names);
+    private List<PlannedStep> compacting(String etcd) {
+        List<PlannedStep> steps = new ArrayList<>();
+        steps.add(Action.COMPACT.on(etcd, "compact " + etcd + "; this discards only history"));
+        steps.add(Action.DEFRAGMENT.on(etcd, "defragment one member at a time"));
+        steps.removeIf(step -> history.has(step.action(), etcd));
+        steps.add(Action.DISARM.on(etcd, "disarm the alarm"));
+        return steps;
     }
 }

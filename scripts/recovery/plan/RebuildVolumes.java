@@ -1,82 +1,93 @@
 package scripts.recovery.plan;
 
 import cluster.Snapshot;
+import cluster.Volume;
 
 import restore.Proposal;
-import restore.Proposals;
-import restore.RestoreRequest.GuardOverride;
-import restore.VolumeSpec;
 
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 
-import sets.SetProof;
-
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
-/** Finds the volumes that a rebuild still needs. */
-public final class RebuildVolumes {
-    private RebuildVolumes() {}
+/** Finds the volumes that the members of an etcd cluster still need. */
+public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation now) {
+    public static RebuildVolumes of(String etcd, RecoveryPlan plan) {
+        return new RebuildVolumes(etcd, plan.strategy().rebuild(etcd), plan.now());
+    }
 
-    /** The volumes that are still to be created. */
-    public static List<Proposal> proposals(Rebuild rebuild, Observation now) {
-        Proposals.Options options =
-                new Proposals.Options(
-                        Optional.empty(),
-                        VolumeSpec.Wish.NONE,
-                        Set.of(GuardOverride.FOR_REBUILD),
-                        set -> SetProof.UNREAD);
-        Proposals proposals = new Proposals(now.facts(), now.cluster(), List.of(), options);
+    /** All volumes that are still to be created. */
+    public List<Proposal> proposals() {
+        return proposals(now.disks(etcd));
+    }
+
+    /** A zone without a node may be down, so its volume waits for the node. */
+    public List<Proposal> forRunningNodes() {
+        return proposals(now.placement(etcd).present());
+    }
+
+    private List<Proposal> proposals(List<MemberDisk> disks) {
         List<Proposal> all = new ArrayList<>();
-        for (MemberDisk disk : MemberDisk.of(now.etcd(rebuild.etcd()), now)) {
-            Optional<Snapshot> snapshot = snapshotFor(disk, rebuild, now);
+        for (MemberDisk disk : disks) {
+            Optional<Snapshot> snapshot = snapshotFor(disk);
             if (snapshot.isPresent() && !disk.is(Kind.EMPTY)) {
-                all.add(0, proposals.ofSnapshot(snapshot.get(), rebuild.etcd(), disk.member()));
+                all.add(
+                        0,
+                        now.proposalsForRebuild().ofSnapshot(snapshot.get(), etcd, disk.member()));
             } else if (disk.is(Kind.MISSING)) {
-                all.add(proposals.ofNothing(rebuild.etcd(), disk.member()));
+                all.add(now.proposalsForRebuild().ofNothing(etcd, disk.member()));
             }
         }
         return all;
     }
 
     /** The lone snapshot, if this is its member and has no volume from it yet. */
-    private static Optional<Snapshot> snapshotFor(
-            MemberDisk disk, Rebuild rebuild, Observation now) {
-        String id = rebuild.data().location();
-        boolean isDue =
-                rebuild.origin() == Rebuild.Origin.LONE_SNAPSHOT
-                        && rebuild.survivors().contains(disk.member())
-                        && !disk.is(Kind.MEMBER)
-                        && disk.volume().filter(volume -> volume.snapshot().equals(id)).isEmpty();
-        return isDue ? Optional.ofNullable(now.facts().snapshots().get(id)) : Optional.empty();
+    private Optional<Snapshot> snapshotFor(MemberDisk disk) {
+        return rebuild.filter(each -> each.origin() == Rebuild.Origin.LONE_SNAPSHOT)
+                .filter(each -> each.survivors().contains(disk.member()) && !disk.is(Kind.MEMBER))
+                .map(each -> each.data().location())
+                .filter(id -> !disk.volume().map(Volume::snapshot).equals(Optional.of(id)))
+                .map(now.facts().snapshots()::get);
     }
 
     /** Whether a mounted empty volume is in the place of the one from the lone snapshot. */
-    public static boolean mustDetach(Rebuild rebuild, Observation now) {
-        return MemberDisk.of(now.etcd(rebuild.etcd()), now).stream()
-                .anyMatch(d -> d.is(Kind.EMPTY) && snapshotFor(d, rebuild, now).isPresent());
+    public boolean mustDetach() {
+        return now.disks(etcd).stream()
+                .anyMatch(d -> d.is(Kind.EMPTY) && snapshotFor(d).isPresent());
     }
 
-    /** What is left to do, for the plan. Empty if every member's volume is mounted. */
-    static Optional<String> description(Rebuild rebuild, Observation now) {
+    /**
+     * One step for all these etcd clusters. Empty if their volumes are mounted.
+     *
+     * @param members those of an etcd cluster that will have a node by then
+     */
+    static Optional<PlannedStep> step(
+            List<RebuildVolumes> all, Function<String, List<MemberDisk>> members) {
         List<String> created = new ArrayList<>();
-        boolean areMounted = true;
-        for (MemberDisk disk : MemberDisk.of(now.etcd(rebuild.etcd()), now)) {
-            areMounted &= disk.node().isPresent();
-            if (disk.is(Kind.MISSING) || snapshotFor(disk, rebuild, now).isPresent()) {
-                created.add(rebuild.etcd() + "/" + disk.member());
+        Set<String> etcds = new LinkedHashSet<>();
+        for (RebuildVolumes volumes : all) {
+            for (MemberDisk disk : members.apply(volumes.etcd)) {
+                boolean isNew = disk.is(Kind.MISSING) || volumes.snapshotFor(disk).isPresent();
+                if (isNew) {
+                    created.add(volumes.etcd + "/" + disk.member());
+                }
+                if (isNew || disk.node().isEmpty()) {
+                    etcds.add(volumes.etcd);
+                }
             }
         }
-        if (!created.isEmpty()) {
-            return Optional.of("create and mount volumes for " + String.join(", ", created));
-        }
-        return areMounted
-                ? Optional.empty()
-                : Optional.of("mount the volumes of " + rebuild.etcd());
+        String does =
+                created.isEmpty()
+                        ? "mount the volumes of %s"
+                        : "create and mount volumes for "
+                                + String.join(", ", created).replace("%", "%%");
+        return Action.PROVIDE_VOLUMES.onAll(etcds, does);
     }
 }

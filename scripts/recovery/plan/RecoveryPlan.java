@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The steps from an observed state, and what they may lose.
@@ -63,6 +64,20 @@ public record RecoveryPlan(
         return !isAbort && hasWork() && steps.get(0).action() == Action.START_SERVING;
     }
 
+    /**
+     * Whether the next step leads to the API without touching data, so that an unconfirmed repair
+     * need not hold it up.
+     */
+    public boolean onlyLacksApi() {
+        boolean isHarmless =
+                hasWork()
+                        && Set.of(Action.RESUME_API, Action.AWAIT_LEADER)
+                                .contains(steps.get(0).action());
+        return isHarmless
+                && rebuilds().stream()
+                        .allMatch(rebuild -> rebuild.origin() == Rebuild.Origin.QUORUM);
+    }
+
     public List<Rebuild> rebuilds() {
         return strategy.rebuilds();
     }
@@ -77,6 +92,9 @@ public record RecoveryPlan(
                 strategy.hasRebuilds()
                         || !strategy.volumeSteps().isEmpty()
                         || !now.emptyMembers().isEmpty()
+                        || has(Action.LAUNCH_NODES)
+                        || has(Action.PROVIDE_VOLUMES)
+                        || has(Action.AWAIT_LEADER)
                         || has(Action.START_STOPPED)
                         || has(Action.SWITCH_BACK)
                         || refusal.isPresent() && now.record().isOpen();
@@ -86,7 +104,16 @@ public record RecoveryPlan(
     /** Whether it repairs damaged members or the quota, and nothing else is wrong. */
     public boolean isRepair() {
         boolean areVolumesHealthy = now.etcds().stream().allMatch(e -> e.isAtHome(now.facts()));
-        return areVolumesHealthy && strategy.hasRebuilds() && causes().mayBeRepaired();
+        boolean replacesMembers =
+                rebuilds().stream()
+                        .anyMatch(
+                                r ->
+                                        !r.isGoBack()
+                                                && !r.discarded().isEmpty()
+                                                && !now.record().isOpen());
+        return areVolumesHealthy
+                && strategy.hasRebuilds()
+                && (replacesMembers || causes().mayBeRepaired());
     }
 
     /** The S3 backup that is ahead of the survivors of a rebuild. */
@@ -118,6 +145,9 @@ public record RecoveryPlan(
         strategy.restorePoints().forEach(point -> lines.add(point.etcd() + " " + point.loss()));
         rebuilds().forEach(rebuild -> lines.add(rebuild.key() + " " + rebuild.loss()));
         lines.addAll(stopKeys());
+        if (rebuilds().isEmpty()) {
+            lines.addAll(strategy.onNodes());
+        }
         strategy.risks().forEach(risk -> lines.add(Consent.key(risk)));
         if (isAbort) {
             lines.add("abort " + (now.record().isUnrecorded() ? "" : now.record().id()));

@@ -11,4 +11,8 @@ import java.util.Optional;
  * @param stopNodes the instances after --stop-node
  */
 public record Request(
-        Optional<String> target, boolean offersRebuilds, List<String> stopNodes, boolean isAbort) {}
+        Optional<String> target, boolean offersRebuilds, List<String> stopNodes, boolean isAbort) {
+    Request withoutRebuilds() {
+        return new Request(target, false, stopNodes, isAbort);
+    }
+}

@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the signs of newer data than a restore of volumes would bring back. */
+/** Finds the signs of newer data than a plan would bring back. */
 record Risks(Observation now) {
     /** etcd-manager takes a backup this often. A smaller lead over a snapshot is not a decision. */
     private static final Duration BACKUP_INTERVAL = Duration.ofMinutes(15);
@@ -46,7 +46,16 @@ record Risks(Observation now) {
         return risks.stream().distinct().toList();
     }
 
-    List<Problem> inRecycleBin() {
+    List<Problem> of(Choice choice) {
+        List<Problem> risks = new ArrayList<>();
+        if (choice.rebuild().isPresent()) {
+            choice.selection().map(Selection::risks).ifPresent(risks::addAll);
+            risks.addAll(inRecycleBin());
+        }
+        return risks;
+    }
+
+    private List<Problem> inRecycleBin() {
         return warnings(now.problems(), ProblemCode.IN_RECYCLE_BIN);
     }
 

@@ -3,14 +3,18 @@ package scripts.recovery.plan;
 import cluster.Instance;
 
 import scripts.recovery.state.EtcdVersions;
+import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
 import steps.CommandStep;
+import steps.NodeStep;
 import steps.QuestionStep;
 import steps.Step;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Lists every step in its order. A step is listed until its effect is observed or recorded, so the
@@ -25,11 +29,12 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         }
         List<PlannedStep> steps = new ArrayList<>(preparations());
         steps.addAll(new UndoSteps(now, history).ofDiscontinued(strategy));
-        steps.addAll(new RebuildSteps(now, strategy, history).steps());
-        if (!strategy.hasRebuilds()) {
-            steps.addAll(waits());
-        }
-        strategy.volumeSteps().forEach(step -> steps.add(PlannedStep.of(step)));
+        RebuildSteps quorum = new RebuildSteps(now, strategy, history);
+        List<PlannedStep> onNodes = quorum.steps();
+        steps.addAll(onNodes.isEmpty() ? waits() : onNodes);
+        List<PlannedStep> onVolumes = strategy.volumeSteps().stream().map(PlannedStep::of).toList();
+        int forQuorum = volumeStepsForQuorum();
+        steps.addAll(onVolumes.subList(0, forQuorum));
         if (strategy.endsWithQuestion()) {
             return steps;
         }
@@ -37,11 +42,48 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
             steps.add(Action.AWAIT_UPGRADE.of("wait until etcd-manager has upgraded etcd"));
         }
         bumps.forEach(etcd -> steps.addAll(SwitchSteps.ofBump(etcd, now)));
+
+        List<PlannedStep> others =
+                new ArrayList<>(new MemberSteps(now, strategy, quorum, bumps).steps());
+        others.addAll(onVolumes.subList(forQuorum, onVolumes.size()));
+        boolean isApiOff =
+                !now.hasLeaders()
+                        || !quorum.withoutQuorum().isEmpty()
+                        || !bumps.isEmpty()
+                        || now.servingEverything().stream().noneMatch(Node::isApiServerReady);
+        boolean hasOthers = !others.isEmpty() || !now.emptyMembers().isEmpty();
+        if (isApiOff && hasOthers && !history.has(Action.RESUME_API)) {
+            steps.add(Action.RESUME_API.of("start the API servers of the quorum"));
+        }
+        steps.addAll(others);
         if (!steps.isEmpty() || isUnfinished()) {
             steps.add(startServing());
             steps.add(takeSet());
         }
         return steps;
+    }
+
+    /**
+     * How many of the steps on volumes come before the API servers. A bump replaces the data of
+     * every restored member, so it follows all of them.
+     */
+    private int volumeStepsForQuorum() {
+        List<Step> steps = strategy.volumeSteps();
+        if (strategy.endsWithQuestion() || !strategy.onNodes().containsAll(bumps)) {
+            return steps.size();
+        }
+        Set<String> down = new HashSet<>(now.etcdNames());
+        down.removeIf(etcd -> now.serves(etcd) || strategy.onNodes().contains(etcd));
+        int needed = 0;
+        for (int n = 0; n < steps.size(); n++) {
+            Step step = steps.get(n);
+            now.etcdNames().stream().filter(step::restoresQuorum).forEach(down::add);
+            needed = down.isEmpty() ? needed : n + 1;
+            if (step instanceof NodeStep) {
+                down.removeIf(step::starts);
+            }
+        }
+        return needed;
     }
 
     /** A recovery that was interrupted can have healthy volumes and still lack its last steps. */
@@ -58,14 +100,17 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
             String does = "have EC2 force-stop " + String.join(" and ", hung);
             steps.add(Action.STOP_NODES.on(List.of(), hung, does));
         }
-        for (String etcd : now.etcdNames()) {
-            // These copies are in addition to the snapshots, so a run tries them only once.
-            if (!SafetyCopy.missingFor(etcd, now, strategy).isEmpty()
-                    && !history.has(Action.KEEP_COPIES, etcd)) {
-                String what = strategy.replacesData(etcd) ? "keep a copy of the" : "copy data and";
-                steps.add(Action.KEEP_COPIES.on(etcd, what + " S3 backup of " + etcd));
-            }
-        }
+        // These copies are in addition to the snapshots, so a run tries them only once.
+        List<String> uncopied =
+                now.etcdNames().stream()
+                        .filter(etcd -> !SafetyCopy.missingFor(etcd, now, strategy).isEmpty())
+                        .filter(etcd -> !history.has(Action.KEEP_COPIES, etcd))
+                        .toList();
+        String what =
+                uncopied.stream().allMatch(strategy::replacesData)
+                        ? "keep a copy of the"
+                        : "copy data and";
+        Action.KEEP_COPIES.onAll(uncopied, what + " S3 backup of %s").ifPresent(steps::add);
         return steps;
     }
 
@@ -95,7 +140,7 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
     }
 
     private PlannedStep startServing() {
-        List<String> empty = now.emptyMembers();
+        List<String> empty = strategy.onNodes().isEmpty() ? now.emptyMembers() : List.of();
         String first =
                 empty.isEmpty()
                         ? "check etcd"
@@ -112,7 +157,10 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         if (!history.has(Action.TAKE_SET)) {
             return List.of(takeSet());
         }
-        boolean isSettled = !now.hasLeaders() || now.areApiServersReady();
+        boolean isSettled =
+                !now.hasLeaders()
+                        || now.areApiServersReady()
+                        || !now.etcdNames().stream().allMatch(now::hasAllMembers);
         return isSettled || history.has(Action.AWAIT_API_SERVERS)
                 ? List.of()
                 : List.of(Action.AWAIT_API_SERVERS.of("check the API servers again"));

@@ -32,27 +32,35 @@ import java.util.Set;
  * @param onVolumes the steps for the etcd clusters that are not rebuilt
  * @param risks signs of newer data, which a person must accept
  * @param notes what else the plan must say
- * @param isBackupAhead by etcd cluster, if its S3 backup was compared with the survivors
  */
 public record Strategy(
-        List<Rebuild> rebuilds,
-        Recovery onVolumes,
-        List<Problem> risks,
-        List<Problem> notes,
-        Map<String, Boolean> isBackupAhead) {
+        List<Choice> choices, Recovery onVolumes, List<Problem> risks, List<Problem> notes) {
     private static final Set<Question> WITHOUT_SET =
             Set.of(Question.EXPORT_SURVIVOR, Question.WHICH_BACKUP, Question.WHICH_SNAPSHOTS);
 
     static Strategy of(Recovery onVolumes) {
-        return new Strategy(List.of(), onVolumes, List.of(), List.of(), Map.of());
+        return new Strategy(List.of(), onVolumes, List.of(), List.of());
+    }
+
+    public List<Rebuild> rebuilds() {
+        return choices.stream().flatMap(choice -> choice.rebuild().stream()).toList();
+    }
+
+    /** The etcd clusters whose steps follow from what the nodes report. */
+    public List<String> onNodes() {
+        return choices.stream().filter(Choice::isOnNodes).map(Choice::etcd).toList();
+    }
+
+    public List<Selection> selections() {
+        return choices.stream().flatMap(choice -> choice.selection().stream()).toList();
     }
 
     public boolean hasRebuilds() {
-        return !rebuilds.isEmpty();
+        return !rebuilds().isEmpty();
     }
 
     public Optional<Rebuild> rebuild(String etcd) {
-        return rebuilds.stream().filter(rebuild -> rebuild.etcd().equals(etcd)).findFirst();
+        return rebuilds().stream().filter(rebuild -> rebuild.etcd().equals(etcd)).findFirst();
     }
 
     boolean replacesData(String etcd) {
@@ -100,7 +108,7 @@ public record Strategy(
         return volumeSteps().stream().anyMatch(Strategy::asksForBackup);
     }
 
-    static boolean asksForBackup(Step step) {
+    private static boolean asksForBackup(Step step) {
         return step instanceof QuestionStep asked && WITHOUT_SET.contains(asked.question());
     }
 
@@ -114,8 +122,13 @@ public record Strategy(
 
     /** The latest comparison of the S3 backup with the survivors, in this plan or before it. */
     public BackupLead backupLead(String etcd, RecoveryRecord record) {
-        if (isBackupAhead.containsKey(etcd)) {
-            return isBackupAhead.get(etcd) ? BackupLead.AHEAD : BackupLead.NOT_AHEAD;
+        Optional<Boolean> isAhead =
+                selections().stream()
+                        .filter(each -> each.ranking().etcd().equals(etcd))
+                        .findFirst()
+                        .flatMap(Selection::isBackupAhead);
+        if (isAhead.isPresent()) {
+            return isAhead.get() ? BackupLead.AHEAD : BackupLead.NOT_AHEAD;
         }
         return notCompared().contains(etcd) ? BackupLead.UNKNOWN : record.of(etcd).backupLead();
     }

@@ -21,7 +21,7 @@ record SwitchSteps(Observation now, List<Rebuild> rebuilds, History history) {
         return List.of(
                 Action.COPY_AND_STOP.on(List.of(etcd), now.nodeIds(), does),
                 switchStep(bump),
-                startStep(bump));
+                startStep(List.of(bump)).orElseThrow());
     }
 
     List<PlannedStep> staging() {
@@ -70,11 +70,12 @@ record SwitchSteps(Observation now, List<Rebuild> rebuilds, History history) {
         List<Rebuild> all =
                 rebuilds.stream().filter(each -> each.replacesDatabase() || each.isBump()).toList();
         for (Rebuild rebuild : all) {
-            if (switchover(rebuild, now).filter(s -> s.unswitched().isEmpty()).isEmpty()) {
+            if (mustBeStaged(rebuild, now)
+                    || switchover(rebuild, now).filter(s -> s.unswitched().isEmpty()).isEmpty()) {
                 steps.add(switchStep(rebuild));
             }
         }
-        all.forEach(rebuild -> steps.add(startStep(rebuild)));
+        startStep(all).ifPresent(steps::add);
         return steps;
     }
 
@@ -114,8 +115,8 @@ record SwitchSteps(Observation now, List<Rebuild> rebuilds, History history) {
         return Action.SWITCH.on(rebuild.etcd(), "switch " + rebuild.etcd() + " to " + data);
     }
 
-    private static PlannedStep startStep(Rebuild rebuild) {
-        String does = "start " + rebuild.etcd() + ", and compare its members";
-        return Action.START_SWITCHED.on(rebuild.etcd(), does);
+    private static Optional<PlannedStep> startStep(List<Rebuild> rebuilds) {
+        return Action.START_SWITCHED.onAll(
+                rebuilds.stream().map(Rebuild::etcd).toList(), "start %s, and compare the members");
     }
 }

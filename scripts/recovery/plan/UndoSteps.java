@@ -92,7 +92,9 @@ record UndoSteps(Observation now, History history) {
                 steps.addAll(switchingBack(etcd));
             }
             boolean isOneCluster =
-                    switchBack(etcd).isPresent() || MemberDisk.areOfOneCluster(now.disks(etcd));
+                    switchBack(etcd).isPresent()
+                            || MemberDisk.areOfOneCluster(now.disks(etcd))
+                            || now.quorumToken(etcd).isPresent();
             if (planned.isEmpty() && isOneCluster) {
                 List<String> stopped = new ArrayList<>();
                 now.disks(etcd).stream()

@@ -1,10 +1,17 @@
 //SOURCES Action.java
 //SOURCES BegunRebuilds.java
+//SOURCES Choice.java
 //SOURCES Consent.java
+//SOURCES CopySearch.java
 //SOURCES EtcdGuard.java
 //SOURCES History.java
+//SOURCES Lineage.java
+//SOURCES MemberSteps.java
+//SOURCES Notes.java
 //SOURCES PlannedStep.java
 //SOURCES Planner.java
+//SOURCES QuorumChoice.java
+//SOURCES Ranking.java
 //SOURCES Readings.java
 //SOURCES RebuildChecks.java
 //SOURCES RebuildChoice.java
@@ -12,13 +19,16 @@
 //SOURCES RebuildSteps.java
 //SOURCES RebuildVolumes.java
 //SOURCES RecoveryPlan.java
+//SOURCES RepairChoice.java
 //SOURCES Request.java
 //SOURCES RevisionBumps.java
 //SOURCES Risks.java
 //SOURCES SafetyCopy.java
+//SOURCES Salvages.java
+//SOURCES Selection.java
 //SOURCES StepOrder.java
 //SOURCES Strategy.java
-//SOURCES SurvivorComparison.java
+//SOURCES Survivors.java
 //SOURCES SwitchSteps.java
 //SOURCES UndoSteps.java
 

@@ -5,6 +5,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 
 import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.plan.Action;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
@@ -14,6 +15,7 @@ import store.BackupStore;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,20 +54,57 @@ final class Closing {
         }
     }
 
+    /** The members that are still missing are not waited for. */
+    void resumeApi() throws Halt {
+        Observation now = seen.now();
+        List<String> working = new ArrayList<>(now.nodeIds());
+        for (EtcdCluster etcd : now.etcds()) {
+            List<String> members = now.voters(etcd.etcd());
+            List<String> serving = members.stream().filter(now.serving(etcd)::contains).toList();
+            members = serving.size() >= etcd.quorum() ? serving : members;
+            nodes.awaitMembers(etcd.etcd(), members);
+            working.retainAll(members);
+        }
+        List<String> started = new ArrayList<>(working);
+        now.apiNodes().forEach(node -> started.add(node.id()));
+        nodes.startApiServers(started);
+        nodes.awaitApiServers(working);
+        announceApi();
+    }
+
     void startServing() throws Halt {
         Observation now = seen.now();
         List<String> compared = seen.history().justCompared(now.nodeIds());
+        List<String> working = new ArrayList<>(apiServers());
         for (EtcdCluster etcd : now.etcds()) {
-            if (!compared.contains(etcd.etcd()) || now.silent().contains(etcd)) {
-                nodes.awaitMembers(etcd.etcd(), now.holders(etcd));
+            // On the nodes, an earlier step has added every member that can be added.
+            boolean isOnNodes = seen.plan().strategy().onNodes().contains(etcd.etcd());
+            List<String> members =
+                    isOnNodes || !now.unfit(etcd.etcd()).isEmpty()
+                            ? now.voters(etcd.etcd())
+                            : now.holders(etcd);
+            if (members.size() < etcd.quorum()) {
+                throw new Halt(ProblemCode.ETCD_SILENT, now.silence());
             }
+            if (!compared.contains(etcd.etcd()) || now.silent().contains(etcd)) {
+                nodes.awaitMembers(etcd.etcd(), members);
+            }
+            now.holders(etcd).stream()
+                    .filter(node -> !members.contains(node))
+                    .forEach(working::remove);
             seen.record().of(etcd.etcd()).stopped(false);
         }
         if (compared.isEmpty() || !now.runsAllApiServers()) {
             nodes.startApiServers(apiServers());
         }
         seen.record().stoppedApi(false);
-        awaitApiServers();
+        nodes.awaitApiServers(working);
+        if (!seen.history().has(Action.RESUME_API)) {
+            announceApi();
+        }
+    }
+
+    private void announceApi() {
         progress.announce("Ready", "The Kubernetes API is back.");
     }
 
@@ -104,7 +143,9 @@ final class Closing {
         for (EtcdCluster etcd : seen.now().etcds()) {
             Instant last = served.getOrDefault(etcd.etcd(), Instant.MAX);
             boolean isRebuilt = seen.record().of(etcd.etcd()).rebuilt().isPresent();
-            if (isRebuilt && !etcd.volumes().stream().allMatch(v -> v.isAttachedSince(last))) {
+            if (isRebuilt
+                    && seen.now().hasAllMembers(etcd.etcd())
+                    && !etcd.volumes().stream().allMatch(v -> v.isAttachedSince(last))) {
                 return true;
             }
         }

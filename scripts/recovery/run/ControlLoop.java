@@ -3,6 +3,7 @@ package scripts.recovery.run;
 import aws.AwsFailure;
 
 import cluster.ProblemCode;
+import cluster.Volume;
 
 import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.plan.Action;
@@ -12,6 +13,7 @@ import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord.Status;
@@ -54,7 +56,14 @@ record ControlLoop(
     }
 
     private void observe() throws Halt, IOException {
+        List<String> known = seen.now().nodeIds();
         seen.refresh();
+        // Auto Scaling can launch a node at any time. It will start etcd, so it must be asked too.
+        if (seen.now().nodes().stream()
+                .anyMatch(node -> !known.contains(node.id()) && !node.hasBooted())) {
+            actions.awaitBoot();
+            seen.refresh();
+        }
         lock.extendTo(seen.now());
         if (hasOtherRecord()) {
             throw new Halt(
@@ -74,12 +83,13 @@ record ControlLoop(
         known.addAll(seen.record().finishedRebuilds());
         List<String> keys = known.stream().map(Rebuild::key).toList();
         boolean hasChanged =
-                previous.rebuilds().stream().anyMatch(r -> !r.isBump() && !keys.contains(r.key()));
+                previous.rebuilds().stream()
+                        .anyMatch(r -> !r.keepsData() && !keys.contains(r.key()));
         if (hasChanged || plan.isAbort() != previous.isAbort()) {
             throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
         }
         Optional<String> missing = new Consent(plan).missing();
-        if (missing.isPresent()) {
+        if (missing.isPresent() && !plan.onlyLacksApi()) {
             throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Continue?");
         }
         checkProgress(plan.steps().get(0), previous);
@@ -126,8 +136,9 @@ record ControlLoop(
             record.begun().ifPresent(seen.record()::abandon);
         }
         boolean onlyPrepares = step.action().has(Action.Effect.ONLY_PREPARES);
-        if (planned.filter(rebuild -> !onlyPrepares || !rebuild.discarded().isEmpty())
-                .isPresent()) {
+        if (!plan.onlyLacksApi()
+                && planned.filter(rebuild -> !onlyPrepares || !rebuild.discarded().isEmpty())
+                        .isPresent()) {
             record.begin(planned.get());
             record.backupLead(plan.strategy().backupLead(etcd, seen.record()));
         }
@@ -175,6 +186,30 @@ record ControlLoop(
                             ? "etcd is up, but an alarm blocks all writes."
                             : "etcd has lost its leader again.");
         }
+        List<String> absent = isAbort ? List.of() : absentMembers(now);
+        if (!absent.isEmpty()) {
+            // The record stays open, so that the run which adds them knows what EC2 does not show.
+            seen.record().forgetFailedLaunches();
+            journal.save();
+            throw new Halt(
+                    ProblemCode.MEMBER_ABSENT,
+                    "The Kubernetes API is up, without "
+                            + String.join(", ", absent)
+                            + ". Run recover again to add the missing members.");
+        }
         journal.end(isAbort ? Status.ABORTED : Status.FINISHED);
+    }
+
+    private static List<String> absentMembers(Observation now) {
+        List<String> absent = new ArrayList<>();
+        for (String etcd : now.etcdNames()) {
+            List<String> voters = now.voters(etcd);
+            for (MemberDisk disk : now.disks(etcd)) {
+                if (disk.volume().flatMap(Volume::attachedTo).filter(voters::contains).isEmpty()) {
+                    absent.add(etcd + "/" + disk.member());
+                }
+            }
+        }
+        return absent;
     }
 }

@@ -52,6 +52,8 @@ import java.util.function.Function;
  * @param isDrill whether the cluster is healthy, so that the checks are for a future restore
  */
 public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, Ec2Writer writer) {
+    public static final String SNAPSHOT_SET = "snapshot set";
+
     private Observation now() {
         return plan.now();
     }
@@ -251,7 +253,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                 failures.add(etcd.etcd() + " has no restorable snapshot set.");
             }
         }
-        return new Check("snapshot set", failures, "Create one with snapshot-all.", true);
+        return new Check(SNAPSHOT_SET, failures, "Create one with snapshot-all.", true);
     }
 
     /** What a restore of the newest snapshot set would send. It is never carried out. */
@@ -275,8 +277,9 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
     private Check dryRuns() {
         List<Proposal> proposals = new ArrayList<>();
         plan.strategy().changes().forEach(step -> proposals.add(step.proposal()));
-        plan.rebuilds()
-                .forEach(rebuild -> proposals.addAll(RebuildVolumes.proposals(rebuild, now())));
+        plan.strategy()
+                .onNodes()
+                .forEach(etcd -> proposals.addAll(RebuildVolumes.of(etcd, plan).forRunningNodes()));
         if (isDrill) {
             now().etcds().forEach(etcd -> trialRestore(etcd).ifPresent(proposals::add));
         }

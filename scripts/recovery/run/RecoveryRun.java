@@ -1,6 +1,5 @@
 package scripts.recovery.run;
 
-import cluster.EtcdCluster;
 import cluster.ProblemCode;
 
 import process.Clock;
@@ -71,7 +70,7 @@ public final class RecoveryRun {
     private boolean hasSavedLogs;
 
     /** Reads the cluster and its records, and plans. */
-    public RecoveryRun(Request request, Wiring tools) {
+    public RecoveryRun(Request request, Optional<String> planId, Wiring tools) {
         this.request = request;
         this.tools = tools;
         Clock clock = tools.stop().clock();
@@ -82,7 +81,11 @@ public final class RecoveryRun {
                         .find(tools.subject(), operator, clock.instant());
         RecoveryRecord record = found.now().record();
         stored = found.stored();
-        seen = new Watch(tools.observer(), planner, found.now());
+        seen =
+                new Watch(
+                        tools.observer(),
+                        planId.map(id -> planner.forPlanId(id, found.now())).orElse(planner),
+                        found.now());
         evidence = new Evidence(stored.folderOf(record).orElse(tools.folders().newFolder(record)));
         progress = new Progress(tools.stderr().andThen(evidence::log), tools.stop());
         locks = new NodeLocks(tools.shell(), operator, clock.instant());
@@ -126,7 +129,11 @@ public final class RecoveryRun {
 
     /** The recovery was finished by hand, or was interrupted when only its snapshots were left. */
     private boolean closeIfUp(ClusterLock lock) throws Halt, IOException {
-        boolean isUp = now().silent().isEmpty() && !now().hasAlarm() && now().areApiServersReady();
+        boolean isUp =
+                now().silent().isEmpty()
+                        && !now().hasAlarm()
+                        && now().areApiServersReady()
+                        && now().etcdNames().stream().allMatch(now()::hasAllMembers);
         if (!record().isOpen()
                 || !plan().onlyCloses()
                 || !isUp
@@ -159,12 +166,22 @@ public final class RecoveryRun {
             checks.add(lockCheck);
         }
         boolean isDown =
-                now().isEveryMemberKnown() && !now().silent().isEmpty() || now().hasAlarm();
+                now().isEveryMemberKnown() && !now().silent().isEmpty()
+                        || now().hasAlarm()
+                        || plan().causes().mayBeRepaired();
         if (!hasWork && isDown) {
             throw new Halt(ProblemCode.ETCD_SILENT, now().silence());
         }
         Optional<Check> failed = checks.stream().filter(Check::preventsRecovery).findFirst();
         if (failed.isPresent()) {
+            if (isDrill && now().isEveryMemberKnown()) {
+                checks.add(
+                        new Check(
+                                "same data",
+                                differences(),
+                                "See runbooks/restore-troubleshooting.md, Damaged data",
+                                true));
+            }
             throw new Halt(ProblemCode.CHECK_FAILED, failed.get().failures().get(0));
         }
     }
@@ -228,12 +245,16 @@ public final class RecoveryRun {
     }
 
     private void compareData() throws Halt {
-        for (EtcdCluster etcd : now().etcds()) {
-            Optional<String> failure = tools.queries().checkSameData(etcd, now());
-            if (failure.isPresent()) {
-                throw new Halt(ProblemCode.ETCD_SILENT, failure.get());
-            }
+        List<String> differences = differences();
+        if (!differences.isEmpty()) {
+            throw new Halt(ProblemCode.ETCD_SILENT, differences.get(0));
         }
+    }
+
+    private List<String> differences() {
+        return now().etcds().stream()
+                .flatMap(etcd -> tools.queries().checkSameData(etcd, now()).stream())
+                .toList();
     }
 
     private void saveLogs() {

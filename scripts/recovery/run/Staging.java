@@ -3,8 +3,11 @@ package scripts.recovery.run;
 import cluster.Problem;
 import cluster.ProblemCode;
 
+import image.Flaw;
+
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.observe.Databases;
+import scripts.recovery.observe.Salvaging;
 import scripts.recovery.plan.RebuildChecks;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
@@ -16,20 +19,26 @@ import scripts.recovery.state.MemberUrls;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestoreSupport;
+import scripts.recovery.state.Salvage;
 import scripts.recovery.state.StagedData;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** Restores one database on every member, next to its old data and under a new token. */
+/**
+ * Restores one database on every member that has a node, next to its old data and under a new
+ * token.
+ */
 record Staging(
         Watch seen,
         NodeActions nodes,
@@ -60,7 +69,7 @@ record Staging(
     void copyAndStop() throws Halt {
         String etcd = rebuild.etcd();
         programs.stopApiServers();
-        nodes.awaitMembers(etcd, seen.now().holders(seen.etcd(rebuild)));
+        nodes.awaitMembers(etcd, seen.now().voters(etcd));
         seen.recheck();
         seen.record().of(etcd).begin(rebuild);
         try {
@@ -98,7 +107,7 @@ record Staging(
         programs.pause(etcd, List.of(leader.nodeId()));
         seen.recheck();
         for (MemberDisk disk : seen.disks(rebuild)) {
-            if (disk.starts(leader.state().token())) {
+            if (disk.is(Kind.MEMBER) && disk.starts(leader.state().token())) {
                 nodes.checkEndedAt(etcd, disk, copied);
             }
         }
@@ -148,26 +157,37 @@ record Staging(
         String token = seen.record().id() + "-" + UUID.randomUUID().toString().substring(0, 8);
         List<MemberUrls> urls = MemberUrls.of(seen.etcd(rebuild), now);
         List<NodeActions.Recipient> members = new ArrayList<>();
-        for (MemberDisk disk : seen.disks(rebuild)) {
-            members.add(new NodeActions.Recipient(disk, urls.get(members.size())));
+        List<String> absent = new ArrayList<>();
+        List<MemberDisk> disks = seen.disks(rebuild);
+        for (MemberDisk disk : disks) {
+            if (disk.node().isPresent()) {
+                members.add(new NodeActions.Recipient(disk, urls.get(disks.indexOf(disk))));
+            } else {
+                absent.add(disk.member());
+            }
         }
-        nodes.stage(rebuild.etcd(), database, new ManagerState(token, version), revision, members);
-        seen.record().of(rebuild.etcd()).staged(new StagedData(token, version, bumps, false));
+        nodes.stage(
+                rebuild.etcd(),
+                database,
+                new ManagerState(token, version),
+                revision,
+                members,
+                urls);
+        seen.record()
+                .of(rebuild.etcd())
+                .staged(new StagedData(token, version, bumps, false, absent));
     }
 
     /** The programs that restore a database are in the container of etcd-manager. */
     private void startManagers() throws Halt {
-        List<String> stopped = new ArrayList<>();
-        for (MemberDisk disk : seen.disks(rebuild)) {
-            if (disk.node().isEmpty()) {
-                throw new Halt(
-                        ProblemCode.STEP_FAILED,
-                        "No node has mounted a volume for member " + disk.member() + ".");
-            }
-            if (disk.node().get().manager(rebuild.etcd()).isEmpty()) {
-                stopped.add(disk.nodeId());
-            }
+        if (mounted().size() < seen.etcd(rebuild).quorum()) {
+            throw new Halt(
+                    ProblemCode.STEP_FAILED,
+                    "Fewer volumes of " + rebuild.etcd() + " than a quorum are mounted.");
         }
+        List<String> stopped =
+                MemberDisk.nodeIds(
+                        mounted().stream().filter(disk -> disk.isStopped(rebuild.etcd())).toList());
         if (!stopped.isEmpty()) {
             nodes.startEtcd(rebuild.etcd(), stopped);
             seen.recheck();
@@ -190,17 +210,45 @@ record Staging(
         }
     }
 
+    private List<MemberDisk> mounted() {
+        return seen.disks(rebuild).stream().filter(disk -> disk.node().isPresent()).toList();
+    }
+
     /** A compressed etcd snapshot on this machine. */
     private Path database() throws Halt {
         RebuildChecks checks = new RebuildChecks(seen.sources(), seen.now());
-        List<MemberDisk> disks = seen.disks(rebuild);
         LocalCopy data = checks.checkBackup(rebuild);
-        if (rebuild.origin() == Rebuild.Origin.S3_BACKUP) {
+        if (!Files.isDirectory(data.path())) {
             return data.path();
         }
         Path file = newFile();
-        nodes.replay(rebuild.etcd(), disks.get(0), checks.version(rebuild), data.path(), file);
-        return file;
+        Optional<String> crash =
+                nodes.replay(
+                        rebuild.etcd(),
+                        mounted().get(0),
+                        checks.version(rebuild),
+                        data.path(),
+                        file);
+        if (crash.isPresent()) {
+            throw rejected(crash.get());
+        }
+        try {
+            RebuildChecks.checkNoCorruption(
+                    Salvaging.verify(file, rebuild.salvage().map(Salvage::index).orElse(0L)),
+                    rebuild);
+            return file;
+        } catch (Flaw | Halt damaged) {
+            throw rejected("The replayed data failed its check: " + damaged.getMessage());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The next plan uses the next best copy, and needs its own confirmation. */
+    private Halt rejected(String why) {
+        seen.record().of(rebuild.etcd()).reject(rebuild.data(), why);
+        seen.record().abandon(rebuild);
+        return new Halt(ProblemCode.STEP_FAILED, why);
     }
 
     private Path newFile() {

@@ -11,7 +11,9 @@ import steps.CommandStep;
 import steps.NodeStep;
 import steps.Step;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -51,33 +53,38 @@ final class StepActions {
         return closing.newSet();
     }
 
+    void awaitBoot() throws Halt {
+        nodes.awaitBoot();
+    }
+
     Progress.Work of(PlannedStep step) {
         return switch (step.action()) {
             case STOP_NODES -> () -> stopNodes(step.nodes());
-            case KEEP_COPIES -> () -> keepCopies(step.etcd());
+            case KEEP_COPIES -> () -> forEach(step, this::keepCopies);
+            case LAUNCH_NODES -> () -> launches().launch(step.zones());
             case SAVE_VOLUMES -> this::saveVolumes;
-            case PROVIDE_VOLUMES -> () -> supply().provide(rebuild(step));
+            case PROVIDE_VOLUMES -> () -> supply().provide(step.etcds());
             case STAGE -> () -> staging(rebuild(step)).stageBackup();
-            case CHECK_SURVIVORS -> () -> rejoin(step).checkSurvivors();
+            case CHECK_SURVIVORS -> () -> forEach(step, etcd -> rejoin(etcd).checkSurvivors());
             case STOP -> () -> switches.stop(step.etcds());
             case SAVE_REPLACED_DATA -> () -> switches.saveReplacedData(step.etcds());
             case COPY_AND_STOP -> () -> staging(Rebuild.bumping(step.etcd())).copyAndStop();
             case SWITCH -> () -> switches.switchMembers(rebuild(step));
-            case START_SWITCHED -> () -> switches.start(rebuild(step));
+            case START_SWITCHED -> () -> startTogether(step, switches::start);
             case STOP_SWITCHED -> () -> programs.pause(step.etcd(), step.nodes());
             case SWITCH_BACK -> () -> switches.switchBack(step.etcd());
             case START_STOPPED -> () -> programs.startStopped(step.etcd(), step.nodes());
-            case SET_ASIDE -> () -> repairs(step).setDamagedAside();
-            case FORM_QUORUM -> () -> rejoin(step).formQuorum();
-            case ADD_MEMBERS -> () -> rejoin(step).addOthers(supply());
-            case REPLACE_DAMAGED -> () -> repairs(step).replaceDamaged();
-            case COMPACT -> () -> repairs(step).compact();
-            case DEFRAGMENT -> () -> repairs(step).defragment();
-            case DISARM -> () -> repairs(step).disarm();
+            case SET_ASIDE -> () -> replacement(step.etcd()).setAside();
+            case FORM_QUORUM -> () -> startTogether(step, etcd -> rejoin(etcd).startQuorum());
+            case RESUME_API -> closing::resumeApi;
+            case ADD_MEMBERS -> () -> startTogether(step, etcd -> replacement(etcd).begin());
+            case COMPACT -> () -> compaction(step).compact();
+            case DEFRAGMENT -> () -> compaction(step).defragment();
+            case DISARM -> () -> compaction(step).disarm();
             case ON_VOLUMES -> () -> onVolumes(step.onVolumes().orElseThrow());
             case DECIDE -> throw new IllegalStateException("The guard halts before a decision.");
             case AWAIT_SNAPSHOTS -> volumes::awaitEarlierSnapshots;
-            case AWAIT_LEADER -> () -> awaitLeader(step.etcd());
+            case AWAIT_LEADER -> () -> forEach(step, this::awaitLeader);
             case AWAIT_UPGRADE -> closing::awaitUpgrade;
             case START_SERVING -> closing::startServing;
             case TAKE_SET -> closing::takeSet;
@@ -99,12 +106,45 @@ final class StepActions {
         return new Staging(seen, nodes, programs, databases, progress, rebuild);
     }
 
-    private Rejoin rejoin(PlannedStep step) {
-        return new Rejoin(seen, nodes, rebuild(step));
+    private Rejoin rejoin(String etcd) {
+        return new Rejoin(seen, nodes, seen.plan().strategy().rebuild(etcd).orElseThrow());
     }
 
-    private Repairs repairs(PlannedStep step) {
-        return new Repairs(seen, nodes, programs, rebuild(step));
+    private Replacement replacement(String etcd) {
+        return new Replacement(seen, nodes, programs, etcd);
+    }
+
+    private Launches launches() {
+        return new Launches(seen, nodes, volumes, hungNodes.ec2(), progress);
+    }
+
+    private Compaction compaction(PlannedStep step) {
+        return new Compaction(seen, nodes, rebuild(step));
+    }
+
+    private interface OnEtcd {
+        void run(String etcd) throws Halt;
+    }
+
+    private static void forEach(PlannedStep step, OnEtcd work) throws Halt {
+        for (String etcd : step.etcds()) {
+            work.run(etcd);
+        }
+    }
+
+    private interface Start {
+        /** Returns the nodes whose members will serve, without waiting for them. */
+        List<String> run(String etcd) throws Halt;
+    }
+
+    /** Only the waits overlap, because two starts on one node would both restart its kubelet. */
+    private void startTogether(PlannedStep step, Start start) throws Halt {
+        Map<String, List<String>> members = new HashMap<>();
+        forEach(step, etcd -> members.put(etcd, start.run(etcd)));
+        for (String etcd : step.etcds()) {
+            nodes.awaitMembers(etcd, members.get(etcd));
+            seen.plan().strategy().rebuild(etcd).ifPresent(seen.record()::finish);
+        }
     }
 
     private void stopNodes(List<String> ids) throws Halt {
@@ -140,7 +180,12 @@ final class StepActions {
     }
 
     private void awaitLeader(String etcd) throws Halt {
-        nodes.awaitLeader(etcd, seen.now().holders(seen.now().etcd(etcd)));
+        nodes.awaitLeader(etcd, seen.now().voters(etcd));
+        seen.plan()
+                .strategy()
+                .rebuild(etcd)
+                .filter(Rebuild::rejoins)
+                .ifPresent(seen.record()::finish);
     }
 
     private void onVolumes(Step step) throws Halt {
@@ -153,13 +198,14 @@ final class StepActions {
             volumes.execute((CommandStep) step);
             return;
         }
+        if (onNodes.has(NodeStep.Effect.BOOTS)) {
+            launches().launch(onNodes.targets());
+            return;
+        }
         if (onNodes.has(NodeStep.Effect.STOPS)) {
             programs.stopping(onNodes.targets(), onNodes.etcds());
         }
-        nodes.execute(onNodes, !bumps.isEmpty());
+        nodes.execute(onNodes, !bumps.isEmpty() || !seen.plan().strategy().onNodes().isEmpty());
         seen.record().forgetRetags(onNodes.targets(), onNodes.etcds());
-        if (onNodes.has(NodeStep.Effect.BOOTS)) {
-            nodes.awaitBoot();
-        }
     }
 }

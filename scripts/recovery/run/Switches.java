@@ -71,13 +71,15 @@ record Switches(
         StagedData data = switchover.data();
         ManagerState state = new ManagerState(data.token(), version(rebuild, switchover));
         String encoded = state.encode(MemberUrls.of(seen.etcd(rebuild), seen.now()));
+        if (switchover.switched().size() + switchover.unswitched().size()
+                < seen.etcd(rebuild).quorum()) {
+            throw new Halt(
+                    ProblemCode.STEP_FAILED,
+                    "Fewer members of " + etcd + " than a quorum have the staged data.");
+        }
         List<String> running = new ArrayList<>();
         for (MemberDisk disk : switchover.unswitched()) {
-            if (!disk.hasData(data.token())) {
-                throw new Halt(
-                        ProblemCode.STEP_FAILED,
-                        "The staged data of member " + disk.member() + " was not found.");
-            }
+
             if (!disk.isStopped(etcd)) {
                 running.add(disk.nodeId());
             }
@@ -102,11 +104,13 @@ record Switches(
         return switchover.data().version().isEmpty() ? assumed : switchover.data().version();
     }
 
-    void start(Rebuild rebuild) throws Halt {
-        List<String> holders = seen.now().holders(seen.etcd(rebuild));
-        nodes.startEtcd(rebuild.etcd(), holders);
-        nodes.awaitMembers(rebuild.etcd(), holders);
-        seen.record().finish(rebuild);
+    /**
+     * Returns the nodes of the switched members. The others start too, so that they can be
+     * replaced.
+     */
+    List<String> start(String etcd) throws Halt {
+        nodes.startEtcd(etcd, seen.now().holders(seen.now().etcd(etcd)));
+        return MemberDisk.nodeIds(Switchover.of(etcd, seen.now()).orElseThrow().switched());
     }
 
     void switchBack(String etcd) throws Halt {

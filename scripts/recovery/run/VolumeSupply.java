@@ -1,90 +1,67 @@
 package scripts.recovery.run;
 
-import cluster.EtcdCluster;
-import cluster.Instance;
-import cluster.ProblemCode;
-import cluster.Volume;
+import restore.Proposal;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.RebuildVolumes;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
-import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Node;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
-/** Gives every member of a rebuild a volume, and has the nodes mount them. */
+/** Gives every member that has a node a volume, and has the nodes mount them. */
 record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Programs programs) {
-
-    /** A rejoin does not wait for missing nodes if the running ones are enough for a quorum. */
-    void provide(Rebuild rebuild) throws Halt {
-        if (RebuildVolumes.mustDetach(rebuild, seen.now())) {
-            programs.stopAndDetach(rebuild.etcd());
-            seen.recheck();
+    void provide(List<String> etcds) throws Halt {
+        Map<String, List<String>> mounting = new LinkedHashMap<>();
+        for (String etcd : etcds) {
+            create(etcd);
+            List<String> waiting = waitingNodes(etcd);
+            if (!waiting.isEmpty()) {
+                // A restart spares the minute that etcd-manager sleeps between its searches for a
+                // volume.
+                nodes.startEtcd(etcd, waiting);
+                mounting.put(etcd, waiting);
+            }
         }
-        for (int left = RebuildVolumes.proposals(rebuild, seen.now()).size(); left > 0; left--) {
-            volumes.create(RebuildVolumes.proposals(rebuild, seen.now()).get(0));
-            seen.recheck();
-        }
-        mountOnRunningNodes(rebuild);
-        if (!rebuild.rejoins() || !isEnoughToRejoin(rebuild)) {
-            mountAll(rebuild);
+        for (String etcd : mounting.keySet()) {
+            nodes.awaitMounts(etcd, mounting.get(etcd));
         }
     }
 
-    private boolean isEnoughToRejoin(Rebuild rebuild) {
-        List<String> mounted =
-                seen.disks(rebuild).stream()
-                        .filter(disk -> disk.node().isPresent())
-                        .map(MemberDisk::member)
-                        .toList();
-        return mounted.containsAll(rebuild.survivors())
-                && mounted.size() >= seen.etcd(rebuild).quorum();
-    }
-
-    /** Launches the nodes that are missing. */
-    void mountAll(Rebuild rebuild) throws Halt {
-        List<String> zones = unmounted(rebuild).stream().map(Volume::zone).distinct().toList();
-        if (zones.isEmpty()) {
-            return;
+    private void create(String etcd) throws Halt {
+        if (needed(etcd).mustDetach()) {
+            programs.stopAndDetach(etcd);
+            seen.recheck();
         }
-        nodes.launch(zones);
-        seen.recheck();
-        mountOnRunningNodes(rebuild);
-        for (MemberDisk disk : seen.disks(rebuild)) {
-            if (disk.node().isEmpty()) {
-                String member = rebuild.etcd() + "/" + disk.member();
-                throw new Halt(
-                        ProblemCode.STEP_FAILED,
-                        "No node has mounted a volume for " + member + ".");
+        for (int left = needed(etcd).forRunningNodes().size(); left > 0; left--) {
+            for (Proposal volume : needed(etcd).forRunningNodes().stream().limit(1).toList()) {
+                volumes.create(volume);
+                seen.recheck();
             }
         }
     }
 
-    /** A restart spares the minute that etcd-manager sleeps between its searches for a volume. */
-    private void mountOnRunningNodes(Rebuild rebuild) throws Halt {
-        EtcdCluster etcd = seen.etcd(rebuild);
-        List<Instance> waiting = new ArrayList<>(seen.now().facts().runningNodes(etcd.cluster()));
-        for (MemberDisk disk : seen.disks(rebuild)) {
-            waiting.removeIf(node -> disk.node().isPresent() && disk.nodeId().equals(node.id()));
-        }
-        List<String> zones = unmounted(rebuild).stream().map(Volume::zone).toList();
-        waiting.removeIf(node -> !zones.contains(node.zone()));
-        if (waiting.isEmpty()) {
-            return;
-        }
-        List<String> ids = waiting.stream().map(Instance::id).toList();
-        nodes.startEtcd(rebuild.etcd(), ids);
-        nodes.awaitMounts(rebuild.etcd(), ids);
-        seen.recheck();
+    private RebuildVolumes needed(String etcd) {
+        return new RebuildVolumes(etcd, seen.record().of(etcd).begun(), seen.now());
     }
 
-    private List<Volume> unmounted(Rebuild rebuild) {
-        return seen.disks(rebuild).stream()
-                .filter(disk -> disk.is(Kind.UNMOUNTED))
-                .map(disk -> disk.volume().orElseThrow())
+    private List<String> waitingNodes(String etcd) {
+        List<Node> waiting = new ArrayList<>(seen.now().nodes());
+        List<String> zones = new ArrayList<>();
+        for (MemberDisk disk : seen.now().disks(etcd)) {
+            disk.node().ifPresent(waiting::remove);
+            if (disk.is(Kind.UNMOUNTED)) {
+                zones.add(disk.volume().orElseThrow().zone());
+            }
+        }
+        return waiting.stream()
+                .filter(node -> zones.contains(node.instance().zone()))
+                .map(Node::id)
                 .toList();
     }
 }

@@ -70,6 +70,20 @@ public enum Cause {
                     + "|failed to find database snapshot file|found data inconsistency with peers"
                     + "|tocommit\\(\\d+\\) is out of range"),
 
+    /** Its state file has another token than those of a quorum. */
+    FOREIGN(
+            ProblemCode.MEMBER_FOREIGN,
+            "The data belongs to another etcd cluster",
+            "restore-troubleshooting.md, Damaged data",
+            ""),
+
+    /** A majority of all members agree on the hash of their data, and this one has another. */
+    DIFFERS(
+            ProblemCode.MEMBER_DIFFERS,
+            "The data differs from the majority's",
+            "restore-troubleshooting.md, Damaged data",
+            ""),
+
     /** The alarm NOSPACE in a member's status (etcd 3.5.35, api/v3rpc/maintenance.go, Status). */
     QUOTA_EXCEEDED(
             ProblemCode.QUOTA_EXCEEDED,

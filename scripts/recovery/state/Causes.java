@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Why members do not work, and what will stop them soon. */
 public final class Causes {
@@ -61,11 +62,14 @@ public final class Causes {
     /** A member that only lacks a quorum, because of the others, gets no finding. */
     private void diagnose(EtcdCluster etcd, List<MemberHealth> members, Observation now) {
         List<MemberHealth> waiting = new ArrayList<>();
+        List<String> unfit = MemberDisk.names(now.unfit(etcd.etcd()));
         for (MemberHealth member : members) {
             Optional<Finding> fault = member.ownFault();
             Node node = member.node();
             if (fault.isPresent()) {
                 findings.add(fault.get());
+            } else if (unfit.contains(member.member())) {
+                findings.add(member.foreign(now.quorumToken(etcd.etcd()).orElse("")));
             } else if (!node.runs(etcd.etcd()) && !node.hasMountedEmpty(member.volume())) {
                 findings.add(member.unknown());
             } else if (node.runs(etcd.etcd()) && !node.serves(etcd.etcd())) {
@@ -105,7 +109,13 @@ public final class Causes {
     }
 
     public static boolean isRepairable(Cause cause) {
-        return cause == Cause.DAMAGED || cause == Cause.QUOTA_EXCEEDED;
+        return Set.of(
+                        Cause.DAMAGED,
+                        Cause.REMOVED,
+                        Cause.FOREIGN,
+                        Cause.DIFFERS,
+                        Cause.QUOTA_EXCEEDED)
+                .contains(cause);
     }
 
     /** The runbook for the first cause, as a comment that can be pasted. */

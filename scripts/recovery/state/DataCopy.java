@@ -2,24 +2,41 @@ package scripts.recovery.state;
 
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Volume;
 
-import image.DatabaseFile;
-import image.Member;
-
-import scripts.recovery.state.Rebuild.Origin;
-
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
-/** A snapshot or an S3 backup, with its position in the Raft log. */
+/**
+ * A member, a snapshot or an S3 backup, and what was read from it.
+ *
+ * @param member empty for a backup
+ * @param volume that holds it, or from which its snapshot was taken, if that still exists
+ * @param position empty if it could not be read
+ * @param flaw why it cannot be used, or why its position is only a lower bound; otherwise empty
+ */
 public record DataCopy(
-        Origin origin, Rebuild.Data data, Member contents, Optional<Snapshot> snapshot) {
-    public static DataCopy ofSnapshot(Snapshot snapshot, Member contents) {
-        return new DataCopy(Origin.SNAPSHOT_SET, dataOf(snapshot), contents, Optional.of(snapshot));
-    }
-
-    public static DataCopy ofBackup(Rebuild.Data backup, DatabaseFile file) {
-        return new DataCopy(
-                Origin.S3_BACKUP, backup, Member.ofBackup("", file.term(), file), Optional.empty());
+        Kind kind,
+        String member,
+        Rebuild.Data data,
+        Optional<Volume> volume,
+        Identity identity,
+        Optional<Position> position,
+        String flaw) {
+    /** Among copies with the same data, the first kind is preferred. */
+    public enum Kind {
+        MEMBER,
+        /** The snapshot of a member whose node did not launch. */
+        ABSENT_MEMBER,
+        SNAPSHOT,
+        S3_BACKUP,
+        /** A damaged member's WAL, applied to the database of a backup or snapshot. */
+        ROLLED_FORWARD,
+        /** A damaged member's database, with as much of its WAL as can be read. */
+        MEMBER_DATABASE,
+        /** What a damaged member's WAL shows. It cannot be restored by itself. */
+        DAMAGED_MEMBER
     }
 
     public static Rebuild.Data dataOf(Snapshot snapshot) {
@@ -27,30 +44,71 @@ public record DataCopy(
         return new Rebuild.Data(name, snapshot.startAt().toEpochMilli(), snapshot.id());
     }
 
-    public boolean isBackup() {
-        return origin == Origin.S3_BACKUP;
+    public DataCopy withFlaw(String why) {
+        return new DataCopy(kind, member, data, volume, identity, position, why);
     }
 
-    /** Whether it is of this member's etcd cluster. A backup has no cluster id. */
-    public boolean knows(String memberId) {
-        return contents.peers().stream().anyMatch(peer -> peer.id().equals(memberId));
+    public boolean is(Kind... kinds) {
+        return List.of(kinds).contains(kind);
     }
 
-    /** As Raft compares two logs. A backup of etcd 3.4 has no term. */
-    public boolean isAfter(long term, long index) {
-        boolean areTermsKnown = term != 0 && contents.lastTerm() != 0;
-        if (areTermsKnown && term != contents.lastTerm()) {
-            return contents.lastTerm() > term;
+    /** Whether a member's volume holds it now. */
+    public boolean isOfMember() {
+        return !is(Kind.SNAPSHOT, Kind.S3_BACKUP);
+    }
+
+    public boolean isRead() {
+        return position.isPresent() && flaw.isEmpty();
+    }
+
+    /** The latest time at which it is known to have been in this cluster. */
+    public Instant seenAt() {
+        return isOfMember() ? Instant.MAX : Instant.ofEpochMilli(data.at());
+    }
+
+    public boolean isAfter(DataCopy other) {
+        return position.isPresent() && other.position.filter(position.get()::isAfter).isPresent();
+    }
+
+    /** Whether it is known to have every write of another copy of the same history. */
+    public boolean includes(DataCopy other) {
+        if (position.isEmpty() || other.position.isEmpty()) {
+            return false;
         }
-        return contents.lastIndex() > index;
+        boolean hasItsRevision =
+                other.is(Kind.S3_BACKUP)
+                        && position.get().revision().orElse(-1)
+                                >= other.position.get().revision().orElseThrow();
+        return hasItsRevision || !other.isAfter(this);
     }
 
-    public DataCopy orLater(DataCopy other) {
-        return other.isAfter(contents.lastTerm(), contents.lastIndex()) ? other : this;
+    public Rebuild.Origin origin() {
+        return switch (kind) {
+            case SNAPSHOT, ABSENT_MEMBER -> Rebuild.Origin.SNAPSHOT_SET;
+            case S3_BACKUP -> Rebuild.Origin.S3_BACKUP;
+            case MEMBER, ROLLED_FORWARD, MEMBER_DATABASE, DAMAGED_MEMBER ->
+                    Rebuild.Origin.MEMBER_FILES;
+        };
+    }
+
+    /** Selects exactly this copy after --to. */
+    public String name() {
+        return is(Kind.SNAPSHOT, Kind.ABSENT_MEMBER) ? data.location() : data.name();
     }
 
     public String description() {
-        return (isBackup() ? "S3 backup " : "snapshot ")
-                + snapshot.map(Snapshot::id).orElse(data.name());
+        return switch (kind) {
+            case MEMBER -> "member " + member;
+            case ABSENT_MEMBER -> "snapshot of the absent member " + member;
+            case SNAPSHOT ->
+                    "snapshot of "
+                            + member
+                            + (data.name().equals(name()) ? ", " : " in ")
+                            + data.name();
+            case S3_BACKUP -> "S3 backup " + data.name();
+            case ROLLED_FORWARD -> "backup plus the WAL of " + member;
+            case MEMBER_DATABASE -> "database of the damaged member " + member;
+            case DAMAGED_MEMBER -> "damaged member " + member;
+        };
     }
 }

@@ -5,7 +5,9 @@ import sets.RecoveryPoint.DataLoss;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The part of a {@link RecoveryRecord} for one etcd cluster. Its fields are stored. */
 public final class EtcdRecord {
@@ -39,6 +41,7 @@ public final class EtcdRecord {
     private String returnSet;
 
     private final List<Rebuild> repairs = new ArrayList<>();
+    private final Map<String, String> rejected = new TreeMap<>();
     private Bump bump = Bump.NOT_DONE;
     private BackupLead backupLead = BackupLead.NOT_COMPARED;
     private boolean isReplacedDataSaved;
@@ -108,6 +111,7 @@ public final class EtcdRecord {
         } else {
             rebuilt = rebuild;
             returnSet = savedSet;
+            rejected.clear();
         }
         isStopped = false;
     }
@@ -187,5 +191,19 @@ public final class EtcdRecord {
 
     public void backupLead(BackupLead lead) {
         backupLead = lead;
+    }
+
+    /** Why etcd could not replay this copy in an earlier attempt. */
+    public Optional<String> rejection(Rebuild.Data copy) {
+        return Optional.ofNullable(rejected.get(copy.location()));
+    }
+
+    public void reject(Rebuild.Data copy, String why) {
+        rejected.put(copy.location(), why);
+    }
+
+    /** Whether this recovery has formed its quorum on the nodes, which EC2 does not show. */
+    public boolean hasNewQuorum() {
+        return rebuilt != null || repairs.stream().anyMatch(Rebuild::isBump);
     }
 }

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A member's volume, and what its node found on it.
@@ -30,7 +31,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         EMPTY,
         /** etcd-manager starts a member from it. */
         MEMBER,
-        /** etcd keeps exiting because of its data. */
+        /** etcd keeps exiting because its data is damaged, or is that of a removed member. */
         DAMAGED,
         /** It is not empty, but its state file names no cluster. */
         LEFTOVERS
@@ -80,7 +81,13 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         }
         for (EtcdCluster.Member member : etcd.members()) {
             for (Reason reason : member.reasons()) {
-                if (!OF_DATA.contains(reason.code())) {
+                boolean isOnStoppedNode =
+                        reason.code() == Reason.Code.NOT_READY
+                                && member.volume()
+                                        .filter(Volume::isReadable)
+                                        .flatMap(Volume::attachedTo)
+                                        .isPresent();
+                if (!OF_DATA.contains(reason.code()) && !isOnStoppedNode) {
                     return Optional.of(
                             "%s/%s: %s.".formatted(etcd.etcd(), member.name(), reason.sentence()));
                 }
@@ -160,5 +167,32 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
 
     public boolean hasStagedFiles() {
         return node.filter(holder -> holder.stagedBytes(volume.get()) > 0).isPresent();
+    }
+
+    public boolean serves(String etcd) {
+        return node.filter(holder -> holder.serves(etcd)).isPresent();
+    }
+
+    boolean differs(String etcd) {
+        return node.flatMap(holder -> holder.difference(etcd)).isPresent();
+    }
+
+    /** What the volume and the running member show, without reading its files. */
+    public Identity identity(String etcd) {
+        if (node.isEmpty()) {
+            return Identity.UNKNOWN;
+        }
+        Set<String> others = new TreeSet<>(node.get().tokens(volume.get()));
+        others.removeIf(token -> token.isEmpty() || starts(token) || !hasStarted(token));
+        return new Identity(Set.of(), state().token(), others)
+                .with(List.of(node.get().memberId(etcd), node.get().clusterId(etcd)));
+    }
+
+    public static List<String> names(List<MemberDisk> disks) {
+        return disks.stream().map(MemberDisk::member).toList();
+    }
+
+    public static List<String> nodeIds(List<MemberDisk> disks) {
+        return disks.stream().map(MemberDisk::nodeId).toList();
     }
 }

@@ -40,7 +40,9 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
             return Optional.of(finding(Cause.POD_NOT_RUNNING, whyNoPod()));
         }
         if (node.serves(etcd)) {
-            return alarm("CORRUPT", Cause.DAMAGED).or(this::overQuota);
+            return alarm("CORRUPT", Cause.DAMAGED)
+                    .or(() -> node.difference(etcd).map(hashes -> finding(Cause.DIFFERS, hashes)))
+                    .or(this::overQuota);
         }
         return expiredCertificate()
                 .or(this::fullVolume)
@@ -69,6 +71,13 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
                 .orElse(unreachable);
     }
 
+    Finding foreign(String quorumToken) {
+        return finding(
+                Cause.FOREIGN,
+                "Its state file has the token \"%s\", and the quorum's have \"%s\"."
+                        .formatted(node.managerState(volume).token(), quorumToken));
+    }
+
     Finding unknown() {
         Optional<String> error = node.etcdctlFailure(etcd).or(node.startLog(etcd)::lastError);
         return finding(Cause.UNKNOWN, error.orElse("Its log has no error since its latest start."));
@@ -86,7 +95,7 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
 
     private Optional<Finding> damage() {
         boolean isFailing = node.hasMounted(volume) && node.startLog(etcd).hasExited();
-        return inLog(Cause.DAMAGED).filter(any -> isFailing);
+        return inLog(Cause.REMOVED).or(() -> inLog(Cause.DAMAGED)).filter(any -> isFailing);
     }
 
     private String whyNoPod() {

@@ -321,6 +321,21 @@ public record Node(Instance instance, Map<String, String> values, Optional<Strin
         return status(etcd).at("/header/member_id").bigIntegerValue().toString(16);
     }
 
+    String clusterId(String etcd) {
+        return status(etcd).at("/header/cluster_id").bigIntegerValue().toString(16);
+    }
+
+    /** How the member's data differs from that of a majority. Empty if it was not found to. */
+    Optional<String> difference(String etcd) {
+        return value(etcd + ".differs");
+    }
+
+    public Node differing(String etcd, String evidence) {
+        Map<String, String> all = new HashMap<>(values);
+        all.put(etcd + ".differs", evidence);
+        return new Node(instance, all, failure);
+    }
+
     /** 0 if the member does not answer. Its WAL can have later entries. */
     public long committedIndex(String etcd) {
         return status(etcd).path("raftIndex").asLong();

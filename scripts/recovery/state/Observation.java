@@ -7,13 +7,21 @@ import cluster.Instance;
 import cluster.Problem;
 import cluster.Volume;
 
+import restore.Proposals;
+import restore.RestoreRequest.GuardOverride;
+import restore.VolumeSpec;
+
+import sets.SetProof;
+
 import store.BackupStore;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -159,7 +167,7 @@ public record Observation(
             parts.add(etcd.etcd() + (serving(etcd).isEmpty() ? " has no leader" : where));
         }
         if (parts.isEmpty()) {
-            parts.add("refuses writes");
+            parts.add(hasAlarm() ? "refuses writes" : "has members with different data");
         }
         return "The volumes are in place, but etcd " + String.join(" and ", parts) + ".";
     }
@@ -180,5 +188,76 @@ public record Observation(
 
     public boolean areApiServersReady() {
         return allNodes().stream().allMatch(Node::isApiServerReady);
+    }
+
+    public Placement placement(String etcd) {
+        return new Placement(etcd(etcd), this);
+    }
+
+    /** A rebuild may create volumes although no quorum runs. */
+    public Proposals proposalsForRebuild() {
+        Proposals.Options options =
+                new Proposals.Options(
+                        Optional.empty(),
+                        VolumeSpec.Wish.NONE,
+                        Set.of(GuardOverride.FOR_REBUILD),
+                        set -> SetProof.UNREAD);
+        return new Proposals(facts, cluster, List.of(), options);
+    }
+
+    public boolean hasAllMembers(String etcd) {
+        return serving(etcd(etcd)).size() >= etcd(etcd).members().size();
+    }
+
+    /** The token of a quorum of the mounted volumes. No other etcd cluster can serve. */
+    public Optional<String> quorumToken(String etcd) {
+        List<String> tokens =
+                disks(etcd).stream()
+                        .map(disk -> disk.state().token())
+                        .filter(token -> !token.isEmpty())
+                        .toList();
+        return tokens.stream()
+                .filter(token -> Collections.frequency(tokens, token) >= etcd(etcd).quorum())
+                .findFirst();
+    }
+
+    /** The members whose own data keeps them out of the quorum. A begun switch is not a fault. */
+    public List<MemberDisk> unfit(String etcd) {
+        Optional<String> token =
+                quorumToken(etcd).filter(any -> record.of(etcd).staged().isEmpty());
+        List<MemberDisk> unfit = new ArrayList<>();
+        for (MemberDisk disk : disks(etcd)) {
+            boolean isForeign =
+                    disk.is(MemberDisk.Kind.MEMBER, MemberDisk.Kind.LEFTOVERS)
+                            && token.isPresent()
+                            && !disk.starts(token.get());
+            if (isForeign || disk.is(MemberDisk.Kind.DAMAGED) || disk.differs(etcd)) {
+                unfit.add(disk);
+            }
+        }
+        return unfit;
+    }
+
+    /** The holders of the members that have data, and no known reason not to serve it. */
+    public List<String> voters(String etcd) {
+        List<String> voters = new ArrayList<>(holders(etcd(etcd)));
+        for (MemberHealth.Finding found : new Causes(this, true).findings()) {
+            if (found.etcd().equals(etcd) && found.cause() != Cause.QUOTA_EXCEEDED) {
+                voters.remove(found.node());
+            }
+        }
+        disks(etcd).stream()
+                .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
+                .forEach(disk -> voters.remove(disk.nodeId()));
+        return voters;
+    }
+
+    /** The nodes whose API server can work, because it uses only the members on its own node. */
+    public List<Node> servingEverything() {
+        List<Node> working = new ArrayList<>(nodes);
+        for (String etcd : etcdNames()) {
+            working.removeIf(node -> !node.serves(etcd) || node.difference(etcd).isPresent());
+        }
+        return working;
     }
 }

@@ -36,9 +36,11 @@ public record Rebuild(
         LONE_SNAPSHOT,
         SNAPSHOT_SET,
         S3_BACKUP,
+        /** One member's database and WAL, or its WAL and the database of another copy. */
+        MEMBER_FILES,
         /** The cluster's own data is restored again, to bump its revision. */
         RUNNING_CLUSTER,
-        /** Damaged members are replaced, and get their data from the others. */
+        /** Members with unusable data are replaced, and get their data from the others. */
         QUORUM,
         /** The cluster's own data, without its history, so that it fits the quota. */
         COMPACTION,
@@ -52,9 +54,18 @@ public record Rebuild(
      * @param name as list-snapshots shows it
      * @param at in milliseconds
      * @param location the snapshot that is read, or the URL of the backup's folder
+     * @param salvage null unless it comes from a member's files
      */
-    public record Data(String name, long at, String location) {
+    public record Data(String name, long at, String location, Salvage salvage) {
         public static final Data CURRENT = new Data("", 0, "");
+
+        public Data(String name, long at, String location) {
+            this(name, at, location, null);
+        }
+
+        public boolean isInS3() {
+            return location.startsWith("s3://");
+        }
     }
 
     public static Rebuild bumping(String etcd) {
@@ -90,24 +101,39 @@ public record Rebuild(
         return origin == Origin.RUNNING_CLUSTER;
     }
 
-    /** The damaged members that are still to be emptied, or to be started afterwards. */
+    /** The members that are still to be emptied, or to be started afterwards. */
     public List<MemberDisk> toSetAside(Observation now) {
         return now.disks(etcd).stream()
-                .filter(disk -> discarded.contains(disk.member()))
-                .filter(d -> d.is(Kind.DAMAGED) || d.is(Kind.EMPTY) && d.isStopped(etcd))
+                .filter(disk -> discarded.contains(disk.member()) && disk.node().isPresent())
+                .filter(this::mustBeSetAside)
                 .toList();
+    }
+
+    private boolean mustBeSetAside(MemberDisk disk) {
+        if (disk.is(Kind.EMPTY)) {
+            return disk.isStopped(etcd);
+        }
+        if (origin == Origin.QUORUM) {
+            return !disk.serves(etcd) || disk.differs(etcd) || isForeign(disk);
+        }
+        return disk.is(Kind.DAMAGED) || isForeign(disk);
+    }
+
+    private boolean isForeign(MemberDisk disk) {
+        return !token.isEmpty() && !disk.starts(token);
     }
 
     /** Whether a member has joined the survivors. */
     public boolean hasNewMember(Observation now) {
         return now.serves(etcd)
                 || now.disks(etcd).stream()
+                        .filter(d -> !isForeign(d))
                         .anyMatch(d -> d.is(Kind.MEMBER) && !survivors.contains(d.member()));
     }
 
     /** Whether it starts from a serving quorum, and keeps every key. */
     public boolean keepsData() {
-        return loss == DataLoss.NONE;
+        return loss == DataLoss.NONE && !replacesDatabase();
     }
 
     /** Whether empty members join the survivors. */
@@ -116,7 +142,9 @@ public record Rebuild(
     }
 
     public boolean restoresBackup() {
-        return origin == Origin.SNAPSHOT_SET || origin == Origin.S3_BACKUP;
+        return origin == Origin.SNAPSHOT_SET
+                || origin == Origin.S3_BACKUP
+                || origin == Origin.MEMBER_FILES;
     }
 
     public boolean isTo(Optional<String> target) {
@@ -137,9 +165,14 @@ public record Rebuild(
 
     Optional<Source> source() {
         return switch (origin) {
-            case SURVIVORS, RUNNING_CLUSTER, QUORUM, COMPACTION, STAGED -> Optional.empty();
+            case SURVIVORS, MEMBER_FILES, RUNNING_CLUSTER, QUORUM, COMPACTION, STAGED ->
+                    Optional.empty();
             case LONE_SNAPSHOT -> source(Source.Kind.SNAPSHOT);
-            case SNAPSHOT_SET -> source(Source.Kind.SNAPSHOT_SET);
+            case SNAPSHOT_SET ->
+                    source(
+                            data.name().equals(data.location())
+                                    ? Source.Kind.SNAPSHOT
+                                    : Source.Kind.SNAPSHOT_SET);
             case S3_BACKUP -> source(Source.Kind.S3_BACKUP);
         };
     }
@@ -148,7 +181,14 @@ public record Rebuild(
         return Optional.of(new Source(data.name(), kind, Instant.ofEpochMilli(data.at()), false));
     }
 
+    public Optional<Salvage> salvage() {
+        return Optional.ofNullable(data.salvage());
+    }
+
     public String description() {
+        if (salvage().isPresent()) {
+            return "the data of member " + salvage().get().member();
+        }
         String own = origin == Origin.STAGED ? "the staged data " + data.name() : "its own data";
         return source().map(Source::description).orElse(own);
     }
@@ -158,9 +198,18 @@ public record Rebuild(
         if (keepsData() || origin == Origin.STAGED) {
             return Optional.empty();
         }
-        List<String> kept = origin == Origin.SURVIVORS ? survivors : List.of();
+        List<String> kept = origin == Origin.LONE_SNAPSHOT ? List.of() : survivors;
+        List<String> givenUp = discarded.stream().filter(member -> !kept.contains(member)).toList();
         boolean goesBack = loss.compareTo(DataLoss.POSSIBLE) >= 0;
         return Optional.of(
-                new RecoveryPoint(cluster, etcd, source(), kept, discarded, loss, goesBack));
+                new RecoveryPoint(
+                        cluster,
+                        etcd,
+                        source(),
+                        kept,
+                        givenUp,
+                        loss,
+                        goesBack,
+                        salvage().map(Salvage::sentences)));
     }
 }

@@ -5,6 +5,7 @@ import cluster.Problem;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class RecoveryRecord {
     private final Set<String> forceStopped = new TreeSet<>();
     private final List<Retag> retags = new ArrayList<>();
     private final List<Problem> followUps = new ArrayList<>();
+    private final List<FailedLaunch> failedLaunches = new ArrayList<>();
     private String safetySet = "";
     private boolean hasStoppedApi;
     private boolean hasChangedVolumes;
@@ -196,6 +198,29 @@ public final class RecoveryRecord {
 
     public void forceStopped(String node) {
         forceStopped.add(node);
+    }
+
+    List<FailedLaunch> failedLaunches() {
+        return failedLaunches;
+    }
+
+    public void failedToLaunch(FailedLaunch launch) {
+        failedLaunches.removeIf(earlier -> earlier.zone().equals(launch.zone()));
+        failedLaunches.add(launch);
+    }
+
+    /** The next run tries them again. */
+    public void forgetFailedLaunches() {
+        failedLaunches.clear();
+    }
+
+    /** When the recovery began that created this token. Empty if etcd-manager created it. */
+    public static Optional<Instant> timeOfToken(String token) {
+        try {
+            return Optional.of(Instant.from(ID.parse(token.replaceFirst("-[0-9a-f]{8}$", ""))));
+        } catch (DateTimeParseException other) {
+            return Optional.empty();
+        }
     }
 
     public boolean hasStoppedApi() {

@@ -10,14 +10,27 @@ import java.util.Optional;
 /**
  * How far the members have been switched to staged data, according to their state files. A volume
  * starts either the old cluster or the new one, so at most one of them has a quorum.
+ *
+ * @param disks of the members on which the data was staged
  */
-public record Switchover(EtcdCluster etcd, StagedData data, List<MemberDisk> disks) {
+public record Switchover(
+        EtcdCluster etcd, StagedData data, List<MemberDisk> disks, Placement placement) {
+    public Switchover {
+        disks = disks.stream().filter(disk -> !data.absent().contains(disk.member())).toList();
+    }
+
     /** Empty if the record has no staged data for this etcd cluster. */
     public static Optional<Switchover> of(String etcd, Observation now) {
         return now.record()
                 .of(etcd)
                 .staged()
-                .map(data -> new Switchover(now.etcd(etcd), data, now.disks(etcd)));
+                .map(
+                        data ->
+                                new Switchover(
+                                        now.etcd(etcd),
+                                        data,
+                                        now.disks(etcd),
+                                        now.placement(etcd)));
     }
 
     /** A switch that the volumes show by themselves. */
@@ -26,18 +39,21 @@ public record Switchover(EtcdCluster etcd, StagedData data, List<MemberDisk> dis
                 .map(MemberDisk::state)
                 .filter(state -> disks.stream().anyMatch(disk -> disk.awaitsSwitch(state.token())))
                 .findFirst()
-                .map(state -> new StagedData(state.token(), state.version(), false, true));
+                .map(
+                        state ->
+                                new StagedData(
+                                        state.token(), state.version(), false, true, List.of()));
     }
 
     public List<MemberDisk> switched() {
         return disks.stream().filter(disk -> disk.starts(data.token())).toList();
     }
 
-    /** A volume that was created after the staging is empty, and joins like any other. */
+    /** A member that lacks the data or a node is added later, like any other. */
     public List<MemberDisk> unswitched() {
         return disks.stream()
                 .filter(disk -> !disk.starts(data.token()))
-                .filter(disk -> disk.hasData(data.token()) || !disk.is(Kind.EMPTY))
+                .filter(disk -> disk.hasData(data.token()))
                 .toList();
     }
 
@@ -63,7 +79,10 @@ public record Switchover(EtcdCluster etcd, StagedData data, List<MemberDisk> dis
     /** Whether so many volumes are gone that the new data cannot have a quorum as it is. */
     public boolean isLost() {
         long left =
-                disks.stream().filter(d -> d.hasData(data.token()) || d.is(Kind.UNMOUNTED)).count();
+                disks.stream()
+                        .filter(d -> d.hasData(data.token()) || d.is(Kind.UNMOUNTED))
+                        .filter(d -> !placement.leftOut().contains(d))
+                        .count();
         return mayHaveServed() && left < etcd.quorum();
     }
 

@@ -7,7 +7,9 @@
 //SOURCES EtcdRecord.java
 //SOURCES EtcdVersions.java
 //SOURCES EtcdctlError.java
+//SOURCES FailedLaunch.java
 //SOURCES Halt.java
+//SOURCES Identity.java
 //SOURCES LocalCopy.java
 //SOURCES LockHolder.java
 //SOURCES ManagerState.java
@@ -16,6 +18,8 @@
 //SOURCES MemberUrls.java
 //SOURCES Node.java
 //SOURCES Observation.java
+//SOURCES Placement.java
+//SOURCES Position.java
 //SOURCES Rebuild.java
 //SOURCES RecordFile.java
 //SOURCES RecoveryRecord.java
@@ -23,6 +27,7 @@
 //SOURCES RestorePoint.java
 //SOURCES RestoreSupport.java
 //SOURCES Retag.java
+//SOURCES Salvage.java
 //SOURCES StagedData.java
 //SOURCES StartLog.java
 //SOURCES Switchover.java

@@ -18,9 +18,13 @@ import report.Outcome;
 import report.Report;
 
 import scripts.recovery.nodes.NodeCommands;
+import scripts.recovery.plan.Selection;
 import scripts.recovery.plan.Strategy;
+import scripts.recovery.run.Preflight;
 import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.Causes;
+import scripts.recovery.state.Check;
+import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 
 import sets.RecoveryPoint;
@@ -30,6 +34,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Turns the end of a run into an outcome and the next commands.
@@ -47,6 +53,8 @@ public record Advice(
 
     /** A restore that began this long before its recovery's record may still belong to it. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
+
+    private static final Pattern RUNBOOK = Pattern.compile("runbooks/(\\S+), (.+)");
 
     public Outcome after(RecoveryRun.Result result) {
         return switch (result) {
@@ -197,6 +205,12 @@ public record Advice(
             case NO_SNAPSHOT -> report.next(listing());
             case QUOTA_TOO_SMALL -> report.next(read("quota-exceeded.md", "Raise the quota"));
             case ETCD_SILENT, CHECK_FAILED -> report.next(afterDiagnosis());
+            case HISTORIES_DIFFER -> suggestCopies();
+            case MEMBER_ABSENT -> {
+                report.next("kubectl get --raw /readyz");
+                report.next(recover());
+                suggestFollowUp();
+            }
             case NOTHING_TO_ABORT, RECOVERY_UNFINISHED -> report.next(recover());
             case ABORT_REFUSED -> {
                 report.next(recover());
@@ -204,6 +218,21 @@ public record Advice(
                 suggestWayBack();
             }
             default -> report.next(commands.same(List.of()));
+        }
+    }
+
+    /** Each command only shows its plan. */
+    private void suggestCopies() {
+        report.next(read("restore-troubleshooting.md", "Copies of several etcd clusters"));
+        for (Selection selection : run.plan().strategy().selections()) {
+            for (DataCopy copy : selection.ranking().choices()) {
+                report.next(
+                        "# To plan with the "
+                                + copy.description()
+                                + " of "
+                                + selection.ranking().etcd());
+                report.next(recover("--to", copy.name()));
+            }
         }
     }
 
@@ -233,7 +262,7 @@ public record Advice(
         }
     }
 
-    /** What helps against the cause. Without a finding, the command is simply repeated. */
+    /** What helps against the cause. The command is repeated only if it can then get further. */
     private String afterDiagnosis() {
         boolean maySuggestStop = run.request().stopNodes().isEmpty() && !run.request().isAbort();
         List<String> hung = maySuggestStop ? run.hungNodes().suggested(run.now()) : List.of();
@@ -247,10 +276,35 @@ public record Advice(
         Causes causes = run.plan().causes();
         boolean isRepairWithheld = !run.request().offersRebuilds() && causes.mayBeRepaired();
         String again = commands.same(options);
-        if (!hung.isEmpty() || isRepairWithheld || run.plan().strategy().hasRebuilds()) {
+        if (!hung.isEmpty() || isRepairWithheld) {
             return again;
         }
-        return causes.runbook(console.env()).orElse(again);
+        Optional<String> ofCause =
+                causes.runbook(console.env()).filter(any -> !run.plan().strategy().hasRebuilds());
+        Optional<Check> failed = run.checks().stream().filter(Check::preventsRecovery).findFirst();
+        if (ofCause.isPresent() || failed.isPresent()) {
+            return ofCause.orElseGet(() -> remedy(failed.get()));
+        }
+        if (run.plan().refusal().isPresent()) {
+            return listing();
+        }
+        return run.isApplying() || run.plan().hasWork()
+                ? again
+                : read("README.md", "Rule out other causes");
+    }
+
+    private String remedy(Check failed) {
+        if (failed.name().equals(Preflight.SNAPSHOT_SET)) {
+            return commands.of(List.of("snapshot-all", "--cluster", cluster()), store);
+        }
+        Matcher runbook = RUNBOOK.matcher(failed.hint());
+        if (runbook.find()) {
+            return read(runbook.group(1), runbook.group(2));
+        }
+        return "# "
+                + (failed.hint().isEmpty()
+                        ? "Remove the cause, then run recover again."
+                        : failed.hint());
     }
 
     private String listing() {

@@ -24,6 +24,7 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord.Status;
+import scripts.recovery.state.Salvage;
 
 import store.BackupStore;
 
@@ -108,16 +109,31 @@ public record RecoverReport(RecoveryRun run) {
         List<Rebuild> all = now.record().finishedRebuilds();
         all.addAll(run.plan().rebuilds());
         for (Rebuild rebuild : all) {
-            rebuilds.addObject()
-                    .put("etcd", rebuild.etcd())
-                    .put("from", word(rebuild.origin()))
-                    .put("return_set", wayBack.of(rebuild.etcd()).orElse(null));
+            ObjectNode entry =
+                    rebuilds.addObject()
+                            .put("etcd", rebuild.etcd())
+                            .put("from", word(rebuild.origin()))
+                            .put("return_set", wayBack.of(rebuild.etcd()).orElse(null));
+            rebuild.salvage()
+                    .ifPresent(salvage -> fillSalvage(entry.putObject("salvage"), salvage));
         }
         new CauseView(run.plan().causes()).fill(json.putArray("causes"));
         new Unfinished(now).fill(json);
+        new CopiesView(run.plan()).fill(json.putArray("data_copies"));
         boolean isBegunHere =
                 now.record().status() != Status.NEW && Files.isDirectory(run.evidence());
         json.put("evidence", isBegunHere || run.hasSavedLogs() ? run.evidence().toString() : null);
+    }
+
+    private static void fillSalvage(ObjectNode json, Salvage salvage) {
+        boolean isOwn = salvage.usesOwnDatabase();
+        json.put("member", salvage.member())
+                .put("base", isOwn ? null : salvage.base().name())
+                .put(
+                        "base_at",
+                        isOwn ? null : Report.second(Instant.ofEpochMilli(salvage.base().at())))
+                .put("later_writes", salvage.writes())
+                .put("wal_complete", salvage.isWhole());
     }
 
     private void fillSteps(ObjectNode json) {

@@ -71,6 +71,7 @@ public record RecoverView(RecoveryRun run, Console console) {
         if (common.first().isEmpty() && hasWork) {
             blocks.add(labelled("Data loss", lossWithoutRecoveryPoint()));
         }
+        blocks.addAll(new CopiesView(plan).blocks());
         blocks.addAll(etcds(causes));
         if (run.isApplying()) {
             blocks.add(result());

@@ -1,5 +1,6 @@
 //SOURCES Advice.java
 //SOURCES CauseView.java
+//SOURCES CopiesView.java
 //SOURCES RecoverReport.java
 //SOURCES RecoverView.java
 //SOURCES Unfinished.java

@@ -79,6 +79,9 @@ final class Access {
         if (isFree(caller) || action.equals("GetCallerIdentity")) {
             return;
         }
+        if (AutoScaling.VERSION.equals(call.form().get("Version"))) {
+            return; // Policies are not applied to Auto Scaling.
+        }
         if (action.matches("(Describe|List).*")) {
             ask("ec2:" + action, "*", Map.of());
             return;

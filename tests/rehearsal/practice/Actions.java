@@ -28,6 +28,7 @@ final class Actions {
     }
 
     private final Map<String, Action> actions = new HashMap<>();
+    final AutoScaling autoScaling;
 
     Actions(Account account) {
         Volumes volumes = new Volumes(account);
@@ -87,6 +88,13 @@ final class Actions {
         add("StartInstances", lifecycle::start, List.of("DryRun"), "InstanceId.N");
         add("StopInstances", lifecycle::stop, List.of("DryRun"), "InstanceId.N", "Force");
         add("TerminateInstances", lifecycle::terminate, List.of("DryRun"), "InstanceId.N", "Force");
+        autoScaling = new AutoScaling(account, lifecycle);
+        addAutoScaling("DescribeAutoScalingGroups", autoScaling::describeGroups);
+        addAutoScaling("DescribeAutoScalingInstances", autoScaling::describeInstances, "InstanceIds.member.N");
+        addAutoScaling("DescribeScalingActivities", autoScaling::describeActivities, AutoScaling.GROUP);
+        addAutoScaling("SuspendProcesses", autoScaling::suspend, AutoScaling.GROUP, "ScalingProcesses.member.N");
+        addAutoScaling("ResumeProcesses", autoScaling::resume, AutoScaling.GROUP, "ScalingProcesses.member.N");
+        addAutoScaling("UpdateAutoScalingGroup", autoScaling::update, AutoScaling.GROUP, "MinSize", "MaxSize", "DesiredCapacity");
         actions.put("GetCallerIdentity", new Action(QueryProtocol.STS_VERSION, COMMON, (call, out) -> out
                 .element("Arn", "arn:aws:iam::" + account.id + ":user/practice").element("UserId", "AIDAPRACTICE")
                 .element("Account", account.id)));
@@ -126,5 +134,11 @@ final class Actions {
         parameters.addAll(shared);
         parameters.addAll(List.of(own));
         actions.put(action, new Action(QueryProtocol.EC2_VERSION, Set.copyOf(parameters), handler));
+    }
+
+    private void addAutoScaling(String action, Handler handler, String... own) {
+        Set<String> parameters = new HashSet<>(COMMON);
+        parameters.addAll(List.of(own));
+        actions.put(action, new Action(AutoScaling.VERSION, Set.copyOf(parameters), handler));
     }
 }

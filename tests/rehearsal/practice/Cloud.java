@@ -140,6 +140,11 @@ public final class Cloud implements AutoCloseable {
         account.access.follow(json.isEmpty() ? Optional.empty() : Optional.of(Policy.of(json)));
     }
 
+    /** From now on, Auto Scaling can launch no instance in exactly these availability zones. */
+    public synchronized void failLaunchesIn(Set<String> zones) {
+        actions.autoScaling.failLaunchesIn(zones);
+    }
+
     /** From now on, the account has this rule. Instances keep their role. */
     public synchronized void refuse(Refusal refusal) {
         account.access.refusals().add(refusal);

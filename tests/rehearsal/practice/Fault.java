@@ -66,7 +66,7 @@ public record Fault(String action, int first, int count, int percent, long seed,
             case VOLUME_VANISHES -> VOLUMES.contains(action);
             case IN_USE -> action.equals("DeleteSnapshot");
             case STAYS_BUSY -> action.equals("DetachVolume");
-            case NO_CAPACITY -> VOLUMES.contains(action) || Set.of("RunInstances", "StartInstances").contains(action);
+            case NO_CAPACITY -> VOLUMES.contains(action) || Set.of("RunInstances", "StartInstances", "UpdateAutoScalingGroup").contains(action);
             case STALE_READS -> VOLUMES.contains(action) || Set.of("CreateSnapshot", "CreateSnapshots", "CopySnapshot",
                     "RunInstances", "CreateTags", "DeleteTags").contains(action);
             default -> true;

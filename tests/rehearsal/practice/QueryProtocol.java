@@ -17,6 +17,8 @@ final class QueryProtocol {
 
     static final String EC2_VERSION = "2016-11-15";
     static final String STS_VERSION = "2011-06-15";
+    /** By version, the services that use the protocol of STS. */
+    private static final Map<String, String> AWS_QUERY = Map.of(STS_VERSION, "sts", AutoScaling.VERSION, "autoscaling");
 
     private static final Pattern CREDENTIAL = Pattern.compile("Credential=([^/,\\s]+)/");
 
@@ -57,8 +59,8 @@ final class QueryProtocol {
     }
 
     static String reply(String action, String version, String requestId, Xml body) {
-        return version.equals(STS_VERSION)
-                ? "<" + action + "Response xmlns=\"https://sts.amazonaws.com/doc/" + version + "/\"><" + action
+        return AWS_QUERY.containsKey(version)
+                ? "<" + action + "Response xmlns=\"https://" + AWS_QUERY.get(version) + ".amazonaws.com/doc/" + version + "/\"><" + action
                         + "Result>" + body + "</" + action + "Result><ResponseMetadata><RequestId>" + requestId
                         + "</RequestId></ResponseMetadata></" + action + "Response>"
                 : "<" + action + "Response xmlns=\"http://ec2.amazonaws.com/doc/" + version + "/\"><requestId>"
@@ -68,7 +70,7 @@ final class QueryProtocol {
     static String error(Ec2Error failure, String version, String requestId) {
         Xml error = new Xml();
         error.inside("Error", () -> error.element("Code", failure.code()).element("Message", failure.getMessage()));
-        return version.equals(STS_VERSION)
+        return AWS_QUERY.containsKey(version)
                 ? "<ErrorResponse>" + error + "<RequestId>" + requestId + "</RequestId></ErrorResponse>"
                 : "<Response><Errors>" + error + "</Errors><RequestID>" + requestId + "</RequestID></Response>";
     }

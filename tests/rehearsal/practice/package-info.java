@@ -2,6 +2,7 @@
 //SOURCES Account.java
 //SOURCES Actions.java
 //SOURCES Attachments.java
+//SOURCES AutoScaling.java
 //SOURCES Call.java
 //SOURCES Capacity.java
 //SOURCES ClientTokens.java

@@ -1,0 +1,44 @@
+package scripts.recovery.plan;
+
+import cluster.ProblemCode;
+
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Rebuild;
+
+import java.util.Optional;
+
+/**
+ * How one etcd cluster is recovered.
+ *
+ * @param isOnNodes whether its steps follow from what the nodes report. Otherwise they are those of
+ *     {@code steps.RecoveryPlanner}
+ * @param selection empty if no copies had to be compared
+ */
+public record Choice(
+        String etcd,
+        boolean isOnNodes,
+        Optional<Rebuild> rebuild,
+        Optional<Selection> selection,
+        Optional<Halt> refusal) {
+    static Choice onVolumes(String etcd) {
+        return new Choice(etcd, false, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** The quorum keeps its data, and the other members are added to it. */
+    static Choice onNodes(String etcd) {
+        return new Choice(etcd, true, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    static Choice of(Rebuild rebuild) {
+        return new Choice(
+                rebuild.etcd(), true, Optional.of(rebuild), Optional.empty(), Optional.empty());
+    }
+
+    Choice after(Selection compared) {
+        return new Choice(etcd, isOnNodes, rebuild, Optional.of(compared), refusal);
+    }
+
+    Choice refused(ProblemCode code, String why) {
+        return new Choice(etcd, isOnNodes, rebuild, selection, Optional.of(new Halt(code, why)));
+    }
+}

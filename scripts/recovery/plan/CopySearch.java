@@ -1,0 +1,265 @@
+package scripts.recovery.plan;
+
+import cluster.Content;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Volume;
+
+import image.Copy;
+import image.DatabaseFile;
+import image.Inspected;
+import image.Log;
+import image.Member;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.DataCopy.Kind;
+import scripts.recovery.state.FailedLaunch;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Identity;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Placement;
+import scripts.recovery.state.Position;
+import scripts.recovery.state.Rebuild;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Reads the copies of one etcd cluster's data. How much it reads does not depend on the number of
+ * old ones.
+ */
+record CopySearch(RebuildSources sources, Observation now, String etcd) {
+    /** The latest snapshots of a damaged volume can have damage that only a full read finds. */
+    private static final int SNAPSHOTS_OF_DAMAGED = 3;
+
+    /**
+     * @param survivors the members whose volume may hold intact data, with or without a node
+     */
+    List<DataCopy> all(List<MemberDisk> survivors) {
+        List<DataCopy> stored = stored(survivors);
+        List<DataCopy> others = new ArrayList<>(stored);
+        Placement placement = now.placement(etcd);
+        survivors.stream()
+                .filter(placement.leftOut()::contains)
+                .forEach(disk -> others.add(absent(disk, placement.failure(disk).orElseThrow())));
+        Map<MemberDisk, DataCopy> damaged = new LinkedHashMap<>();
+        now.disks(etcd).stream()
+                .filter(disk -> disk.is(MemberDisk.Kind.DAMAGED))
+                .forEach(
+                        disk ->
+                                damaged.put(
+                                        disk,
+                                        fromWal(disk, Kind.DAMAGED_MEMBER)
+                                                .withFlaw("Its data is damaged.")));
+        others.addAll(damaged.values());
+
+        List<DataCopy> all = new ArrayList<>(others);
+        survivors.stream()
+                .filter(disk -> !placement.leftOut().contains(disk))
+                .forEach(disk -> all.add(survivor(disk, others)));
+        damaged.forEach(
+                (disk, wal) -> {
+                    if (all.stream()
+                            .noneMatch(
+                                    copy ->
+                                            copy.is(
+                                                            Kind.MEMBER,
+                                                            Kind.ABSENT_MEMBER,
+                                                            Kind.ROLLED_FORWARD,
+                                                            Kind.MEMBER_DATABASE)
+                                                    && covers(copy, wal))) {
+                        try {
+                            all.add(new Salvages(sources, now, etcd).best(disk, stored));
+                        } catch (Halt impossible) {
+                            all.set(all.indexOf(wal), wal.withFlaw(impossible.getMessage()));
+                        }
+                    }
+                });
+        return all;
+    }
+
+    private static boolean covers(DataCopy copy, DataCopy other) {
+        return copy.identity().matches(other.identity()) && copy.includes(other);
+    }
+
+    /** The newest readable S3 backup, and the same among each member's snapshots. */
+    List<DataCopy> stored(List<MemberDisk> survivors) {
+        List<DataCopy> copies = new ArrayList<>(backups());
+        // A survivor has all that its snapshots have, unless its data may be of another cluster.
+        boolean areOfOneCluster = MemberDisk.areOfOneCluster(now.disks(etcd));
+        List<String> live =
+                survivors.stream()
+                        .filter(disk -> areOfOneCluster)
+                        .filter(disk -> !now.placement(etcd).leftOut().contains(disk))
+                        .map(MemberDisk::volumeId)
+                        .toList();
+        for (MemberDisk disk : now.disks(etcd)) {
+            int wanted = disk.is(MemberDisk.Kind.DAMAGED) ? SNAPSHOTS_OF_DAMAGED : 1;
+            for (Snapshot snapshot :
+                    RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), now)) {
+                if (wanted == 0 || live.contains(SnapshotRecord.sourceVolume(snapshot))) {
+                    continue;
+                }
+                Optional<Inspected> read = sources.read(snapshot);
+                if (read.map(found -> found.data().canStart())
+                        .orElse(!SnapshotRecord.isMaybeEmpty(snapshot))) {
+                    DataCopy copy = snapshot(Kind.SNAPSHOT, disk, snapshot);
+                    copies.add(copy);
+                    wanted -= copy.isRead() ? 1 : 0;
+                }
+            }
+        }
+        return copies;
+    }
+
+    private List<DataCopy> backups() {
+        List<DataCopy> copies = new ArrayList<>();
+        for (Rebuild.Data backup :
+                now.store(etcd).map(RebuildSources::latestBackups).orElse(List.of())) {
+            try {
+                DatabaseFile file = sources.fetch(etcd, backup, now).contents();
+                copies.add(
+                        new DataCopy(
+                                Kind.S3_BACKUP,
+                                "",
+                                backup,
+                                Optional.empty(),
+                                Identity.UNKNOWN.withPeers(file.members()),
+                                Optional.of(Position.of(file)),
+                                ""));
+                break;
+            } catch (Halt unreadable) {
+                copies.add(
+                        unread(
+                                Kind.S3_BACKUP,
+                                "",
+                                backup,
+                                Optional.empty(),
+                                unreadable.getMessage()));
+            }
+        }
+        return copies;
+    }
+
+    private DataCopy snapshot(Kind kind, MemberDisk of, Snapshot snapshot) {
+        Rebuild.Data data = DataCopy.dataOf(snapshot);
+        Optional<Volume> source = now.facts().volume(SnapshotRecord.sourceVolume(snapshot));
+        Optional<Inspected> read = sources.read(snapshot).filter(found -> found.data().canStart());
+        if (read.isEmpty()) {
+            String why = snapshot.isCompleted() ? " cannot be read." : " has not completed yet.";
+            return unread(kind, of.member(), data, source, snapshot.id() + why);
+        }
+        Member contents = read.get().data();
+        Set<String> others = new TreeSet<>(read.get().copies().stream().map(Copy::token).toList());
+        others.remove(contents.token());
+        Identity identity =
+                new Identity(Set.of(), contents.token(), others)
+                        .with(List.of(contents.id(), contents.cluster()))
+                        .withPeers(contents.peers());
+        return new DataCopy(
+                kind,
+                of.member(),
+                data,
+                source,
+                identity,
+                Optional.of(Position.of(contents)),
+                now.record().of(etcd).rejection(data).orElse(""));
+    }
+
+    private static DataCopy unread(
+            Kind kind, String member, Rebuild.Data data, Optional<Volume> volume, String why) {
+        return new DataCopy(kind, member, data, volume, Identity.UNKNOWN, Optional.empty(), why);
+    }
+
+    /** Only a snapshot from after the loss of its node has all of a member's writes. */
+    private DataCopy absent(MemberDisk disk, FailedLaunch launch) {
+        return now.facts().snapshots().values().stream()
+                .filter(
+                        snapshot ->
+                                snapshot.volume().equals(disk.volumeId()) && !snapshot.isFailed())
+                .filter(
+                        snapshot ->
+                                SnapshotRecord.of(snapshot).set().equals(Optional.of(launch.set())))
+                .findFirst()
+                .map(snapshot -> snapshot(Kind.ABSENT_MEMBER, disk, snapshot))
+                .orElse(
+                        unread(
+                                Kind.ABSENT_MEMBER,
+                                disk.member(),
+                                dataOf(disk),
+                                disk.volume(),
+                                "Its volume could not be snapshotted."));
+    }
+
+    /**
+     * Its status can show that a member has all writes. Only its WAL can show that it lacks some.
+     */
+    private DataCopy survivor(MemberDisk disk, List<DataCopy> others) {
+        DataCopy atLeast = withoutWal(disk);
+        boolean isEnough =
+                atLeast.position().isPresent()
+                        && others.stream().allMatch(other -> covers(atLeast, other));
+        DataCopy exact = isEnough ? atLeast : fromWal(disk, Kind.MEMBER);
+        return exact.position().isPresent() ? exact : atLeast;
+    }
+
+    private DataCopy withoutWal(MemberDisk disk) {
+        Optional<Content> saved = Optional.ofNullable(now.facts().contents().get(disk.volumeId()));
+        long commit = disk.node().map(node -> node.committedIndex(etcd)).orElse(0L);
+        Identity identity = disk.identity(etcd);
+        Optional<Position> position = Optional.empty();
+        if (revision(disk).isPresent()) {
+            position = Optional.of(new Position(0, commit, commit, revision(disk)));
+        } else if (saved.isPresent() && disk.node().isEmpty()) {
+            position =
+                    Optional.of(
+                            new Position(
+                                    saved.get().term(),
+                                    saved.get().index(),
+                                    0,
+                                    OptionalLong.empty()));
+        }
+        return new DataCopy(
+                Kind.MEMBER,
+                disk.member(),
+                dataOf(disk),
+                disk.volume(),
+                identity,
+                position,
+                "The WAL of " + disk.member() + " was not read.");
+    }
+
+    private DataCopy fromWal(MemberDisk disk, Kind kind) {
+        Optional<Log> wal = sources.readings().wal(etcd, disk);
+        List<String> ids =
+                wal.map(
+                                log ->
+                                        List.of(
+                                                Long.toHexString(log.member()),
+                                                Long.toHexString(log.cluster())))
+                        .orElse(List.of());
+        return new DataCopy(
+                kind,
+                disk.member(),
+                dataOf(disk),
+                disk.volume(),
+                disk.identity(etcd).with(ids),
+                wal.map(log -> Position.of(log, revision(disk))),
+                "");
+    }
+
+    private OptionalLong revision(MemberDisk disk) {
+        return disk.node().map(node -> node.revision(etcd)).orElse(OptionalLong.empty());
+    }
+
+    private static Rebuild.Data dataOf(MemberDisk disk) {
+        return new Rebuild.Data(disk.volumeId(), 0, disk.volumeId());
+    }
+}

@@ -1,0 +1,153 @@
+package scripts.recovery.plan;
+
+import cluster.Volume;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.DataCopy.Kind;
+import scripts.recovery.state.RecoveryRecord;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The copies of one etcd cluster. Every restore under a new token begins another, and positions in
+ * two of them cannot be compared.
+ */
+record Lineage(List<DataCopy> copies, int quorum) {
+    /** The lineages that no other one has provably replaced. */
+    static List<Lineage> latest(List<DataCopy> copies, int quorum) {
+        List<Lineage> all = new ArrayList<>();
+        for (DataCopy copy : copies) {
+            if (copy.identity().isKnown()) {
+                all.add(new Lineage(List.of(copy), quorum));
+                merge(
+                        all,
+                        all.stream()
+                                .filter(
+                                        each ->
+                                                each.has(
+                                                        other ->
+                                                                other.identity()
+                                                                        .matches(copy.identity())))
+                                .toList());
+            }
+        }
+        joinUnread(all);
+        List<Lineage> latest = new ArrayList<>(all);
+        latest.removeIf(
+                one -> all.stream().anyMatch(other -> other.follows(one) && !one.follows(other)));
+
+        return latest;
+    }
+
+    private static void merge(List<Lineage> all, List<Lineage> same) {
+        all.removeAll(same);
+        all.add(
+                new Lineage(
+                        same.stream().flatMap(each -> each.copies.stream()).toList(),
+                        same.get(0).quorum));
+    }
+
+    /**
+     * Members that show only their token are taken for the cluster that made the backup, unless
+     * they are younger.
+     */
+    private static void joinUnread(List<Lineage> all) {
+        List<Lineage> unread =
+                all.stream()
+                        .filter(each -> !each.has(copy -> !copy.identity().ids().isEmpty()))
+                        .toList();
+        Optional<Lineage> backup = all.stream().filter(each -> each.tokens().isEmpty()).findFirst();
+        if (unread.size() == 1
+                && backup.isPresent()
+                && !unread.get(0).createdAt().isAfter(backup.get().seenAt())) {
+            merge(all, List.of(unread.get(0), backup.get()));
+        }
+    }
+
+    private boolean follows(Lineage other) {
+        if (hasQuorumOfVolumes() || other.hasQuorumOfVolumes()) {
+            return hasQuorumOfVolumes();
+        }
+        if (hasReplacedOnVolume(other) || other.hasReplacedOnVolume(this)) {
+            return hasReplacedOnVolume(other);
+        }
+        boolean isOtherOurs = other.createdAt().isAfter(Instant.MIN);
+        // etcd-manager backs up a cluster as soon as it has created it.
+        boolean hasLatestBackup = has(DataCopy::isOfMember) && has(copy -> copy.is(Kind.S3_BACKUP));
+        return servedAt().isAfter(other.seenAt())
+                || (isOtherOurs ? createdAt().isAfter(other.createdAt()) : hasLatestBackup);
+    }
+
+    private boolean hasReplacedOnVolume(Lineage other) {
+        return has(copy -> !Collections.disjoint(copy.identity().otherTokens(), other.tokens()));
+    }
+
+    private boolean hasQuorumOfVolumes() {
+        return quorumSeenAt(copies, quorum).equals(Instant.MAX);
+    }
+
+    /** The latest time at which a quorum of members had these copies. */
+    static Instant quorumSeenAt(List<DataCopy> copies, int quorum) {
+        Set<String> members = new HashSet<>();
+        for (DataCopy copy :
+                copies.stream()
+                        .sorted(Comparator.comparing(DataCopy::seenAt).reversed())
+                        .toList()) {
+            if (!copy.is(Kind.S3_BACKUP)
+                    && members.add(copy.member())
+                    && members.size() == quorum) {
+                return copy.seenAt();
+            }
+        }
+        return Instant.MIN;
+    }
+
+    /**
+     * At this time or later, it was the cluster's etcd. A volume that was created blank was filled
+     * afterwards.
+     */
+    private Instant servedAt() {
+        List<Instant> times = new ArrayList<>(List.of(createdAt(), quorumSeenAt(copies, quorum)));
+        for (DataCopy copy : copies) {
+            if (copy.is(Kind.S3_BACKUP)) {
+                times.add(copy.seenAt());
+            }
+            copy.volume()
+                    .filter(volume -> volume.snapshot().isEmpty())
+                    .map(Volume::createdAt)
+                    .ifPresent(times::add);
+        }
+        return Collections.max(times);
+    }
+
+    private Instant seenAt() {
+        return copies.stream().map(DataCopy::seenAt).max(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    /** Known only if recover created it. */
+    private Instant createdAt() {
+        return tokens().stream()
+                .flatMap(token -> RecoveryRecord.timeOfToken(token).stream())
+                .findFirst()
+                .orElse(Instant.MIN);
+    }
+
+    private List<String> tokens() {
+        return copies.stream()
+                .map(copy -> copy.identity().token())
+                .filter(token -> !token.isEmpty())
+                .toList();
+    }
+
+    private boolean has(Predicate<DataCopy> wanted) {
+        return copies.stream().anyMatch(wanted);
+    }
+}

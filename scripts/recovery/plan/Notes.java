@@ -1,0 +1,77 @@
+package scripts.recovery.plan;
+
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import image.DatabaseFile;
+
+import scripts.recovery.state.FailedLaunch;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Placement;
+import scripts.recovery.state.Rebuild;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** What a plan must say about a choice, apart from the writes that it leaves behind. */
+record Notes(RebuildSources sources, Observation now) {
+    List<Problem> of(Choice choice) {
+        List<Problem> notes = new ArrayList<>();
+        Placement placement = now.placement(choice.etcd());
+        for (MemberDisk disk : placement.leftOut()) {
+            FailedLaunch launch = placement.failure(disk).orElseThrow();
+            notes.add(
+                    Problem.warning(
+                            ProblemCode.NODE_NOT_LAUNCHED,
+                            launch.zone(),
+                            "Member " + disk.member() + " is left out. " + launch.sentences()));
+        }
+        if (choice.selection()
+                .filter(found -> found.used().isEmpty() && found.ranking().choices().isEmpty())
+                .isPresent()) {
+            notes.add(
+                    Problem.warning(
+                            ProblemCode.NO_READABLE_COPY,
+                            choice.etcd(),
+                            "No member, snapshot or S3 backup of "
+                                    + choice.etcd()
+                                    + " has data that can be read."));
+        }
+        if (choice.rebuild().isEmpty()) {
+            return notes;
+        }
+        Rebuild rebuild = choice.rebuild().get();
+        choice.selection().map(Selection::notes).ifPresent(notes::addAll);
+        if (rebuild.rejoins()) {
+            notes.add(
+                    Problem.warning(
+                            ProblemCode.REJOIN_UNOFFICIAL,
+                            "",
+                            "New members take over the ids of lost ones. etcd does not support this method officially.",
+                            "Do not bring back an old volume of the lost members afterwards."));
+        }
+        if (bringsBackQuotaAlarm(rebuild)) {
+            notes.add(
+                    Problem.warning(
+                            ProblemCode.ALARM_ACTIVE,
+                            rebuild.etcd(),
+                            "The recovery point of " + rebuild.etcd() + " has the alarm NOSPACE.",
+                            "recover compacts and defragments it after the restore."));
+        }
+        return notes;
+    }
+
+    private boolean bringsBackQuotaAlarm(Rebuild rebuild) {
+        try {
+            return SwitchSteps.mustBeStaged(rebuild, now)
+                    && sources.fetch(rebuild, now)
+                            .contents()
+                            .alarms()
+                            .contains(DatabaseFile.Alarm.NOSPACE);
+        } catch (Halt unreadable) {
+            return false; // The check of the recovery point reports it.
+        }
+    }
+}

@@ -1,0 +1,370 @@
+package scripts.recovery.plan;
+
+import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.ProblemCode;
+import cluster.Unread;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Placement;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Rebuild.Origin;
+
+import sets.RecoveryPoint;
+import sets.RecoveryPoint.DataLoss;
+
+import steps.PlanningState;
+import steps.RecoveryPlanner;
+import steps.Step;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Chooses the shortest way to a quorum with the newest data, for an etcd cluster that does not
+ * serve.
+ */
+final class QuorumChoice {
+    private final RebuildSources sources;
+    private final Observation now;
+    private final PlanningState planning;
+    private final EtcdCluster etcd;
+    private final String name;
+    private final Placement placement;
+    private final List<MemberDisk> disks;
+
+    QuorumChoice(RebuildSources sources, Observation now, PlanningState planning, String name) {
+        this.sources = sources;
+        this.now = now;
+        this.planning = planning;
+        this.name = name;
+        etcd = now.etcd(name);
+        placement = now.placement(name);
+        disks = now.disks(name);
+    }
+
+    Choice choose() {
+        if (disks.stream().anyMatch(disk -> disk.is(Kind.LEFTOVERS))) {
+            return Choice.onVolumes(name);
+        }
+        List<MemberDisk> voters = Survivors.voters(name, now);
+        return voters.size() >= etcd.quorum()
+                ? starting(voters)
+                : fromNewestCopy(setOfVolumeRestore());
+    }
+
+    /** Any quorum of intact members has every acknowledged write, unless some were restored. */
+    private Choice starting(List<MemberDisk> voters) {
+        boolean isOrderFree =
+                voters.size() == etcd.quorum() || etcd.startFirst(now.facts()).isEmpty();
+        boolean areRunning =
+                voters.stream().filter(disk -> disk.node().isPresent()).count() >= etcd.quorum();
+        boolean isBegun = now.record().isOpen() && now.voters(name).size() >= etcd.quorum();
+        boolean isRestoring = now.record().of(name).restored().isPresent();
+        boolean lacksNodes =
+                !placement.absent().isEmpty() && !now.nodes().isEmpty() && !isRestoring;
+        boolean needsNodes =
+                hasFaultsThatEc2Misses() || lacksNodes || now.record().of(name).hasNewQuorum();
+        return needsNodes && isOrderFree && (!areRunning || isBegun)
+                ? RepairChoice.replacing(name, now)
+                : Choice.onVolumes(name);
+    }
+
+    private boolean hasFaultsThatEc2Misses() {
+        return !now.unfit(name).isEmpty()
+                || !MemberDisk.areOfOneCluster(disks)
+                || !placement.leftOut().isEmpty();
+    }
+
+    /** A rejoin is compared until its quorum runs, because a survivor may be mounted only later. */
+    Choice continuing(Rebuild rejoin) {
+        Choice afresh = fromNewestCopy(Optional.empty());
+        boolean isSame =
+                afresh.rebuild()
+                        .filter(Rebuild::rejoins)
+                        .filter(other -> other.survivors().equals(rejoin.survivors()))
+                        .isPresent();
+        if (!isSame) {
+            return afresh;
+        }
+        DataLoss loss = Collections.max(List.of(rejoin.loss(), afresh.rebuild().get().loss()));
+        return Choice.of(rejoin.with(loss)).after(afresh.selection().orElseThrow());
+    }
+
+    /**
+     * The snapshots that the steps on volumes would restore, if nothing on the nodes prevents those
+     * steps.
+     */
+    private Optional<RecoveryPoint.Source> setOfVolumeRestore() {
+        boolean lacksNodes = !placement.absent().isEmpty() && !now.nodes().isEmpty();
+        boolean isReadable =
+                now.problems().stream()
+                        .noneMatch(
+                                problem ->
+                                        problem.is(ProblemCode.DATA_UNREAD)
+                                                && problem.resource().isEmpty());
+        if (etcd.isAtHome(now.facts()) || hasFaultsThatEc2Misses() || lacksNodes && isReadable) {
+            return Optional.empty();
+        }
+        return stepsOnVolumes().stream()
+                .filter(step -> step.restoresQuorum(name))
+                .flatMap(step -> step.recoveryPoints().stream())
+                .flatMap(point -> point.source().stream())
+                .findFirst();
+    }
+
+    /** The usual steps, once their inspection has found the empty volumes. */
+    private List<Step> stepsOnVolumes() {
+        Map<String, Content> contents = new HashMap<>(now.facts().contents());
+        Map<String, Unread> unread = new HashMap<>(now.facts().unread());
+        for (MemberDisk disk : disks) {
+            if (disk.is(Kind.EMPTY, Kind.DAMAGED)) {
+                contents.put(disk.volumeId(), new Content(Content.Kind.BLANK, ""));
+                unread.remove(disk.volumeId());
+            }
+        }
+        Facts known = now.facts().withContents(contents).withUnread(unread);
+        return RecoveryPlanner.from(
+                planning.with(known).selecting(Set.of(name)), List.of(), RecoveryPlanner.MAX_STEPS);
+    }
+
+    private Choice fromNewestCopy(Optional<RecoveryPoint.Source> set) {
+        Ranking ranking =
+                new Ranking(
+                        name,
+                        etcd.quorum(),
+                        new CopySearch(sources, now, name).all(Survivors.all(name, now)));
+        while (true) {
+            Optional<DataCopy> best = ranking.best();
+            Optional<Choice> blind = fromUnreadSnapshot(ranking, set);
+            if (blind.isPresent()) {
+                return blind.get();
+            }
+            if (best.isEmpty()) {
+                return withoutCopy(ranking);
+            }
+            Selection selection = new Selection(ranking, best);
+            if (set.isPresent() && isRestoredWith(set.get(), selection)) {
+                return Choice.onVolumes(name).after(selection);
+            }
+            try {
+                return Choice.of(from(selection)).after(selection);
+            } catch (Halt unusable) {
+                if (best.get().is(DataCopy.Kind.MEMBER)) {
+                    return Choice.onVolumes(name)
+                            .after(selection)
+                            .refused(unusable.code(), unusable.getMessage());
+                }
+                ranking = ranking.rejecting(best.get(), unusable.getMessage());
+            }
+        }
+    }
+
+    private static boolean isRestoredWith(RecoveryPoint.Source set, Selection selection) {
+        DataCopy best = selection.used().orElseThrow();
+        if (!selection.ranking().survivors().isEmpty()) {
+            return best.is(DataCopy.Kind.MEMBER)
+                    && selection.ranking().copies().stream()
+                            .filter(copy -> copy.data().name().equals(set.name()))
+                            .allMatch(
+                                    copy ->
+                                            selection.ranking().standing(copy)
+                                                    != Ranking.Standing.OTHER_CLUSTER);
+        }
+        return best.data().name().equals(set.name());
+    }
+
+    /** Snapshots that cannot be read can still become volumes. Only their time ranks them. */
+    private Optional<Choice> fromUnreadSnapshot(
+            Ranking ranking, Optional<RecoveryPoint.Source> set) {
+        Instant known = ranking.best().map(DataCopy::seenAt).orElse(Instant.MIN);
+        List<DataCopy> later =
+                ranking.copies().stream()
+                        .filter(
+                                copy ->
+                                        copy.is(DataCopy.Kind.SNAPSHOT)
+                                                && copy.position().isEmpty())
+                        .filter(copy -> copy.seenAt().isAfter(known) && ranking.choices().isEmpty())
+                        .sorted(Comparator.comparing(DataCopy::seenAt).reversed())
+                        .toList();
+        if (set.isPresent() && set.get().at().isAfter(known) && ranking.choices().isEmpty()) {
+            Optional<DataCopy> ofSet =
+                    later.stream()
+                            .filter(copy -> copy.data().name().equals(set.get().name()))
+                            .findFirst();
+            if (ofSet.isPresent() || ranking.best().isEmpty()) {
+                return Optional.of(Choice.onVolumes(name).after(new Selection(ranking, ofSet)));
+            }
+        }
+        // An unread snapshot of a volume that still exists has no more than that volume.
+        return later.stream()
+                .filter(copy -> copy.volume().isEmpty() && canBecomeSurvivor(copy))
+                .findFirst()
+                .map(
+                        copy ->
+                                Choice.of(aroundSnapshot(copy))
+                                        .after(new Selection(ranking, Optional.of(copy))));
+    }
+
+    private Choice withoutCopy(Ranking ranking) {
+        Choice none = Choice.onVolumes(name).after(new Selection(ranking, Optional.empty()));
+        if (!ranking.choices().isEmpty()) {
+            return none.refused(
+                    ProblemCode.HISTORIES_DIFFER,
+                    "No copy of "
+                            + name
+                            + " is known to be from the etcd cluster that served last. Choose one with --to.");
+        }
+        List<String> flaws =
+                ranking.copies().stream()
+                        .map(copy -> "The " + copy.description() + " is unusable. " + copy.flaw())
+                        .limit(3)
+                        .toList();
+        return flaws.isEmpty()
+                ? none
+                : none.refused(ProblemCode.CHECK_FAILED, String.join(" ", flaws));
+    }
+
+    /**
+     * A rejoin keeps the ids, so an absent member with other writes would return into a conflicting
+     * history.
+     */
+    private Rebuild from(Selection selection) throws Halt {
+        DataCopy best = selection.used().orElseThrow();
+        boolean isCertain = selection.risks().isEmpty();
+        if (best.is(DataCopy.Kind.MEMBER)) {
+            if (!selection.hasUncomparedMember() || !best.identity().isKnown()) {
+                return rejoining(selection);
+            }
+            best = new Salvages(sources, now, name).join(diskOf(best), Rebuild.Data.CURRENT);
+        } else if (best.is(DataCopy.Kind.SNAPSHOT) && canBecomeSurvivor(best)) {
+            return aroundSnapshot(best);
+        }
+        // A volume that only looks blank was not compared, so the restore stops if it holds a
+        // member.
+        List<MemberDisk> replaced =
+                disks.stream()
+                        .filter(
+                                disk ->
+                                        disk.is(Kind.MEMBER, Kind.DAMAGED)
+                                                || disk.is(Kind.UNMOUNTED)
+                                                        && placement.leftOut().contains(disk))
+                        .toList();
+        Rebuild restore =
+                restoring(name, best, replaced, isCertain ? lossOf(best) : DataLoss.POSSIBLE);
+        new RebuildChecks(sources, now).checkBackup(restore);
+        return restore;
+    }
+
+    private DataLoss lossOf(DataCopy copy) {
+        if (copy.data().salvage() != null && !copy.data().salvage().isWhole()) {
+            return DataLoss.POSSIBLE;
+        }
+        return disks.size() == 1 ? DataLoss.NONE : DataLoss.NONE_IF_SURVIVOR_CURRENT;
+    }
+
+    /**
+     * @param ifOfMember the loss if the copy has a member's present data
+     */
+    static Rebuild restoring(
+            String etcd, DataCopy copy, List<MemberDisk> replaced, DataLoss ifOfMember) {
+        if (!copy.isOfMember()) {
+            return restoring(etcd, copy.origin(), copy.data(), replaced);
+        }
+        return new Rebuild(
+                etcd,
+                copy.origin(),
+                copy.data(),
+                List.of(copy.member()),
+                MemberDisk.names(replaced),
+                ifOfMember,
+                copy.identity().token(),
+                false);
+    }
+
+    static Rebuild restoring(
+            String etcd, Origin origin, Rebuild.Data data, List<MemberDisk> replaced) {
+        return new Rebuild(
+                etcd,
+                origin,
+                data,
+                List.of(),
+                MemberDisk.names(replaced),
+                DataLoss.ALL_SINCE_SNAPSHOT,
+                token(replaced),
+                false);
+    }
+
+    private Rebuild rejoining(Selection selection) {
+        List<MemberDisk> survivors =
+                selection.ranking().survivors().stream().map(this::diskOf).toList();
+        List<MemberDisk> others =
+                disks.stream()
+                        .filter(
+                                disk ->
+                                        disk.is(Kind.DAMAGED, Kind.MEMBER)
+                                                && !survivors.contains(disk))
+                        .toList();
+        DataLoss loss =
+                selection.risks().isEmpty() ? DataLoss.NONE_IF_SURVIVOR_CURRENT : DataLoss.POSSIBLE;
+        return new Rebuild(
+                name,
+                Origin.SURVIVORS,
+                Rebuild.Data.CURRENT,
+                MemberDisk.names(survivors),
+                MemberDisk.names(others),
+                loss,
+                token(survivors),
+                false);
+    }
+
+    /** Its new volume must not replace one that may hold data. */
+    private boolean canBecomeSurvivor(DataCopy snapshot) {
+        MemberDisk own = diskOf(snapshot);
+        boolean isFree = own.is(Kind.MISSING, Kind.EMPTY) || now.facts().isBlank(own.volumeId());
+        boolean hasNode =
+                placement.present().contains(own)
+                        || !snapshot.isRead() && !placement.leftOut().contains(own);
+        return isFree
+                && hasNode
+                && Survivors.all(name, now).isEmpty()
+                && now.unfit(name).isEmpty()
+                && now.facts().snapshots().get(snapshot.name()).isCompleted();
+    }
+
+    private Rebuild aroundSnapshot(DataCopy snapshot) {
+        Rebuild.Data data =
+                new Rebuild.Data(snapshot.name(), snapshot.data().at(), snapshot.name());
+        return new Rebuild(
+                name,
+                Origin.LONE_SNAPSHOT,
+                data,
+                List.of(snapshot.member()),
+                List.of(),
+                DataLoss.ALL_SINCE_SNAPSHOT,
+                "",
+                false);
+    }
+
+    private MemberDisk diskOf(DataCopy copy) {
+        return disks.stream()
+                .filter(disk -> disk.member().equals(copy.member()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static String token(List<MemberDisk> disks) {
+        return disks.stream().map(disk -> disk.state().token()).max(String::compareTo).orElse("");
+    }
+}

@@ -1,0 +1,185 @@
+package scripts.recovery.plan;
+
+import cluster.Content;
+import cluster.Volume;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.DataCopy.Kind;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Orders all copies of one etcd cluster's data: first by their history, then by their position in
+ * it.
+ */
+public final class Ranking {
+    /** From the best case to the worst. */
+    public enum Standing {
+        USABLE,
+        /** It may be ahead of a member whose WAL was not read. */
+        NOT_COMPARED,
+        /** The cluster went back to an earlier position after this copy was made. */
+        ABANDONED,
+        UNUSABLE,
+        OTHER_CLUSTER
+    }
+
+    private final String etcd;
+    private final int quorum;
+    private final List<DataCopy> copies;
+    private final List<DataCopy> current = new ArrayList<>();
+    private final List<Lineage> latest;
+
+    Ranking(String etcd, int quorum, List<DataCopy> copies) {
+        this.etcd = etcd;
+        this.quorum = quorum;
+        this.copies = copies;
+        // A member that is not mounted yet can belong to any of them.
+        boolean isOpen =
+                copies.stream()
+                        .anyMatch(copy -> copy.is(Kind.MEMBER) && !copy.identity().isKnown());
+        latest = isOpen ? List.of(new Lineage(copies, quorum)) : Lineage.latest(copies, quorum);
+        for (DataCopy copy : copies) {
+            if (!copy.identity().isKnown()
+                    || latest.size() == 1 && latest.get(0).copies().contains(copy)) {
+                current.add(copy);
+            }
+        }
+    }
+
+    Ranking rejecting(DataCopy copy, String why) {
+        return new Ranking(
+                etcd,
+                quorum,
+                copies.stream()
+                        .map(each -> each.equals(copy) ? each.withFlaw(why) : each)
+                        .toList());
+    }
+
+    public String etcd() {
+        return etcd;
+    }
+
+    /** Best first. */
+    public List<DataCopy> copies() {
+        List<DataCopy> ordered = newestFirst(copies);
+        ordered.sort(Comparator.comparing(this::standing));
+        return ordered;
+    }
+
+    /** Not a sort, because the order is partial if a term or a position is unknown. */
+    private static List<DataCopy> newestFirst(List<DataCopy> all) {
+        List<DataCopy> left = new ArrayList<>(all);
+        left.sort(Comparator.comparing(DataCopy::kind));
+        List<DataCopy> ordered = new ArrayList<>();
+        while (!left.isEmpty()) {
+            DataCopy newest =
+                    left.stream()
+                            .reduce(
+                                    (one, other) ->
+                                            other.isAfter(one) && !one.includes(other)
+                                                    ? other
+                                                    : one)
+                            .orElseThrow();
+            left.remove(newest);
+            ordered.add(newest);
+        }
+        return ordered;
+    }
+
+    Optional<DataCopy> best() {
+        return newestFirst(
+                        current.stream().filter(copy -> standing(copy) == Standing.USABLE).toList())
+                .stream()
+                .findFirst();
+    }
+
+    /** The intact members of the current history. */
+    List<DataCopy> survivors() {
+        return current.stream().filter(copy -> copy.is(Kind.MEMBER)).toList();
+    }
+
+    /** The copies of the current history that may have writes which this one lacks. */
+    List<DataCopy> notIncludedIn(DataCopy used) {
+        return current.stream()
+                .filter(copy -> !copy.is(Kind.MEMBER) && !copy.equals(used) && !used.includes(copy))
+                .toList();
+    }
+
+    /** If no copy is certain to be of the current history, the best one of each other history. */
+    public List<DataCopy> choices() {
+        List<DataCopy> usable =
+                copies.stream().filter(copy -> copy.isRead() || copy.is(Kind.MEMBER)).toList();
+        if (best().isPresent()) {
+            return List.of();
+        }
+        List<DataCopy> choices = new ArrayList<>();
+        for (Lineage rival : latest.size() > 1 ? latest : Lineage.latest(usable, quorum)) {
+            newestFirst(rival.copies().stream().filter(usable::contains).toList()).stream()
+                    .findFirst()
+                    .ifPresent(choices::add);
+        }
+        return choices;
+    }
+
+    public Standing standing(DataCopy copy) {
+        if (!current.contains(copy)) {
+            return Standing.OTHER_CLUSTER;
+        }
+        if (copy.is(Kind.MEMBER)) {
+            return Standing.USABLE;
+        }
+        if (!copy.isRead()) {
+            return Standing.UNUSABLE;
+        }
+        if (survivors().stream().anyMatch(survivor -> survivor.includes(copy))) {
+            return Standing.USABLE;
+        }
+        if (!survivors().stream().allMatch(DataCopy::isRead)) {
+            return Standing.NOT_COMPARED;
+        }
+        return isAbandoned(copy) ? Standing.ABANDONED : Standing.USABLE;
+    }
+
+    /** A restore of volumes and its rollback keep the ids, and reuse positions in the log. */
+    private boolean isAbandoned(DataCopy copy) {
+        List<DataCopy> behind =
+                current.stream()
+                        .filter(DataCopy::isRead)
+                        .filter(other -> isBehind(other, copy))
+                        .toList();
+        if (Lineage.quorumSeenAt(behind, quorum)
+                .isAfter(copy.isOfMember() ? Instant.MAX : copy.seenAt().plus(Content.ONE_SET))) {
+            return true;
+        }
+        boolean isOfRetired = copy.volume().filter(volume -> !volume.isTaggedFor(etcd)).isPresent();
+        for (DataCopy other : behind) {
+            Instant wentOnAt =
+                    other.is(Kind.S3_BACKUP)
+                            ? other.seenAt()
+                            : other.volume().map(Volume::createdAt).orElse(Instant.MIN);
+            boolean lacksCommit =
+                    copy.position().orElseThrow().index() < other.position().orElseThrow().commit();
+            if (wentOnAt.isAfter(copy.seenAt())
+                    || other.isOfMember() && (isOfRetired || lacksCommit)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Damage can shorten a log, and a backup does not record entries that wrote no key. */
+    private static boolean isBehind(DataCopy other, DataCopy copy) {
+        boolean isCut = other.data().salvage() != null && !other.data().salvage().isWhole();
+        return copy.isAfter(other)
+                && !isCut
+                && (!other.is(Kind.S3_BACKUP)
+                        || copy.position()
+                                .orElseThrow()
+                                .hasHigherRevisionThan(other.position().orElseThrow()));
+    }
+}

@@ -1,0 +1,133 @@
+package scripts.recovery.plan;
+
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import scripts.recovery.plan.Ranking.Standing;
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.DataCopy.Kind;
+import scripts.recovery.state.Rebuild;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The ranking of an etcd cluster's copies, the one that the plan uses, and the writes that this
+ * leaves behind.
+ *
+ * @param used empty if the plan uses none
+ */
+public record Selection(Ranking ranking, Optional<DataCopy> used) {
+    private List<DataCopy> leftBehind() {
+        return used.map(ranking::notIncludedIn).orElse(List.of());
+    }
+
+    private boolean isAhead(DataCopy copy) {
+        if (ranking.standing(copy) != Standing.NOT_COMPARED) {
+            return used.orElseThrow().isRead() && copy.isAfter(used.get());
+        }
+        return copy.is(Kind.S3_BACKUP)
+                && used.flatMap(DataCopy::position)
+                        .filter(copy.position().orElseThrow()::hasHigherRevisionThan)
+                        .isPresent();
+    }
+
+    /** Whether an absent member could return with writes that the used copy lacks. */
+    boolean hasUncomparedMember() {
+        return leftBehind().stream().anyMatch(copy -> copy.is(Kind.ABSENT_MEMBER));
+    }
+
+    /** The writes that are known to be left behind. */
+    List<Problem> risks() {
+        List<Problem> risks = new ArrayList<>();
+        for (DataCopy copy : leftBehind()) {
+            if (!isAhead(copy)) {
+                continue;
+            }
+            String why =
+                    copy.isRead()
+                            ? "It may be from a history that a restore has replaced."
+                            : copy.flaw();
+            String summary =
+                    "The " + copy.description() + " has writes that the plan does not keep. " + why;
+            if (copy.origin() == Rebuild.Origin.MEMBER_FILES) {
+                risks.add(Problem.warning(ProblemCode.WRITES_NOT_SAVED, copy.name(), summary));
+            } else {
+                String resource = copy.is(Kind.S3_BACKUP) ? ranking.etcd() : copy.name();
+                risks.add(
+                        Problem.warning(
+                                codeOfNewer(copy),
+                                resource,
+                                summary,
+                                "To restore it instead, add --to " + copy.name()));
+            }
+        }
+        return risks;
+    }
+
+    private static ProblemCode codeOfNewer(DataCopy copy) {
+        return copy.is(Kind.S3_BACKUP) ? ProblemCode.BACKUP_NEWER : ProblemCode.NEWEST_SET;
+    }
+
+    /** Why the survivors are not used, and the copies that could not be compared. */
+    List<Problem> notes() {
+        List<Problem> notes = new ArrayList<>();
+        used.filter(copy -> !copy.isOfMember() && !ranking.survivors().isEmpty())
+                .ifPresent(
+                        copy ->
+                                notes.add(
+                                        Problem.note(
+                                                codeOfNewer(copy),
+                                                ranking.etcd(),
+                                                "The "
+                                                        + copy.description()
+                                                        + " has writes that the surviving data lacks.",
+                                                "It is restored instead.")));
+        Set<String> named = new HashSet<>();
+        for (DataCopy copy : leftBehind()) {
+            boolean isOlder =
+                    !used.orElseThrow().isOfMember() && copy.seenAt().isBefore(used.get().seenAt());
+            boolean isSalvaged = copy.name().equals(used.get().name());
+            if (!isAhead(copy)
+                    && !isOlder
+                    && !isSalvaged
+                    && named.add(copy.kind() + copy.member())) {
+                notes.add(doubt(copy));
+            }
+        }
+        return notes;
+    }
+
+    private Problem doubt(DataCopy copy) {
+        ProblemCode code =
+                switch (copy.origin()) {
+                    case S3_BACKUP -> ProblemCode.BACKUP_NOT_COMPARED;
+                    case MEMBER_FILES -> ProblemCode.WRITES_NOT_SAVED;
+                    default -> ProblemCode.SNAPSHOT_NOT_COMPARED;
+                };
+        String why = copy.isRead() ? used.orElseThrow().flaw() : copy.flaw();
+        return Problem.warning(
+                code,
+                ranking.etcd(),
+                "It is unknown whether the " + copy.description() + " has later writes. " + why);
+    }
+
+    /** Whether the newest S3 backup is ahead of the survivors. Empty unless they were compared. */
+    Optional<Boolean> isBackupAhead() {
+        Optional<DataCopy> backup =
+                ranking.copies().stream()
+                        .filter(copy -> copy.is(Kind.S3_BACKUP))
+                        .max(Comparator.comparing(DataCopy::seenAt))
+                        .filter(copy -> ranking.standing(copy) != Standing.OTHER_CLUSTER);
+        if (backup.isEmpty() || used.filter(DataCopy::isOfMember).isEmpty()) {
+            return Optional.empty();
+        }
+        return used.get().includes(backup.get())
+                ? Optional.of(false)
+                : backup.filter(this::isAhead).map(any -> true);
+    }
+}

@@ -1,0 +1,68 @@
+package scripts.recovery.plan;
+
+import cluster.Reason;
+
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Placement;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Finds the members whose data may be intact. For a volume that no node has mounted, this is a
+ * guess until one has.
+ */
+final class Survivors {
+    private Survivors() {}
+
+    static List<MemberDisk> all(String etcd, Observation now) {
+        Placement placement = now.placement(etcd);
+        boolean areEnoughPresent = placement.present().size() >= now.etcd(etcd).quorum();
+        List<MemberDisk> survivors = new ArrayList<>();
+        for (MemberDisk disk : now.disks(etcd)) {
+            boolean looksBlank =
+                    now.etcd(etcd)
+                            .member(disk.member())
+                            .orElseThrow()
+                            .has(Reason.Code.BLANK_SUSPECT);
+            // No node would correct a wrong guess before the quorum forms without this volume.
+            boolean staysUnmounted = areEnoughPresent && placement.absent().contains(disk);
+            boolean mayHaveData =
+                    disk.is(Kind.UNMOUNTED)
+                            && !now.facts().isBlank(disk.volumeId())
+                            && (!looksBlank || staysUnmounted);
+            if (disk.is(Kind.MEMBER) || mayHaveData) {
+                survivors.add(disk);
+            }
+        }
+        return survivors;
+    }
+
+    /** The largest group of survivors that can run, and that may belong to one etcd cluster. */
+    static List<MemberDisk> voters(String etcd, Observation now) {
+        List<MemberDisk> voters = new ArrayList<>(all(etcd, now));
+        voters.removeAll(now.placement(etcd).leftOut());
+        List<String> tokens =
+                voters.stream()
+                        .filter(disk -> disk.is(Kind.MEMBER))
+                        .map(disk -> disk.state().token())
+                        .toList();
+        String commonest =
+                now.quorumToken(etcd)
+                        .or(
+                                () ->
+                                        tokens.stream()
+                                                .max(
+                                                        Comparator.comparing(
+                                                                token ->
+                                                                        Collections.frequency(
+                                                                                tokens, token))))
+                        .orElse("");
+        voters.removeIf(disk -> disk.is(Kind.MEMBER) && !disk.starts(commonest));
+        return voters;
+    }
+}

@@ -1,0 +1,58 @@
+package scripts.recovery.run;
+
+import cluster.ProblemCode;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.plan.RebuildChecks;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Rebuild;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Brings the serving members below their quota. Each method can be repeated. */
+record Compaction(Watch seen, NodeActions nodes, Rebuild rebuild) {
+    private static final long MIB = 1 << 20;
+
+    void compact() throws Halt {
+        long revision = seen.now().revision(rebuild.etcd()).orElse(0);
+        if (revision == 0) {
+            throw new Halt(ProblemCode.STEP_FAILED, "No member reports its revision.");
+        }
+        nodes.compact(rebuild.etcd(), serving().get(0), revision);
+    }
+
+    /** A member answers nobody meanwhile, so the leader is last. */
+    void defragment() throws Halt {
+        List<Node> members = new ArrayList<>(seen.now().nodes());
+        members.removeIf(node -> !serving().contains(node.id()));
+        members.sort(Comparator.comparing(node -> node.state(rebuild.etcd()) == Node.State.LEADER));
+        long live =
+                members.stream().mapToLong(node -> node.liveBytes(rebuild.etcd())).max().orElse(0);
+        RebuildChecks.checkSpace(rebuild.etcd(), live, seen.now());
+        nodes.defragment(rebuild.etcd(), members.stream().map(Node::id).toList());
+    }
+
+    /** If the live data does not fit, the next write would raise the alarm again. */
+    void disarm() throws Halt {
+        for (Node node : seen.now().nodes()) {
+            long size = node.databaseBytes(rebuild.etcd());
+            long quota = node.quotaBytes(rebuild.etcd());
+            if (size >= quota) {
+                seen.record().abandon(rebuild);
+                throw new Halt(
+                        ProblemCode.QUOTA_TOO_SMALL,
+                        "The live data of %s needs %d MiB, but its quota is %d MiB."
+                                .formatted(rebuild.etcd(), size / MIB, quota / MIB));
+            }
+        }
+        nodes.disarm(rebuild.etcd(), serving().get(0));
+        seen.record().finish(rebuild);
+    }
+
+    private List<String> serving() {
+        return seen.now().serving(seen.etcd(rebuild));
+    }
+}

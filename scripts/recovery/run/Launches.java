@@ -1,0 +1,118 @@
+package scripts.recovery.run;
+
+import cluster.Instance;
+import cluster.ProblemCode;
+
+import ec2.Ec2Queries;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.state.FailedLaunch;
+import scripts.recovery.state.Halt;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Has nodes launched, and records the availability zones in which that takes too long. */
+record Launches(
+        Watch seen, NodeActions nodes, VolumeActions volumes, Ec2Queries ec2, Progress progress) {
+    private static final Duration LONGEST = Duration.ofMinutes(3);
+    private static final Duration REPORTED_AFTER = Duration.ofSeconds(45);
+
+    /**
+     * Ends as soon as the plan needs no other node. Throws if it needs one that was not launched.
+     */
+    void launch(List<String> zones) throws Halt {
+        Map<String, String> refusals = new HashMap<>();
+        for (String zone : zones) {
+            nodes.requestNode(zone).ifPresent(why -> refusals.put(zone, why));
+        }
+        Instant begun = progress.clock().instant();
+        Optional<String> set = Optional.empty();
+        Map<String, String> reasons = new TreeMap<>();
+        for (Duration waited = REPORTED_AFTER;
+                waited.compareTo(LONGEST) <= 0;
+                waited = waited.plus(REPORTED_AFTER)) {
+            if (awaitNodes(zones, begun.plus(waited))) {
+                return;
+            }
+            reasons.clear();
+            for (String zone : awaited(zones)) {
+                reasons.put(
+                        zone,
+                        refusals.containsKey(zone) ? refusals.get(zone) : nodes.launchStatus(zone));
+                progress.detail(
+                        "%d s of %d s: waiting for a node in %s. %s"
+                                .formatted(
+                                        waited.toSeconds(),
+                                        LONGEST.toSeconds(),
+                                        zone,
+                                        reasons.get(zone)));
+            }
+            set = set.or(this::saveAbsentMembers);
+        }
+        giveUp(reasons, set.orElse(""));
+    }
+
+    /** Returns whether no further node is needed. */
+    private boolean awaitNodes(List<String> zones, Instant limit) throws Halt {
+        do {
+            List<Instance> running =
+                    ec2.withNodes(seen.now().facts()).runningNodes(seen.now().cluster());
+            if (!seen.now().nodeIds().containsAll(running.stream().map(Instance::id).toList())) {
+                nodes.awaitBoot();
+                seen.recheck();
+            }
+            if (awaited(zones).isEmpty()) {
+                return true;
+            }
+            progress.pause(Duration.ofSeconds(15));
+        } while (progress.clock().instant().isBefore(limit));
+        return false;
+    }
+
+    /** Those of the zones for which the plan still waits. */
+    private List<String> awaited(List<String> zones) {
+        return seen.plan().steps().stream()
+                .limit(1)
+                .flatMap(step -> step.zones().stream())
+                .filter(zones::contains)
+                .toList();
+    }
+
+    /**
+     * A plan without a node needs the snapshot of its member. In a zone that is down, this can
+     * fail.
+     */
+    private Optional<String> saveAbsentMembers() {
+        List<String> down =
+                seen.now().etcdNames().stream().filter(etcd -> !seen.now().serves(etcd)).toList();
+        try {
+            return down.isEmpty() ? Optional.empty() : Optional.of(volumes.startSet(down).runId());
+        } catch (Halt failed) {
+            progress.detail(failed.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private void giveUp(Map<String, String> reasons, String set) throws Halt {
+        List<String> sentences = new ArrayList<>();
+        reasons.forEach(
+                (zone, reason) -> {
+                    FailedLaunch launch =
+                            new FailedLaunch(
+                                    zone, progress.clock().instant().toEpochMilli(), reason, set);
+                    seen.record().failedToLaunch(launch);
+                    sentences.add(launch.sentences());
+                });
+        seen.recheck();
+        if (!awaited(List.copyOf(reasons.keySet())).isEmpty()) {
+            throw new Halt(ProblemCode.NODE_NOT_LAUNCHED, String.join(" ", sentences));
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package scripts.recovery.run;
+
+import cluster.ProblemCode;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberUrls;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Gives empty volumes the token of a running member. Their etcd then takes over the id of the lost
+ * member, votes, and receives the data.
+ */
+record Takeover(Watch seen, NodeActions nodes, String etcd, MemberDisk running) {
+    void start(List<MemberDisk> empty) throws Halt {
+        if (empty.isEmpty()) {
+            return;
+        }
+        String state = running.state().encode(checkedMembers());
+        for (MemberDisk disk : empty) {
+            if (disk.isStopped(etcd)) {
+                nodes.startEtcd(etcd, List.of(disk.nodeId()));
+            }
+            nodes.writeFirstState(etcd, disk, state);
+        }
+    }
+
+    /** An etcd that is started with another list than the cluster's exits at once. */
+    List<MemberUrls> checkedMembers() throws Halt {
+        List<MemberUrls> members = MemberUrls.of(seen.now().etcd(etcd), seen.now());
+        Set<String> expected = new TreeSet<>(members.stream().map(MemberUrls::peer).toList());
+        Set<String> known = nodes.knownPeers(etcd, running, members.get(0).peerPort());
+        if (!known.equals(expected)) {
+            seen.record().of(etcd).begun().ifPresent(seen.record()::abandon);
+            throw new Halt(
+                    ProblemCode.STEP_FAILED,
+                    "Member %s knows the peers %s, but the cluster should have %s."
+                            .formatted(running.member(), known, expected));
+        }
+        return members;
+    }
+}

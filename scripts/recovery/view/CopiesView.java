@@ -1,0 +1,94 @@
+package scripts.recovery.view;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+
+import report.Report;
+import report.Row;
+import report.Rows;
+import report.TimeText;
+import report.Tone;
+
+import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.plan.Selection;
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.Position;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Shows the best copies of each etcd cluster's data, and which one the plan uses. */
+record CopiesView(RecoveryPlan plan) {
+    private static final int MOST_ROWS = 5;
+
+    List<Rows> blocks() {
+        List<Rows> blocks = new ArrayList<>();
+        for (Selection selection : plan.strategy().selections()) {
+            // A snapshot set, or a member with what was saved from it, takes one row.
+            Map<String, Row> rows = new LinkedHashMap<>();
+            List<DataCopy> copies = new ArrayList<>(selection.used().stream().toList());
+            copies.addAll(selection.ranking().choices());
+            copies.addAll(selection.ranking().copies());
+            copies.forEach(copy -> rows.putIfAbsent(copy.data().name(), row(copy, selection)));
+            if (!rows.isEmpty()) {
+                blocks.add(
+                        new Rows(
+                                "Copies of " + selection.ranking().etcd() + ", best first",
+                                rows.values().stream().limit(MOST_ROWS).toList()));
+            }
+        }
+        return blocks;
+    }
+
+    private Row row(DataCopy copy, Selection selection) {
+        boolean isUsed = selection.used().equals(Optional.of(copy));
+        String standing =
+                switch (selection.ranking().standing(copy)) {
+                    case USABLE -> "";
+                    case NOT_COMPARED -> "not compared";
+                    case ABANDONED -> "from before a go-back";
+                    case UNUSABLE -> copy.position().isPresent() ? "unusable" : "unreadable";
+                    case OTHER_CLUSTER -> selection.used().isPresent() ? "other cluster" : "";
+                };
+        String age =
+                copy.isOfMember()
+                        ? ""
+                        : TimeText.shortAge(copy.seenAt(), plan.now().time()) + " old";
+        String position =
+                copy.position()
+                        .filter(at -> at.index() > 0)
+                        .map(at -> "Raft index " + at.index())
+                        .orElse("");
+        return Row.of(isUsed ? Tone.GOOD : Tone.PLAIN, isUsed ? "used" : "  --")
+                .and(copy.description(), age, position, standing);
+    }
+
+    void fill(ArrayNode json) {
+        for (Selection selection : plan.strategy().selections()) {
+            for (DataCopy copy : selection.ranking().copies()) {
+                json.addObject()
+                        .put("etcd", selection.ranking().etcd())
+                        .put("kind", RecoverReport.word(copy.kind()))
+                        .put("name", copy.name())
+                        .put("member", copy.member().isEmpty() ? null : copy.member())
+                        .put("taken_at", copy.isOfMember() ? null : Report.second(copy.seenAt()))
+                        .put(
+                                "raft_term",
+                                copy.position()
+                                        .map(Position::term)
+                                        .filter(term -> term > 0)
+                                        .orElse(null))
+                        .put(
+                                "raft_index",
+                                copy.position()
+                                        .map(Position::index)
+                                        .filter(index -> index > 0)
+                                        .orElse(null))
+                        .put("standing", RecoverReport.word(selection.ranking().standing(copy)))
+                        .put("used", selection.used().equals(Optional.of(copy)));
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The promise of recover: if a quorum of nodes can run and any copy of the data can be read, it
+ * brings the API back with the newest copy. Otherwise it says what is missing.
+ */
+class CombinationsTest {
+    private static final Map<String, Integer> RESULTS = new TreeMap<>();
+
+    @TempDir private Path home;
+
+    static Stream<Combination> sample() {
+        return Stream.of(
+                        Combination.sample(1, 4, 1),
+                        Combination.sample(3, 16, 1),
+                        Combination.sample(5, 2, 1))
+                .flatMap(List::stream);
+    }
+
+    /**
+     * Of the combinations that differ only in the order of their members, one is drawn. A late node
+     * is then a current member, so it gets one draw of the copies. COMBINATIONS=REGEX selects from
+     * all orders instead.
+     */
+    static Stream<Combination> all() {
+        List<Combination> all = new ArrayList<>(Combination.all(1));
+        all.addAll(Combination.all(3));
+
+        Collections.shuffle(all, new Random(1));
+        String wanted = System.getenv("COMBINATIONS");
+        if (wanted == null) {
+            Set<List<?>> seen = new HashSet<>();
+            all.removeIf(each -> !seen.add(kindOf(each)));
+        }
+        all.addAll(Combination.sample(5, 40, 2));
+        Collections.shuffle(all, new Random(1));
+        return all.stream().filter(each -> wanted == null || each.toString().matches(wanted));
+    }
+
+    private static List<?> kindOf(Combination faults) {
+        List<Combination.Condition> members = faults.members().stream().sorted().toList();
+        return members.contains(Combination.Condition.LATE_NODE)
+                ? members
+                : List.of(members, faults.set(), faults.backup());
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @MethodSource("sample")
+    void the_promise_holds_in_a_sample(Combination faults) throws Exception {
+        check(faults);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("all")
+    void the_promise_holds_in_every_combination(Combination faults) throws Exception {
+        RESULTS.merge(faults.members().size() + " members, " + check(faults), 1, Integer::sum);
+    }
+
+    private Operator.Result check(Combination faults) throws Exception {
+        try (ModelOutage outage = new ModelOutage(faults, home)) {
+            Operator.Result result = new Operator(faults, outage).recoverAndJudge();
+            assertEquals(List.of(), outage.nodes.violations, faults.toString());
+            return result;
+        }
+    }
+
+    @AfterAll
+    static void printResults() {
+        RESULTS.forEach((result, count) -> System.err.println(result + ": " + count));
+    }
+}

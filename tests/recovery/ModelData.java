@@ -1,0 +1,256 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+
+import image.DatabaseFile;
+import image.Image;
+import image.ImageFile;
+import image.LogRecords;
+import image.Message;
+
+import practice.StateStore;
+
+import recovery.Combination.Damage;
+
+import scripts.proof.MemberFiles;
+import scripts.recovery.state.ManagerState;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BiConsumer;
+import java.util.zip.CRC32C;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * A member's data in the model, and its files in the formats of etcd 3.5, so that recover reads
+ * them as it reads real ones. Each key is one Raft entry.
+ */
+record ModelData(
+        String etcd,
+        String token,
+        String member,
+        List<String> members,
+        List<String> keys,
+        Optional<Damage> damage) {
+    static final String SEGMENT = "0000000000000000-0000000000000000.wal";
+    private static final int PAGE = 16384;
+    private static final int TERM = 2;
+
+    ModelData with(List<String> others) {
+        return new ModelData(etcd, token, member, members, List.copyOf(others), damage);
+    }
+
+    ModelData of(String other) {
+        return new ModelData(etcd, token, other, members, keys, damage);
+    }
+
+    long id() {
+        return Integer.toUnsignedLong((member + token).hashCode());
+    }
+
+    long clusterId() {
+        return of("").id();
+    }
+
+    String state() {
+        return new ManagerState(token, StateStore.ETCD_VERSION).encode(List.of());
+    }
+
+    private boolean lacks(Damage part) {
+        return damage.filter(each -> each == part || each == Damage.BOTH).isPresent();
+    }
+
+    /** Writes the folder member. Its database lacks the last write. */
+    void write(Path folder) throws IOException {
+        byte[] database = with(keys.subList(0, Math.max(0, keys.size() - 1))).database();
+        Files.write(
+                Files.createDirectories(folder.resolve("member/snap")).resolve("db"),
+                lacks(Damage.DATABASE) ? noise() : database);
+        Files.write(Files.createDirectories(folder.resolve("member/wal")).resolve(SEGMENT), wal());
+    }
+
+    private static byte[] noise() {
+        byte[] bytes = new byte[PAGE];
+        new Random(1).nextBytes(bytes);
+        return bytes;
+    }
+
+    byte[] wal() {
+        if (lacks(Damage.WAL)) {
+            return noise();
+        }
+        ByteBuffer file = ByteBuffer.allocate(PAGE).order(ByteOrder.LITTLE_ENDIAN);
+        CRC32C sum = new CRC32C();
+        BiConsumer<Integer, ByteString> append =
+                (type, data) -> {
+                    sum.update(data.toByteArray());
+                    ByteString record = message(type, sum.getValue(), data);
+                    file.putLong(record.size()).put(record.toByteArray());
+                };
+        append.accept(LogRecords.METADATA, message(id(), clusterId()));
+        append.accept(LogRecords.SNAPSHOT, message(0, 0));
+        for (int index = 1; index <= keys.size(); index++) {
+            append.accept(
+                    LogRecords.ENTRY,
+                    message(
+                            0,
+                            TERM,
+                            index,
+                            message(0, 0, 0, message(text(keys.get(index - 1)), text("v")))));
+        }
+        append.accept(LogRecords.STATE, message(TERM, 0, Math.max(0, keys.size() - 1)));
+        return file.array();
+    }
+
+    /**
+     * What etcd makes of a member's files with --force-new-cluster: it checks nothing, and drops
+     * uncommitted entries.
+     */
+    static List<String> replay(Path folder) throws IOException {
+        List<String> keys = new ArrayList<>(keysIn(MemberFiles.database(folder)));
+        List<String> logged = new ArrayList<>();
+        try (ImageFile file = new ImageFile(folder.resolve("data/member/wal/" + SEGMENT))) {
+            new LogRecords(
+                            (type, data) -> {
+                                Message record = new Message(data);
+                                if (type == LogRecords.ENTRY) {
+                                    logged.add(
+                                            new String(
+                                                    new Message(
+                                                                    new Message(record.bytes(4))
+                                                                            .bytes(4))
+                                                            .bytes(1),
+                                                    StandardCharsets.UTF_8));
+                                } else if (type == LogRecords.STATE
+                                        && record.number(3) > keys.size()) {
+                                    keys.addAll(
+                                            logged.subList(keys.size(), (int) record.number(3)));
+                                }
+                            })
+                    .read(new Image(file), true);
+        }
+        return keys;
+    }
+
+    static List<String> keysIn(Path database) throws IOException {
+        return DatabaseFile.keys(database).entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** As etcd-manager stores it. */
+    byte[] backup() {
+        byte[] database = database();
+        byte[] sum =
+                assertDoesNotThrow(() -> MessageDigest.getInstance("SHA-256")).digest(database);
+        return gzip(
+                ByteBuffer.allocate(database.length + sum.length).put(database).put(sum).array());
+    }
+
+    static byte[] gzip(byte[] bytes) {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+            out.write(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return packed.toByteArray();
+    }
+
+    /** Two meta pages, and a root page with inline buckets. */
+    private byte[] database() {
+        Map<ByteString, ByteString> revisions = new LinkedHashMap<>();
+        for (String key : keys) {
+            long revision = revisions.size() + 2;
+            revisions.put(
+                    number(revision).concat(text("_")).concat(number(0)),
+                    message(text(key), revision, revision, 1, text("v")));
+        }
+        Map<ByteString, ByteString> peers = new LinkedHashMap<>();
+        String prefix = etcd.equals("events") ? "etcd-events-" : "etcd-";
+        members.forEach(
+                name ->
+                        peers.put(
+                                text(Long.toHexString(of(name).id())),
+                                text("{\"name\":\"" + prefix + name + "\"}")));
+        Map<ByteString, ByteString> meta =
+                Map.of(text("consistent_index"), number(keys.size()), text("term"), number(TERM));
+        ByteString inline = ByteString.copyFrom(new byte[16]);
+        Map<ByteString, ByteString> buckets =
+                Map.of(
+                        text("key"),
+                        inline.concat(leaf(0, revisions)),
+                        text("members"),
+                        inline.concat(leaf(0, peers)),
+                        text("meta"),
+                        inline.concat(leaf(0, meta)));
+
+        ByteBuffer file = ByteBuffer.allocate(3 * PAGE).order(ByteOrder.LITTLE_ENDIAN);
+        for (int start : List.of(16, PAGE + 16)) {
+            file.position(start).putInt(0xED0CDAED).putInt(2).putInt(PAGE).putInt(0);
+            file.putLong(2).putLong(0).putLong(-1).putLong(3).putLong(start);
+            long fnv = 0xCBF29CE484222325L;
+            for (int at = start; at < file.position(); at++) {
+                fnv = (fnv ^ file.get(at) & 0xFF) * 0x100000001B3L;
+            }
+            file.putLong(fnv);
+        }
+        return file.position(2 * PAGE).put(leaf(2, buckets).toByteArray()).array();
+    }
+
+    private static ByteString leaf(long page, Map<ByteString, ByteString> records) {
+        ByteBuffer head =
+                ByteBuffer.allocate(16 + 16 * records.size()).order(ByteOrder.LITTLE_ENDIAN);
+        head.putLong(page).putShort((short) 2).putShort((short) records.size()).putInt(0);
+        ByteString body = ByteString.EMPTY;
+        for (Map.Entry<ByteString, ByteString> record : records.entrySet()) {
+            int offset = head.remaining() + body.size();
+            head.putInt(page == 0 ? 0 : 1)
+                    .putInt(offset)
+                    .putInt(record.getKey().size())
+                    .putInt(record.getValue().size());
+            body = body.concat(record.getKey()).concat(record.getValue());
+        }
+        return ByteString.copyFrom(head.array()).concat(body);
+    }
+
+    /** Numbers and bytes, from field 1 on. */
+    private static ByteString message(Object... fields) {
+        UnknownFieldSet.Builder message = UnknownFieldSet.newBuilder();
+        for (int n = 0; n < fields.length; n++) {
+            UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
+            if (fields[n] instanceof Number number) {
+                field.addVarint(number.longValue());
+            } else {
+                field.addLengthDelimited((ByteString) fields[n]);
+            }
+            message.addField(n + 1, field.build());
+        }
+        return message.build().toByteString();
+    }
+
+    private static ByteString text(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+
+    private static ByteString number(long value) {
+        return ByteString.copyFrom(ByteBuffer.allocate(8).putLong(value).array());
+    }
+}
