@@ -44,7 +44,7 @@ addresses() { # node...
     aws ec2 describe-instances --output text --instance-ids "$@" --query "Reservations[].Instances[].[${ADDRESS:-PrivateIpAddress}]"
 }
 
-# Prints PrivateIpAddress, PublicIpAddress or ImageId of a node, or None. `recover` passes what it has read in KNOWN_NODES.
+# Prints PrivateIpAddress, PublicIpAddress, Ipv6Address or ImageId of a node, or None. `recover` passes what it has read in KNOWN_NODES.
 node_field() ( # node, field
     for known in ${KNOWN_NODES:-}; do
         case $known in "$1.$2="*) echo "${known#*=}" && exit ;; esac
@@ -52,11 +52,13 @@ node_field() ( # node, field
     ADDRESS=$2 && addresses "$1"
 )
 
-# Prints the hosts to try with your own ssh configuration: the instance id if ssh has a ProxyCommand for it, then the private address.
+# Prints the hosts to try with your own ssh configuration: the instance id if ssh has a ProxyCommand for it, then the private address,
+# or the IPv6 address if there is none.
 own_hosts() { # node
     [ "${ADDRESS:-}" != InstanceId ] || { echo "$1" && return; }
     if [ -z "${ADDRESS:-}" ] && ssh -G "$1" </dev/null 2>/dev/null | grep -q '^proxycommand '; then echo "$1"; fi
-    node_field "$1" "${ADDRESS:-PrivateIpAddress}"
+    own_address=$(node_field "$1" "${ADDRESS:-PrivateIpAddress}") || return
+    if [ "$own_address" = None ] && [ -z "${ADDRESS:-}" ]; then node_field "$1" Ipv6Address; else echo "$own_address"; fi
 }
 
 # Prints the login user of a node's image, or all usual ones (kops v1.36.2, util/pkg/distributions/distributions.go).
@@ -779,14 +781,15 @@ missing_version() ( # node
 )
 
 # Removes a member from etcd, if it is listed. Its own etcd-manager must be stopped, or it may have joined again under this name.
-remove_member() ( # serving node, member name such as etcd-a
+# A member that has never started is listed without a name, so only its peer URL finds it.
+remove_member() ( # serving node, member name such as etcd-a, [peer URL]
     listed=$(on_node "$1" etcdctl member list) || exit
-    id=$(printf '%s\n' "$listed" | member_id "$2")
+    id=$(printf '%s\n' "$listed" | member_id "$2" "${3:-}")
     [ -z "$id" ] || on_node "$1" etcdctl member remove "$id"
 )
 
-member_id() { # member name; reads the output of etcdctl member list
-    awk -F ', ' -v name="$1" '$3 == name { print $1 }'
+member_id() { # member name, [peer URL]; reads the output of etcdctl member list
+    awk -F ', ' -v name="$1" -v peer="${2:-none}" '$3 == name || $4 == peer { print $1 }'
 }
 
 # Defragments these members one at a time, each only while all of them serve.
@@ -965,6 +968,8 @@ same_data() { # node...
         elif different(.hash) then "the members have DIFFERENT DATA at revision \($revision)" | fail
         elif length == 1 then "\($etcd): the member has a leader and is at revision \($revision)"
         else "\($etcd): \(length) members have the same data at revision \($revision)" end' || return
+    printf '%s\n' "$members" | jq -r --arg etcd "${ETCD:-main}" '[.[].errors[]? | capture("alarm:(?<name>[A-Z]+)").name] | unique[]
+        | "WARNING: \($etcd) has the alarm \(.), so it refuses writes. Run recover"' >&2
     on_nodes node_name "$@" | sed 's/^/  /'
 }
 

@@ -74,6 +74,9 @@ final class ModelNodes implements NodeCommands {
     /** By etcd cluster, the keys that its quorum has. */
     private final Map<String, ModelData> leaders = new HashMap<>();
 
+    /** By token, the members that were restored. */
+    private final Map<String, List<String>> staged = new HashMap<>();
+
     private final Set<String> removed = new HashSet<>();
     private final Set<String> hasServed = new HashSet<>();
     private boolean wasApiUp;
@@ -139,8 +142,7 @@ final class ModelNodes implements NodeCommands {
             }
             case "join_in_turn", "wait_for_members" -> addEmpty(nodes, etcd);
             case "request_nodes" -> launch(words.get(1));
-            case "remove_member" ->
-                    removed.add(etcd + words.get(1).replaceFirst("etcd-(events-)?", ""));
+            case "remove_member" -> remove(etcd, words);
             case "stage_database" -> stage(volume, words, etcd);
             case "write_first_state" -> {
                 String token =
@@ -241,6 +243,18 @@ final class ModelNodes implements NodeCommands {
         return holds;
     }
 
+    private void remove(String etcd, List<String> words) {
+        String member = words.get(1).replaceFirst("etcd-(events-)?", "");
+        if (hasName(etcd, member) || words.contains("https://" + words.get(1) + ":2380")) {
+            removed.add(etcd + member);
+        }
+    }
+
+    /** A restored member has no name until it has started. */
+    private boolean hasName(String etcd, String member) {
+        return staged.getOrDefault(leaders.get(etcd).token(), members).contains(member);
+    }
+
     private void stage(String volume, List<String> words, String etcd) throws IOException {
         Path database = Path.of(words.get(1) + volume);
         Backup.unpack(Path.of(words.get(1)), database);
@@ -249,6 +263,8 @@ final class ModelNodes implements NodeCommands {
                 "a member is missing from the new cluster");
         unused(volume)
                 .put(words.get(4), newData(words.get(4), volume, etcd, ModelData.keysIn(database)));
+        staged.computeIfAbsent(words.get(4), token -> new ArrayList<>())
+                .add(memberOf(volume, etcd));
         Files.delete(database);
     }
 
@@ -291,6 +307,8 @@ final class ModelNodes implements NodeCommands {
                         .toList();
         boolean areRemoved =
                 empty.size() == 1
+                                && leaders.containsKey(etcd)
+                                && hasName(etcd, memberOf(empty.get(0), etcd))
                         || empty.stream()
                                 .allMatch(
                                         volume -> removed.contains(etcd + memberOf(volume, etcd)));

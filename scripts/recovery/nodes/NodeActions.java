@@ -146,8 +146,8 @@ public record NodeActions(
         run(List.of(etcd), onVolume(member, "set_aside"));
     }
 
-    public void removeMember(String etcd, String servingNode, String name) throws Halt {
-        run(List.of(etcd), List.of("remove_member", servingNode, name));
+    public void removeMember(String etcd, String servingNode, MemberUrls member) throws Halt {
+        run(List.of(etcd), List.of("remove_member", servingNode, member.name(), member.peer()));
     }
 
     public void compact(String etcd, String node, long revision) throws Halt {

@@ -49,15 +49,22 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
             new Takeover(seen, nodes, etcd, serving.get(0)).start(joining);
         } else if (obstacle.isPresent()) {
             throw new Halt(ProblemCode.CHECK_FAILED, obstacle.get());
-        } else if (!unfit.isEmpty()
-                || joining.size() > 1
-                || joining.stream().anyMatch(disk -> disk.isStopped(etcd))) {
-            // The wait removes a single empty member by itself. Of several, all must go first.
+        } else if (!unfit.isEmpty() || needsRemoval(joining)) {
             empty(joining);
             remove(joining, serving.get(0));
             nodes.startEtcd(etcd, MemberDisk.nodeIds(joining));
         }
         return List.copyOf(members);
+    }
+
+    /**
+     * The wait removes a single empty member by itself, unless a new quorum lists it as never
+     * started.
+     */
+    private boolean needsRemoval(List<MemberDisk> empty) {
+        boolean isQuorumNew = seen.record().of(etcd).hasNewQuorum();
+        return empty.size() > 1
+                || empty.stream().anyMatch(disk -> isQuorumNew || disk.isStopped(etcd));
     }
 
     /** Before a rejoin, which keeps the ids. */
@@ -87,7 +94,7 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
         List<MemberUrls> urls = MemberUrls.of(seen.now().etcd(etcd), seen.now());
         for (MemberDisk disk : disks) {
             nodes.removeMember(
-                    etcd, serving.nodeId(), urls.get(seen.now().disks(etcd).indexOf(disk)).name());
+                    etcd, serving.nodeId(), urls.get(seen.now().disks(etcd).indexOf(disk)));
         }
     }
 
