@@ -519,6 +519,7 @@ latest_start() (
         /^etcd-manager$/ { first = previous = count; has_ended = 0; next }
         /] starting etcd with state / { previous = has_ended ? first : count; first = count; has_ended = 0; next }
         /] etcd process exited .datadir|error running etcd: / { has_ended = 1; lines[++count] = $0; next }
+        /db file is flocked/ { lines[++count] = $0; next }
         /^I[0-9][0-9][0-9][0-9] |^[{]"level":"(info|debug)"|^[ \t]|^$|^goroutine |^created by |^[^ ]*\(.*\)$/ { next }
         { lines[++count] = $0 }
         END {

@@ -147,7 +147,9 @@ public final class CopiedWal {
     private void append(long term, long index, long needed) {
         long known = Math.max(last, applied);
         if (needed > known) {
-            throw Flaw.damaged("the WAL lacks the entries from " + (known + 1) + " to " + needed);
+            // The reader of the records can take the flaw for a torn last write.
+            damage = "the WAL lacks the entries from " + (known + 1) + " to " + needed;
+            throw Flaw.damaged(damage);
         }
         termsByFirstIndex.tailMap(index).clear();
         if (termAt(index) != term) {

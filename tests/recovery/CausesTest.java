@@ -146,6 +146,49 @@ class CausesTest extends DisksFixture {
         assertEquals(List.of("PEERS_UNREACHABLE"), recover().texts("causes", "code"));
         edit(NODE_C, "dial tcp [^\"]*", expired);
         assertEquals(List.of("CERTIFICATE_EXPIRED"), recover().texts("causes", "code"));
+        edit(NODE_C, expired, "x509: certificate signed by unknown authority");
+        assertEquals(List.of("PEER_UNTRUSTED"), recover().texts("causes", "code"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    INVALID_DOWNGRADE   | invalid downgrade; server version is lower than determined cluster version
+    WAL_ENTRY_TOO_LARGE | failed to read WAL, cannot be repaired: wal: max entry size limit exceeded
+    MEMBER_DAMAGED      | wal: max entry size limit exceeded, recBytes: 634
+    DATABASE_LOCKED     | db file is flocked by another process, or taking too long
+    """)
+    void only_damage_is_repaired(String code, String line) {
+        start(HEALTHY);
+        disks.reported.put(
+                NODE_C,
+                List.of(
+                        "main.process=",
+                        "main.log=" + line,
+                        "main.log=simple token is not cryptographically signed",
+                        "main.log=etcd process exited"));
+        Harness.Ran ran = recover();
+        assertEquals(List.of(code), ran.texts("causes", "code"));
+        assertEquals(List.of(line), ran.texts("causes", "evidence"));
+        assertEquals(code.equals("MEMBER_DAMAGED"), !ran.json().get("rebuilds").isEmpty());
+    }
+
+    @Test
+    void a_crashing_pod_shows_its_own_error_in_full() {
+        start(HEALTHY);
+        String error = "flag provided but not defined:" + " -no-such-flag".repeat(12);
+        disks.reported.put(
+                NODE_C,
+                List.of(
+                        "kubelet=active",
+                        "main.manifest=yes",
+                        "main.manager=",
+                        "main.process=",
+                        "main.log=" + error,
+                        "main.kubelet_log=Error syncing pod: CrashLoopBackOff"));
+        assertTrue(screen().contains(error));
     }
 
     @Test

@@ -178,4 +178,19 @@ class NodeFilesTest {
                 at.formatted(1101)
                         + "take_lock 100 run-3 laptop-2 9 bob@two && RUN=run-3 refuse_other_run");
     }
+
+    @Test
+    void the_comparison_of_the_data_warns_of_an_alarm() throws Exception {
+        String script =
+                """
+    . runbooks/commands.sh
+    statuses() { echo '[{"leader": 1, "errors": ["memberID:1 alarm:NOSPACE "]}]'; }
+    on_nodes() { echo '[{"HashKV": {"hash": 1}}]'; }
+    same_data i-1
+    """;
+        Processes.Ended ended =
+                Processes.run(
+                        Checkout.root(), Map.of("EVIDENCE", folder.toString()), "sh", "-c", script);
+        assertTrue(ended.code() == 0 && ended.err().contains("has the alarm NOSPACE"), ended.err());
+    }
 }

@@ -82,6 +82,7 @@ class RecoverTest extends RecoverFixture {
         nodes.unreachable.add(Worlds.instanceId(C, "c"));
         Harness.Ran ran = recover("--yes").mustEnd("refused", 20);
         assertTrue(ran.refusals().contains("CHECK_FAILED ssh"), ran.shown());
+        assertTrue(ran.next().get(0).endsWith("node-access.md, If a login fails"), ran.shown());
         assertNothingChanged();
     }
 
@@ -459,5 +460,27 @@ class RecoverTest extends RecoverFixture {
         account.cloud().policy(policy.replaceFirst("\\[", "[" + ofNodes + ","));
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertFalse(ran.shown().contains("not authorized"), ran.shown());
+    }
+
+    @Test
+    void a_failed_mount_is_named() {
+        start(HEALTHY);
+        nodes.reported.addAll(
+                List.of(
+                        "main.process=",
+                        "main.serves=",
+                        "main.log=unable to mount master volume: fsck found errors"));
+        assertEquals(
+                Set.of("MOUNT_FAILED"),
+                Set.copyOf(recover().mustEnd("lost", 20).texts("causes", "code")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"three-masters, true", "kops-1.8, false"})
+    void the_table_of_verify_names_recover_first_if_it_applies(String world, boolean applies) {
+        start(Worlds.named(world).without(main("b")).without(main("c")));
+        String table = account.harness().verify("-o", "table").out();
+        assertEquals(applies, table.split("jbang ")[1].startsWith("recover --cluster " + C), table);
+        assertTrue(account.verify().next().get(0).contains("snapshot-all"));
     }
 }

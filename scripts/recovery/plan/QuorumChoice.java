@@ -140,11 +140,12 @@ final class QuorumChoice {
     }
 
     private Choice fromNewestCopy(Optional<RecoveryPoint.Source> set) {
+        List<DataCopy> copies = new CopySearch(sources, now, name).all(Survivors.all(name, now));
         Ranking ranking =
                 new Ranking(
                         name,
                         etcd.quorum(),
-                        new CopySearch(sources, now, name).all(Survivors.all(name, now)));
+                        copies.stream().filter(copy -> !isConfirmedForeign(copy)).toList());
         while (true) {
             Optional<DataCopy> best = ranking.best();
             Optional<Choice> blind = fromUnreadSnapshot(ranking, set);
@@ -169,6 +170,21 @@ final class QuorumChoice {
                 ranking = ranking.rejecting(best.get(), unusable.getMessage());
             }
         }
+    }
+
+    /** A rejoin sets damaged members aside, and they may have been what proved this. */
+    private boolean isConfirmedForeign(DataCopy copy) {
+        return now.record()
+                .of(name)
+                .begun()
+                .filter(begun -> begun.rejoins() && begun.discarded().contains(copy.member()))
+                .map(Rebuild::token)
+                .filter(
+                        token ->
+                                !token.isEmpty()
+                                        && copy.identity().isKnown()
+                                        && !token.equals(copy.identity().token()))
+                .isPresent();
     }
 
     private static boolean isRestoredWith(RecoveryPoint.Source set, Selection selection) {

@@ -13,7 +13,6 @@ import scripts.recovery.state.RecoveryRecord;
 import sets.RecoveryPoint;
 
 import steps.CommandStep;
-import steps.Question;
 import steps.QuestionStep;
 import steps.Recovery;
 import steps.Step;
@@ -35,8 +34,6 @@ import java.util.Set;
  */
 public record Strategy(
         List<Choice> choices, Recovery onVolumes, List<Problem> risks, List<Problem> notes) {
-    private static final Set<Question> WITHOUT_SET =
-            Set.of(Question.EXPORT_SURVIVOR, Question.WHICH_BACKUP, Question.WHICH_SNAPSHOTS);
 
     static Strategy of(Recovery onVolumes) {
         return new Strategy(List.of(), onVolumes, List.of(), List.of());
@@ -109,7 +106,7 @@ public record Strategy(
     }
 
     private static boolean asksForBackup(Step step) {
-        return step instanceof QuestionStep asked && WITHOUT_SET.contains(asked.question());
+        return step instanceof QuestionStep asked && asked.question().asksForBackup();
     }
 
     /** The etcd clusters whose survivors could not be compared with the S3 backup. */

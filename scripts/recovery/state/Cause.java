@@ -47,6 +47,30 @@ public enum Cause {
             "before-maintenance.md, Your kops version does not ship your etcd version",
             "unknown etcd version"),
 
+    /** etcd-manager v3.0.20260707, pkg/volumes/mounter.go. */
+    MOUNT_FAILED(
+            ProblemCode.MOUNT_FAILED,
+            "The volume cannot be mounted",
+            "restore-troubleshooting.md, etcd does not start",
+            "unable to mount master volume"),
+
+    /** etcd 3.5.35, api/membership/downgrade.go, and 3.6.11, version/downgrade.go. */
+    INVALID_DOWNGRADE(
+            ProblemCode.INVALID_DOWNGRADE,
+            "etcd is older than its data",
+            "restore-troubleshooting.md, etcd does not start",
+            "invalid downgrade; server version"),
+
+    /**
+     * etcd 3.4.13, wal/decoder.go, has a fixed limit. Versions that print recBytes compare with the
+     * file's size instead.
+     */
+    WAL_ENTRY_TOO_LARGE(
+            ProblemCode.WAL_ENTRY_TOO_LARGE,
+            "This etcd version cannot read a large WAL entry",
+            "restore-troubleshooting.md, etcd does not start",
+            "max entry size limit exceeded(?!.*recBytes)"),
+
     /** etcd 3.5.35 and 3.6.11, server/etcdserver/api/rafthttp/transport.go. */
     REMOVED(
             ProblemCode.MEMBER_REMOVED,
@@ -55,7 +79,7 @@ public enum Cause {
             "permanently removed from the cluster"),
 
     /**
-     * The alarm CORRUPT, or an exit with one of these errors. The first two lines are from bbolt
+     * The alarm CORRUPT, or an exit with one of these errors. The first patterns are from bbolt
      * 1.3.12 and 1.4.3 (errors, db, page, freelist). The others are from etcd 3.5.35 and 3.6.11
      * (wal, backend.go, corrupt.go) and its raft/log.go. "failed to open database" is not among
      * them, because a lack of memory causes it too.
@@ -66,7 +90,8 @@ public enum Cause {
             "restore-troubleshooting.md, Damaged data",
             "invalid database|checksum error|file size too small|Page expected to be"
                     + "|failed to get all reachable pages|invalid freelist page|already freed"
-                    + "|wal(pb)?: crc mismatch|wal: file not found|wal: max entry size"
+                    + "|wal(pb)?: crc mismatch|wal: file not found|max entry size.*recBytes"
+                    + "|failed to read WAL, cannot be repaired|proto: (illegal|wrong wireType|Record:)"
                     + "|failed to find database snapshot file|found data inconsistency with peers"
                     + "|tocommit\\(\\d+\\) is out of range"),
 
@@ -100,6 +125,23 @@ public enum Cause {
             "The member cannot reach its peers",
             "restore-troubleshooting.md, Peers are unreachable",
             "prober detected unhealthy status|failed to reach the peer URL"),
+
+    /** The same messages, with this error of Go's crypto/x509. */
+    PEER_UNTRUSTED(
+            ProblemCode.PEER_UNTRUSTED,
+            "The member does not trust its peers' certificates",
+            "restore-troubleshooting.md, Peers are unreachable",
+            "signed by unknown authority"),
+
+    /**
+     * etcd 3.5.35 and 3.6.11, backend.go. A slow start logs it too, so it counts only as the last
+     * message.
+     */
+    DATABASE_LOCKED(
+            ProblemCode.DATABASE_LOCKED,
+            "The database is locked, or is still being opened",
+            "restore-troubleshooting.md, etcd does not start",
+            "db file is flocked|file already locked"),
 
     UNKNOWN(
             ProblemCode.CAUSE_UNKNOWN,

@@ -38,7 +38,11 @@ public final class Causes {
     }
 
     private static boolean concernsData(Cause cause) {
-        return !List.of(Cause.POD_NOT_RUNNING, Cause.PEERS_UNREACHABLE, Cause.UNKNOWN)
+        return !List.of(
+                        Cause.POD_NOT_RUNNING,
+                        Cause.PEERS_UNREACHABLE,
+                        Cause.DATABASE_LOCKED,
+                        Cause.UNKNOWN)
                 .contains(cause);
     }
 

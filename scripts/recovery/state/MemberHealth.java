@@ -47,6 +47,9 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
         return expiredCertificate()
                 .or(this::fullVolume)
                 .or(() -> inLog(Cause.VERSION_MISSING))
+                .or(() -> inLog(Cause.MOUNT_FAILED).filter(any -> !node.hasMounted(volume)))
+                .or(() -> inLog(Cause.INVALID_DOWNGRADE))
+                .or(() -> inLog(Cause.WAL_ENTRY_TOO_LARGE))
                 .or(() -> inLog(Cause.REMOVED))
                 .or(() -> alarm("CORRUPT", Cause.DAMAGED))
                 .or(this::damage)
@@ -57,18 +60,21 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
     Finding isolation() {
         return inLog(Cause.PEERS_UNREACHABLE)
                 .filter(any -> node.runs(etcd))
-                .map(this::unlessPeerHasExpired)
+                .map(this::unlessCertificateFails)
                 .orElseGet(this::unknown);
     }
 
     /**
      * Only the latest attempt counts: a client's expired certificate is logged in the same words.
      */
-    private Finding unlessPeerHasExpired(Finding unreachable) {
-        return Cause.CERTIFICATE_EXPIRED
-                .evidenceIn(new StartLog(List.of(unreachable.evidence())))
-                .map(line -> finding(Cause.CERTIFICATE_EXPIRED, line))
-                .orElse(unreachable);
+    private Finding unlessCertificateFails(Finding unreachable) {
+        return narrowed(narrowed(unreachable, Cause.CERTIFICATE_EXPIRED), Cause.PEER_UNTRUSTED);
+    }
+
+    private Finding narrowed(Finding found, Cause cause) {
+        return cause.evidenceIn(new StartLog(List.of(found.evidence())))
+                .map(line -> finding(cause, line))
+                .orElse(found);
     }
 
     Finding foreign(String quorumToken) {
@@ -80,7 +86,11 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
 
     Finding unknown() {
         Optional<String> error = node.etcdctlFailure(etcd).or(node.startLog(etcd)::lastError);
-        return finding(Cause.UNKNOWN, error.orElse("Its log has no error since its latest start."));
+        return narrowed(
+                finding(
+                        Cause.UNKNOWN,
+                        error.orElse("Its log has no error since its latest start.")),
+                Cause.DATABASE_LOCKED);
     }
 
     /** Whether etcd-manager keeps starting etcd, and etcd keeps exiting because of its data. */
@@ -90,7 +100,10 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
 
     /** Whether its pod is stopped, and etcd last exited because of its data. */
     boolean hasEndedOnDamage() {
-        return node.manager(etcd).isEmpty() && fullVolume().isEmpty() && damage().isPresent();
+        return node.manager(etcd).isEmpty()
+                && fullVolume().isEmpty()
+                && inLog(Cause.WAL_ENTRY_TOO_LARGE).isEmpty()
+                && damage().isPresent();
     }
 
     private Optional<Finding> damage() {
@@ -106,9 +119,11 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
             return "The kubelet is not running.";
         }
         // The log of a pod that never started is that of an earlier one.
-        return node.kubeletLog(etcd)
-                .lastMatch(Pattern.compile("."))
+        Optional<String> ofKubelet = node.kubeletLog(etcd).lastMatch(Pattern.compile("."));
+        return ofKubelet
+                .filter(line -> !line.contains("CrashLoopBackOff"))
                 .or(node.startLog(etcd)::lastError)
+                .or(() -> ofKubelet)
                 .orElse("Neither the kubelet nor the pod has logged an error.");
     }
 

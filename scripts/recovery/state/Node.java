@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,11 @@ import java.util.stream.Stream;
  * @param values the output of {@code describe_here} in {@code runbooks/on-a-node.sh}
  * @param failure why the node could not be asked
  */
-public record Node(Instance instance, Map<String, String> values, Optional<String> failure) {
+public record Node(
+        Instance instance,
+        Map<String, String> values,
+        Map<String, StartLog> logs,
+        Optional<String> failure) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** etcd 3.5.35, server/etcdserver/quota.go. kops sets no other. */
@@ -41,21 +46,25 @@ public record Node(Instance instance, Map<String, String> values, Optional<Strin
 
     public static Node parse(Instance instance, boolean isSuccess, List<String> lines) {
         Map<String, String> values = new HashMap<>();
+        Map<String, List<String>> logged = new HashMap<>();
         for (String line : lines) {
             String[] pair = line.split("=", 2);
             if (pair.length == 2 && pair[0].endsWith(".log")) {
-                values.merge(pair[0], pair[1], (earlier, later) -> earlier + "\n" + later);
+                logged.computeIfAbsent(pair[0], name -> new ArrayList<>()).add(pair[1]);
             } else if (pair.length == 2) {
                 values.put(pair[0], pair[1]);
             }
         }
         if (isSuccess && values.containsKey("runtime")) {
-            return new Node(instance, values, Optional.empty());
+            Map<String, StartLog> logs = new HashMap<>();
+            logged.forEach((name, log) -> logs.put(name, new StartLog(log)));
+            return new Node(instance, values, logs, Optional.empty());
         }
         // Each failed login has a line of its own.
         String failure = String.join("; ", lines).replace(instance.id() + ": ", "");
         return new Node(
                 instance,
+                Map.of(),
                 Map.of(),
                 Optional.of(failure.isEmpty() ? "The node did not report its state." : failure));
     }
@@ -213,7 +222,7 @@ public record Node(Instance instance, Map<String, String> values, Optional<Strin
 
     /** Empty while the member serves. */
     StartLog startLog(String etcd) {
-        return new StartLog(value(etcd + ".log").orElse("").lines().toList());
+        return logs.getOrDefault(etcd + ".log", new StartLog(List.of()));
     }
 
     StartLog kubeletLog(String etcd) {
@@ -333,7 +342,7 @@ public record Node(Instance instance, Map<String, String> values, Optional<Strin
     public Node differing(String etcd, String evidence) {
         Map<String, String> all = new HashMap<>(values);
         all.put(etcd + ".differs", evidence);
-        return new Node(instance, all, failure);
+        return new Node(instance, all, logs, failure);
     }
 
     /** 0 if the member does not answer. Its WAL can have later entries. */

@@ -5,15 +5,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * The warnings and errors since a member's latest start, oldest first.
- *
- * @param lines from {@code latest_start} in {@code runbooks/on-a-node.sh}
+ * The warnings and errors since a member's latest start, oldest first, from {@code latest_start} in
+ * {@code runbooks/on-a-node.sh}.
  */
-record StartLog(List<String> lines) {
+final class StartLog {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** etcd-manager reports that etcd has exited, and that there is no quorum, but never why. */
@@ -22,26 +23,46 @@ record StartLog(List<String> lines) {
                     "etcd process exited|unable to reach member|0 members registered"
                             + "|\"logger\":\"etcd-client\"");
 
-    private static final Pattern SEVERE =
+    private static final Pattern FATAL =
             Pattern.compile(
-                    "^(panic|fatal error|flag provided|[EF]\\d{4} )|error running etcd:"
-                            + "|\"level\":\"(error|fatal|panic)\"");
-
+                    "^(panic|fatal error|flag provided|F\\d{4} )|error running etcd:|\"level\":\"(fatal|panic)\"");
+    private static final Pattern SEVERE = Pattern.compile("^E\\d{4} |\"level\":\"error\"");
+    private static final Pattern UNUSUAL =
+            Pattern.compile(
+                    "^(?!.*(?i:unrecognized environment variable|not recommended|deprecated|file permission|not cryptographically signed)).");
     private static final Pattern KLOG_HEADER =
             Pattern.compile("^[IWEF]\\d{4} [^]]*] (error running etcd: )?");
 
+    private final List<String> lines;
+
+    /** One plan asks for a member's health hundreds of times. */
+    private final Map<Pattern, Optional<String>> matches = new ConcurrentHashMap<>();
+
+    StartLog(List<String> lines) {
+        this.lines = lines;
+    }
+
     Optional<String> lastMatch(Pattern pattern) {
+        return matches.computeIfAbsent(pattern, this::search);
+    }
+
+    private Optional<String> search(Pattern pattern) {
         return lines.stream()
                 .filter(line -> pattern.matcher(line).find())
                 .reduce((earlier, later) -> later)
                 .map(StartLog::message);
     }
 
-    /** The last error, or else the last warning. */
+    /**
+     * The error that ended the start, or else the last error, or else the last warning that a
+     * healthy start lacks.
+     */
     Optional<String> lastError() {
         StartLog causes =
                 new StartLog(lines.stream().filter(CONSEQUENCE.asPredicate().negate()).toList());
-        return causes.lastMatch(SEVERE).or(() -> causes.lastMatch(Pattern.compile(".")));
+        return causes.lastMatch(FATAL)
+                .or(() -> causes.lastMatch(SEVERE))
+                .or(() -> causes.lastMatch(UNUSUAL));
     }
 
     boolean hasExited() {

@@ -19,8 +19,6 @@ import java.util.Map;
 
 /** Shows the causes at the top of the screen, each once, and as JSON. */
 record CauseView(Causes causes) {
-    /** Two rows next to a label, at 80 columns. */
-    private static final int EVIDENCE_WIDTH = 115;
 
     /**
      * @param hasPlan whether steps follow, so that no runbook is needed
@@ -57,17 +55,8 @@ record CauseView(Causes causes) {
                 "",
                 List.of(
                         Row.labelled("Cause", what),
-                        Row.labelled("Evidence", shortened(all.get(0).evidence())),
+                        Row.labelled("Evidence", all.get(0).evidence()),
                         Row.labelled("Next", next)));
-    }
-
-    /** Go errors name their cause last. */
-    private static String shortened(String evidence) {
-        if (evidence.length() <= EVIDENCE_WIDTH) {
-            return evidence;
-        }
-        int half = (EVIDENCE_WIDTH - 5) / 2;
-        return evidence.substring(0, half) + " ... " + evidence.substring(evidence.length() - half);
     }
 
     /** Whether the blocks say all that this problem would. */

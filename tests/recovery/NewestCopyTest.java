@@ -1,0 +1,241 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Which copy recover chooses, and what it says about it, in histories that {@link CombinationsTest}
+ * lacks.
+ */
+class NewestCopyTest {
+    private static final String ALL_LOST = "NO_VOLUME NO_VOLUME NO_VOLUME";
+
+    @TempDir private Path home;
+    private ModelOutage outage;
+
+    private void start(String members, String set, String backup) {
+        outage =
+                new ModelOutage(
+                        Combination.parse(
+                                "%s set=%s backup=%s damage=DATABASE"
+                                        .formatted(members, set, backup)),
+                        home);
+    }
+
+    @AfterEach
+    void close() {
+        if (outage != null) {
+            outage.close();
+        }
+    }
+
+    private void backUp(ModelData data, Instant at) {
+        Stream.of(ModelOutage.backup(data, at)).forEach(outage.account.cloud()::put);
+    }
+
+    private Harness.Ran confirm() {
+        return outage.recover("--yes", "--plan", outage.recover().planId());
+    }
+
+    private void assertRecovers(int keys) {
+        confirm().mustEnd("done", 0);
+        assertEquals(Combination.keys(keys), outage.keys());
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(strings = {"main", "restored-under-a-new-token"})
+    void a_go_back_is_not_undone_by_the_snapshots_from_before_it(String token) {
+        start(ALL_LOST, "NEWER", "MISSING");
+        backUp(outage.data(token, "", 1), ModelOutage.timeOf(9));
+        assertRecovers(1);
+    }
+
+    @Tag("ci")
+    @Test
+    void a_member_that_missed_a_go_back_does_not_undo_it() {
+        start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "MISSING");
+        backUp(outage.data("restored-under-a-new-token", "", 1), ModelOutage.timeOf(9));
+        assertEquals(List.of("HISTORIES_DIFFER"), outage.recover().mustEnd("refused", 20).errors());
+    }
+
+    @Tag("ci")
+    @Test
+    void a_recent_snapshot_of_a_member_that_stopped_long_ago_does_not_win() {
+        World.Snapshot stale =
+                Stream.of(Worlds.set("today", RecoverFixture.THREE, ModelOutage.timeOf(10)))
+                        .filter(each -> each.volumeId().equals(RecoverFixture.main("a")))
+                        .findAny()
+                        .orElseThrow();
+        outage =
+                new ModelOutage(
+                        Combination.parse(ALL_LOST + " set=MISSING backup=NEWER damage=WAL"),
+                        home,
+                        world -> world.plus(stale));
+        outage.disks.data.put(stale.id(), outage.data("main", "a", 1));
+        assertRecovers(5);
+    }
+
+    @Tag("ci")
+    @Test
+    void old_backups_are_not_read() {
+        start(ALL_LOST, "MISSING", "NEWER");
+        IntStream.range(0, 30)
+                .forEach(n -> backUp(outage.data("main", "", 0), ModelOutage.timeOf(-n)));
+        assertEquals(
+                1,
+                outage.recover().errLines().stream()
+                        .filter(line -> line.startsWith("Reading s3:"))
+                        .count());
+    }
+
+    @Tag("ci")
+    @Test
+    void a_plain_yes_and_the_command_that_it_prints_still_restore_the_snapshot_set() {
+        start(ALL_LOST, "OLDER", "NEWER");
+        assertEquals(List.of("s3_backup"), outage.recover().texts("rebuilds", "from"));
+        outage.recover("--yes", "--plan", outage.recover("--yes").mustEnd("refused", 20).planId())
+                .mustEnd("done", 0);
+        assertEquals(Combination.keys(2), outage.keys());
+    }
+
+    @Tag("ci")
+    @Test
+    void a_plain_yes_does_not_wait_for_a_leader_that_cannot_exist() {
+        start("CURRENT DAMAGED NO_VOLUME", "MISSING", "OLDER");
+        Harness.Ran ran = outage.recover("--yes");
+        assertTrue(ran.code() >= 20 && ran.next().get(0).contains(" recover"), ran.shown());
+        assertRecovers(Combination.ALL);
+    }
+
+    @Tag("ci")
+    @Test
+    void the_plan_and_the_result_say_what_the_WAL_saves() {
+        start("DAMAGED", "MISSING", "OLDER");
+        String screen = outage.recover("-o", "table").out().replaceAll("\\s+", " ");
+        assertTrue(
+                screen.contains(
+                        "plus 6 later writes from the WAL of a, which was read to its end Data loss None."),
+                screen);
+        JsonNode result = confirm().mustEnd("done", 0).json();
+        assertEquals(6, result.at("/rebuilds/0/salvage/later_writes").asInt());
+        assertEquals("none", result.at("/recovery/data_loss").asText());
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+
+    @Tag("ci")
+    @Test
+    void a_backup_that_the_WAL_does_not_continue_is_restored_alone_with_its_loss() {
+        start("DAMAGED", "MISSING", "MISSING");
+        backUp(
+                outage.data("main", "", 0).with(List.of("/k/1", "/k/abandoned")),
+                ModelOutage.timeOf(2));
+        Harness.Ran plan = outage.recover();
+        assertTrue(plan.warnings().contains("WRITES_NOT_SAVED"), plan.shown());
+        assertEquals(
+                "all_since_snapshot",
+                confirm().mustEnd("done", 0).json().at("/recovery/data_loss").asText());
+        assertEquals(List.of("/k/1", "/k/abandoned"), outage.keys());
+    }
+
+    @Tag("ci")
+    @Test
+    void the_backup_of_another_cluster_is_restored_alone_and_only_by_name() {
+        start("DAMAGED", "MISSING", "MISSING");
+        backUp(outage.data("other", "", 2), ModelOutage.timeOf(2));
+        String name = ModelOutage.timeOf(2) + "-000001";
+        assertTrue(
+                outage.recover().mustEnd("refused", 20).next().toString().contains("--to " + name));
+        Harness.Ran ran =
+                outage.recover(
+                                "--to",
+                                name,
+                                "--yes",
+                                "--plan",
+                                outage.recover("--to", name).planId())
+                        .mustEnd("done", 0);
+        assertEquals("all_since_snapshot", ran.json().at("/recovery/data_loss").asText());
+        assertEquals(Combination.keys(2), outage.keys());
+    }
+
+    @Tag("ci")
+    @Test
+    void after_a_failed_replay_the_next_best_copy_needs_a_new_confirmation() {
+        start("DAMAGED", "MISSING", "OLDER");
+        outage.nodes.crashesOnReplay = true;
+        String[] command = {"--yes", "--plan", outage.recover().planId()};
+        outage.recover(command).mustEnd("partial", 21);
+        assertTrue(
+                outage.recover(command)
+                        .mustEnd("refused", 20)
+                        .errors()
+                        .contains("LOSS_NOT_CONFIRMED"));
+        assertRecovers(1);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "NO_NODE NO_VOLUME BEHIND",
+                "DAMAGED DAMAGED BEHIND",
+                "CURRENT FOREIGN BLANK",
+                "CURRENT DAMAGED LATE_NODE"
+            })
+    void a_recovery_that_is_killed_after_any_change_on_a_node_keeps_the_promise(String members)
+            throws Exception {
+        Combination faults =
+                Combination.parse(members + " set=MISSING backup=OLDER damage=DATABASE");
+        for (int changes = 1; ; changes++) {
+            close();
+            outage = new ModelOutage(faults, Files.createTempDirectory(home, "operator"));
+            if (!isKilledAfter(changes, faults)) {
+                assertTrue(changes > 3, "it was killed");
+                return;
+            }
+            outage.nodes.isDead = false;
+            outage.nodes.afterChange = outage::backUpWhenDue;
+            new Operator(faults, outage).recoverAndJudge();
+        }
+    }
+
+    /**
+     * The absent node does not return in this run, so that the next one begins in the same outage.
+     */
+    private boolean isKilledAfter(int changes, Combination faults) {
+        AtomicInteger left = new AtomicInteger(changes);
+        outage.nodes.afterChange = function -> outage.nodes.isDead |= left.decrementAndGet() == 0;
+        try {
+            for (int run = 0;
+                    run <= faults.count(Combination.Condition.NO_NODE) && !outage.nodes.isDead;
+                    run++) {
+                confirm();
+            }
+        } catch (RecoverFixture.Killed expected) {
+            assertTrue(outage.nodes.isDead);
+        }
+        return outage.nodes.isDead;
+    }
+}

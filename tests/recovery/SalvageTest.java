@@ -1,0 +1,411 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import etcd.EtcdProgram;
+import etcd.RunningEtcd;
+
+import image.Flaw;
+import image.Revisions;
+
+import node.EtcdClient;
+import node.Ports;
+import node.Writer;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import scripts.export.Backup;
+import scripts.proof.MemberFiles;
+import scripts.recovery.observe.Salvaging;
+import scripts.recovery.plan.Readings;
+
+import support.Await;
+import support.Checkout;
+import support.Processes;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Saves the data of a real etcd from damaged files, with the function that replays them on a node.
+ */
+class SalvageTest {
+    private static final String NODE =
+            """
+    . runbooks/on-a-node.sh && enter_volume() { cd "$1"; }
+    etcd_program() { if [ "$1" = etcd ]; then echo "$SERVER"; else echo "$CLIENT"; fi; }
+    sleep() { command sleep 0.1; }
+    export ETCDCTL_API=3 ETCD_HEARTBEAT_INTERVAL=10 ETCD_ELECTION_TIMEOUT=50
+    """;
+    private static final String FILLER = "v".repeat(100);
+
+    @TempDir private Path folder;
+    private EtcdProgram program;
+    private RunningEtcd running;
+    private EtcdClient client;
+    private String url;
+    private Path member;
+
+    /** The newest line of etcd on the PATH, unless ETCD_MINOR names one. */
+    @BeforeEach
+    void startMember() throws Exception {
+        String wanted = System.getenv().getOrDefault("ETCD_MINOR", "3.");
+        Optional<EtcdProgram> found =
+                EtcdProgram.installed().stream()
+                        .filter(etcd -> etcd.version().startsWith(wanted))
+                        .max(Comparator.comparing(EtcdProgram::minor));
+        assumeTrue(found.isPresent(), "etcd is not on the PATH");
+        program = found.get();
+        member = Files.createDirectory(folder.resolve("member"));
+        start(member);
+    }
+
+    @AfterEach
+    void kill() {
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    private void start(Path files) throws Exception {
+        url = "http://127.0.0.1:" + Ports.reserve();
+        List<String> options =
+                List.of(
+                        "--data-dir=data",
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--listen-peer-urls=unix://127.0.0.1:2",
+                        "--initial-cluster-token=" + files.getFileName(),
+                        "--snapshot-count=100",
+                        "--max-snapshots=0",
+                        "--heartbeat-interval=10",
+                        "--election-timeout=50");
+        running =
+                RunningEtcd.start(
+                        program,
+                        files,
+                        Files.createTempFile(folder, "etcd", ".log"),
+                        options,
+                        Map.of());
+        client = new EtcdClient(url, Duration.ofSeconds(30));
+        Await.until(
+                "etcd",
+                () -> {
+                    try {
+                        return client.get("none").isEmpty();
+                    } catch (IOException starting) {
+                        return false;
+                    }
+                });
+    }
+
+    private Processes.Ended run(String script) throws Exception {
+        Path server = program.file();
+        Path etcdctl =
+                server.resolveSibling(server.getFileName().toString().replace("etcd", "etcdctl"));
+        return Processes.run(
+                Checkout.root(),
+                Map.of("SERVER", server.toString(), "CLIENT", etcdctl.toString(), "URL", url),
+                "sh",
+                "-c",
+                NODE + "cd \"$0\" && " + script,
+                folder.toString());
+    }
+
+    private void shell(String script) throws Exception {
+        Processes.Ended ended = run(script);
+        assertEquals(0, ended.code(), script + ended.err());
+    }
+
+    private Optional<Path> backUp() throws Exception {
+        Path file = Files.createTempFile(folder, "backup", ".gz");
+        shell(
+                "\"$CLIENT\" --endpoints $URL snapshot save backup && gzip -1 <backup >"
+                        + file.getFileName());
+        return Optional.of(file);
+    }
+
+    private void put(String prefix, int count, String value) throws IOException {
+        for (int n = 0; n < count; n++) {
+            client.put(prefix + n, value);
+        }
+    }
+
+    /** A new copy of the killed member's files, as a node sends them. */
+    private Path copy() throws Exception {
+        shell(
+                "rm -rf copy && mkdir -p copy/data && member_files member . | tar -xzf - -C copy/data");
+        return folder.resolve("copy");
+    }
+
+    private Readings.Salvaged join(Path files, Optional<Path> base) throws Exception {
+        shell("rm -rf etcd-ops db");
+        return Salvaging.join(files, program.version(), base, folder.resolve("etcd-ops/inbox"));
+    }
+
+    /**
+     * The keys and values that would be staged. Throws a {@link Flaw} if recover would fall back.
+     */
+    private Map<String, String> restore(Readings.Salvaged saved) throws Exception {
+        Path packed = saved.files().path();
+        if (Files.isDirectory(packed)) {
+            Processes.Ended replay = run("replay_inbox . any >result.gz");
+            if (replay.code() != 0) {
+                throw Flaw.damaged(replay.err());
+            }
+            packed = folder.resolve("result.gz");
+        }
+        Salvaging.verify(packed, saved.position().index());
+        Backup.unpack(packed, folder.resolve("db"));
+        Map<String, String> state = new TreeMap<>();
+        Revisions.read(
+                folder.resolve("db"),
+                write ->
+                        state.compute(
+                                write.key(),
+                                (key, old) ->
+                                        write.isDeletion()
+                                                ? null
+                                                : new String(
+                                                        write.value(), StandardCharsets.UTF_8)));
+        return state;
+    }
+
+    @Tag("ci")
+    @Test
+    void a_member_that_is_killed_under_writers_loses_no_acknowledged_key() throws Exception {
+        killUnderWriters(2);
+    }
+
+    @Tag("slow")
+    @Test
+    void ten_kills_lose_no_acknowledged_key() throws Exception {
+        killUnderWriters(10);
+    }
+
+    private void killUnderWriters(int times) throws Exception {
+        List<String> acknowledged = new ArrayList<>();
+        for (int round = 0; round < times; round++) {
+            Optional<Path> backup;
+            Writer writer = Writer.start("/" + round + "/", List.of(url), 3);
+            try (writer) {
+                Await.until("writes", () -> writer.acks().size() > 20);
+                backup = backUp();
+                int before = writer.acks().size();
+                Await.until("later writes", () -> writer.acks().size() > before + 150);
+                kill();
+            }
+            writer.acks().forEach(ack -> acknowledged.add(ack.key()));
+            Path files = copy();
+            Files.write(MemberFiles.database(files), new byte[100]);
+            Readings.Salvaged saved = join(files, backup);
+            assertTrue(saved.isWhole() && saved.writes() >= 140, saved.toString());
+            assertTrue(restore(saved).keySet().containsAll(acknowledged), "round " + round);
+            start(member);
+        }
+    }
+
+    @Tag("ci")
+    @Test
+    void transactions_deletions_leases_and_compactions_are_rolled_forward() throws Exception {
+        String writes =
+                """
+    ask() { "$CLIENT" --endpoints $URL "$@"; }
+    create() { printf 'mod("%s") = "0"\\n\\nput %s %s\\n\\n\\n' $1 $1 $2 | ask txn; }
+    ask put gone v && ask del gone && ask compact $(ask put KEY v -w json | jq .header.revision) &&
+      ask put KEY-leased v --lease $(ask lease grant 900 | cut -d ' ' -f 2) && create KEY-new first && create KEY-new refused
+    """;
+        shell(writes.replace("KEY", "early"));
+        Optional<Path> backup = backUp();
+        shell(writes.replace("KEY", "late"));
+        kill();
+        assertEquals(
+                "{early=v, early-leased=v, early-new=first, late=v, late-leased=v, late-new=first}",
+                restore(join(member, backup)).toString());
+    }
+
+    private void assertRefused(Optional<Path> backup, String reason) {
+        kill();
+        String why = assertThrows(Flaw.class, () -> join(member, backup)).getMessage();
+        assertTrue(why.contains(reason), why);
+    }
+
+    @Tag("ci")
+    @Test
+    void the_backup_of_another_cluster_is_refused() throws Exception {
+        put("/same-", 10, "v");
+        kill();
+        start(Files.createDirectory(folder.resolve("other")));
+        put("/same-", 5, "v");
+        assertRefused(backUp(), "does not list the WAL's member");
+    }
+
+    /** Both histories have the same ids and terms. */
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({
+        "put /abandoned v, the WAL lacks the database's newest writes",
+        "lease grant 900, the database lacks the WAL's write"
+    })
+    void a_backup_from_a_history_that_a_restore_abandoned_is_refused(String command, String reason)
+            throws Exception {
+        put("/common-", 5, "v");
+        kill();
+        start(copy());
+        shell(
+                "for n in 1 2 3; do \"$CLIENT\" --endpoints $URL "
+                        + command
+                        + "; done; \"$CLIENT\" --endpoints $URL del /common-0");
+        Optional<Path> backup = backUp();
+        kill();
+        start(member);
+        put("/restored-", 10, "v");
+        assertRefused(backup, reason);
+    }
+
+    @Tag("ci")
+    @Test
+    void a_WAL_must_reach_back_to_the_backup() throws Exception {
+        put("/early-", 5, "v");
+        Optional<Path> early = backUp();
+        shell(
+                "for n in $(seq 47); do head -c 1400000 /dev/zero | \"$CLIENT\" --endpoints $URL put /large; done");
+        put("/middle-", 110, "v");
+        Optional<Path> recent = backUp();
+        put("/late-", 1, "v");
+        kill();
+        shell("rm member/data/member/wal/0000000000000000-*.wal");
+        assertRefused(early, "the WAL lacks the entries");
+        assertTrue(restore(join(member, recent)).containsKey("/late-0"));
+    }
+
+    @Tag("ci")
+    @Test
+    void an_etcd_that_hangs_is_ended() throws Exception {
+        Processes.Ended ended =
+                run(
+                        """
+    mkdir -p etcd-ops/inbox && SERVER=$PWD/hang CLIENT=$PWD/ask
+    printf '#!/bin/sh\\ntrap "" TERM; echo $$ >pid; exec sleep 9999' >hang
+    printf '#!/bin/sh\\nuntil [ -s pid ]; do sleep 0.1; done; false' >ask
+    chmod +x hang ask && ! replay_inbox . any 0 && [ ! -e /proc/$(cat etcd-ops/inbox/pid) ]
+    """);
+        assertTrue(ended.code() == 0 && ended.err().contains("no answer within"), ended.err());
+    }
+
+    @Tag("ci")
+    @Test
+    void random_damage_ends_in_a_real_state_or_a_fallback() throws Exception {
+        damageRandomly(8);
+    }
+
+    @Tag("slow")
+    @Test
+    void much_random_damage_ends_in_a_real_state_or_a_fallback() throws Exception {
+        damageRandomly(100);
+    }
+
+    private void damageRandomly(int seeds) throws Exception {
+        List<Map<String, String>> states = new ArrayList<>(List.of(Map.of()));
+        writeHistory(states, 30);
+        Optional<Path> backup = backUp();
+        writeHistory(states, 60);
+        backUp(); // This commits the database, so that the damage can hit its pages.
+        kill();
+        Map<String, Integer> results = new TreeMap<>();
+        for (int seed = 0; seed < seeds; seed++) {
+            shell("truncate -s 100000 member/data/member/wal/*.wal");
+            Path files = copy();
+            Random random = new Random(seed);
+            boolean isInsideValue = seed % 3 != 0 && damage(MemberFiles.database(files), random);
+            if (seed % 3 != 1) {
+                damage(files.resolve("data/member/wal/" + ModelData.SEGMENT), random);
+            }
+            for (Optional<Path> base : List.of(backup, Optional.<Path>empty())) {
+                String result = outcome(files, base, states);
+                assertTrue(
+                        !result.equals("wrong") || base.isEmpty() && isInsideValue, "seed " + seed);
+                results.merge(
+                        (base.isEmpty() ? "own database, " : "backup, ") + result, 1, Integer::sum);
+            }
+        }
+        System.err.println(results);
+        assertTrue(
+                results.containsKey("backup, complete")
+                        && results.containsKey("own database, real state"),
+                results.toString());
+    }
+
+    private String outcome(Path files, Optional<Path> base, List<Map<String, String>> states)
+            throws Exception {
+        try {
+            Readings.Salvaged saved = join(files, base);
+            int found = states.lastIndexOf(restore(saved));
+            if (saved.isWhole()) {
+                return found == states.size() - 1 ? "complete" : "wrong";
+            }
+            return found >= 0 ? "real state" : "wrong";
+        } catch (Flaw refused) {
+            return "fallback";
+        }
+    }
+
+    private void writeHistory(List<Map<String, String>> states, int writes) throws IOException {
+        for (int n = 0; n < writes; n++) {
+            Map<String, String> state = new TreeMap<>(states.get(states.size() - 1));
+            String key = "/key-" + states.size() % 23;
+            if (n % 7 == 3) {
+                client.delete(key);
+                state.remove(key);
+            } else {
+                state.put(key, FILLER + states.size());
+                client.put(key, state.get(key));
+            }
+            states.add(state);
+        }
+    }
+
+    /**
+     * Overwrites up to a page with noise or zeros. Returns whether that began in a key or a value,
+     * which bbolt does not protect.
+     */
+    private static boolean damage(Path file, Random random) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        int[] used = IntStream.range(0, bytes.length).filter(at -> bytes[at] != 0).toArray();
+        int start = used[random.nextInt(used.length)];
+        byte[] noise = new byte[Math.min(1 << random.nextInt(13), bytes.length - start)];
+        // Zeros up to the end of a WAL cannot be told from a shorter WAL.
+        if (random.nextBoolean() || start + noise.length > used[used.length - 1]) {
+            random.nextBytes(noise);
+        }
+        boolean isText =
+                Pattern.compile("/key-\\d+|v+\\d+")
+                        .matcher(new String(bytes, StandardCharsets.ISO_8859_1))
+                        .results()
+                        .anyMatch(text -> text.start() <= start && start < text.end());
+        System.arraycopy(noise, 0, bytes, start, noise.length);
+        Files.write(file, bytes);
+        return isText;
+    }
+}
