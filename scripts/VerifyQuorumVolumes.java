@@ -34,6 +34,7 @@ import command.OpsCommand;
 import command.TextForm;
 import image.Inspection;
 import cluster.Facts;
+import cluster.Generation;
 import cluster.Plural;
 import cluster.Volume;
 import cluster.EtcdCluster;
@@ -123,7 +124,10 @@ public final class VerifyQuorumVolumes extends OpsCommand {
                 survey().checkRecycleBin(judged, cluster);
             }
             if (judged.stream().anyMatch(e -> !e.isAtHome(state.facts()))) {
-                recoverySteps().add(state.facts(), cluster, List.of(), set -> SetProof.UNREAD);
+                boolean suitsRecover = recoverySteps().add(state.facts(), cluster, List.of(), set -> SetProof.UNREAD).suitsRecover();
+                if (suitsRecover && judged.stream().noneMatch(e -> e.generation() == Generation.PROTOKUBE && !e.claims().isEmpty())) {
+                    report().recommend(commands().withStore(List.of("recover", "--cluster", cluster)));
+                }
             }
         }
         count(facts, clusters, all);

@@ -33,7 +33,7 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
      * @param done the changes that this run has just made
      * @param known what this run has found out about the data in a snapshot set
      */
-    public void add(
+    public Recovery add(
             Facts facts,
             String cluster,
             List<PlannedChange> done,
@@ -56,6 +56,7 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         if (!steps.isEmpty()) {
             report.recheck(line(recovery.recheck(), cluster, store));
         }
+        return recovery;
     }
 
     public List<WayStep> describe(

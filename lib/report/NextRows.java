@@ -13,9 +13,16 @@ import java.util.Set;
 /** The commands at the end of a report. Each block is safe to paste as a whole. */
 record NextRows(Report report, boolean isVerbose) {
     List<Rows> blocks() {
-        List<Rows> blocks = new ArrayList<>(List.of(new Rows(title(), next()), undo()));
+        List<Rows> blocks =
+                new ArrayList<>(List.of(recommended(), new Rows(title(), next()), undo()));
         blocks.removeIf(block -> block.rows().isEmpty());
         return blocks;
+    }
+
+    private Rows recommended() {
+        return new Rows(
+                "Recover (shows a plan first), or take the steps below by hand",
+                report.recoverCommands().stream().map(Row::command).toList());
     }
 
     private String title() {
@@ -43,7 +50,8 @@ record NextRows(Report report, boolean isVerbose) {
         List<Row> rows = new ArrayList<>();
         Set<List<String>> described = new HashSet<>();
         report.recovery().forEach(point -> described.add(List.of(point.cluster(), point.etcd())));
-        for (int n = 0; n < report.way().size(); n++) {
+        int shown = shownSteps();
+        for (int n = 0; n < shown; n++) {
             Report.WayStep step = report.way().get(n);
             boolean isForPerson = step.line().startsWith("# ");
             String takes = step.takes().isZero() ? "" : ", " + step.takesInWords();
@@ -62,7 +70,28 @@ record NextRows(Report report, boolean isVerbose) {
                 rows.add(Row.later(step.line()));
             }
         }
+        if (shown < report.way().size()) {
+            rows.add(Row.comment("Add --verbose to see all " + report.way().size() + " steps."));
+        }
         return rows;
+    }
+
+    /** Beside recover, only the steps that are due or can lose data fit on one screen. */
+    private int shownSteps() {
+        List<Report.WayStep> steps = report.way();
+        if (isVerbose || report.recoverCommands().isEmpty()) {
+            return steps.size();
+        }
+        int shown = 1;
+        for (int n = 0; n < steps.size(); n++) {
+            boolean losesData =
+                    steps.get(n).recovery().stream()
+                            .anyMatch(point -> point.loss() != RecoveryPoint.DataLoss.NONE);
+            if (losesData || report.next().contains(steps.get(n).line())) {
+                shown = n + 1;
+            }
+        }
+        return shown + 1 < steps.size() ? shown : steps.size();
     }
 
     /** The second stage of a restore loses nothing, and needs no description after the first. */

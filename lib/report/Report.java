@@ -42,7 +42,7 @@ import sets.SnapshotSet;
  */
 public final class Report {
     public static final String FORMAT_VERSION = "1.0";
-    public static final String TOOL_VERSION = "0.1.0";
+    public static final String TOOL_VERSION = "0.2.0";
     /** How many clusters are named in one line. */
     private static final int MOST_NAMES = 5;
     public static final DateTimeFormatter RUN_TIME =
@@ -74,6 +74,7 @@ public final class Report {
     private String qualifier = "";
     private String followUp = "";
     private final List<WayStep> way = new ArrayList<>();
+    private final List<String> recoverCommands = new ArrayList<>();
     private final List<String> rechecks = new ArrayList<>();
     private final List<Consumer<ObjectNode>> more = new ArrayList<>();
 
@@ -336,6 +337,15 @@ public final class Report {
 
     synchronized Optional<String> followUp() {
         return Optional.ofNullable(emptyAsNull(followUp));
+    }
+
+    /** Adds the command that carries out a cluster's recovery steps. It is for people, and is not part of the JSON. */
+    public synchronized void recommend(String recover) {
+        recoverCommands.add(recover);
+    }
+
+    synchronized List<String> recoverCommands() {
+        return List.copyOf(recoverCommands);
     }
 
     /** Adds the verify command to re-run after each recovery step of a cluster. */

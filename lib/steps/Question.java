@@ -214,4 +214,9 @@ public enum Question {
     private static boolean has(List<Problem> refusals, ReportCode code, String resource) {
         return refusals.stream().anyMatch(r -> r.is(code) && r.resource().equals(resource));
     }
+
+    /** Whether it arises because no snapshot set can be restored. recover answers it by itself. */
+    public boolean asksForBackup() {
+        return this == EXPORT_SURVIVOR || this == WHICH_BACKUP || this == WHICH_SNAPSHOTS;
+    }
 }

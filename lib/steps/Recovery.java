@@ -27,4 +27,16 @@ public record Recovery(
     public Recovery withoutSteps() {
         return new Recovery(List.of(), recheck, Optional.empty(), Optional.empty(), List.of());
     }
+
+    /** Whether recover would get further than to the same question. */
+    public boolean suitsRecover() {
+        return steps.stream()
+                .filter(step -> !(step instanceof CommandStep.Save))
+                .findFirst()
+                .filter(
+                        step ->
+                                !(step instanceof QuestionStep asked)
+                                        || asked.question().asksForBackup())
+                .isPresent();
+    }
 }

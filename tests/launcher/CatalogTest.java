@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import practice.Cloud;
 import practice.Worlds;
+import report.Report;
 import support.Checkout;
 import support.Processes;
 
@@ -67,6 +68,19 @@ class CatalogTest {
     }
 
     @Test
+    void the_catalog_example_of_the_readme_prints_what_it_shows() throws Exception {
+        MatchResult example = Pattern.compile("```shell\n(jbang catalog add [^`]+)```\n\n```text\n([^`]+)```")
+                .matcher(Files.readString(ROOT.resolve("README.md"))).results().findFirst().orElseThrow();
+        try (Cloud cloud = Cloud.start(Worlds.named("three-masters"))) {
+            Map<String, String> env = Map.of("JBANG_DIR", folder.resolve("jbang dir").toString(),
+                    "AWS_ENDPOINT_URL", cloud.endpoint().toString(),
+                    "PATH", Path.of(jbang()).getParent() + ":" + System.getenv("PATH"));
+            Processes.Ended ended = Processes.run(ROOT, env, "sh", "-ec", example.group(1));
+            assertEquals(example.group(2), ended.out(), ended.err());
+        }
+    }
+
+    @Test
     void an_alias_runs_from_a_catalog_over_plain_http() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", CatalogTest::serve);
@@ -99,6 +113,7 @@ class CatalogTest {
                     "XDG_CACHE_HOME", "/proc", "TMPDIR", "/proc"); // No cache: nothing may outlive the test.
             Processes.Ended ended = Processes.run(folder, env, "etcd-ops/verify-quorum-volumes", "-o", "line");
             assertTrue(ended.out().startsWith("HEALTHY "), ended.out() + ended.err());
+            assertVersion(Processes.run(folder, env, "etcd-ops/recover", "--version"));
         }
     }
 
@@ -137,7 +152,12 @@ class CatalogTest {
             assertEquals("lost", report.get("outcome").asText());
             assertTrue(report.at("/next/0").asText().startsWith("jbang snapshot-all@ops "), ended.out());
             assertTrue(pages(ended.out()).contains("quorum-lost"), ended.out());
+            assertVersion(Processes.run(folder, env, jbang(), "verify-quorum-volumes@ops", "--version"));
         }
+    }
+
+    private static void assertVersion(Processes.Ended ended) {
+        assertTrue(ended.out().strip().endsWith(" " + Report.TOOL_VERSION), ended.out() + ended.err());
     }
 
     /** The pages that a report names, each of which can be opened from here. */

@@ -179,7 +179,8 @@ class PastedBlocksTest {
     @Test
     void a_page_runs_only_the_steps_that_are_due() throws Exception {
         Shown verify = SHOWN.get("verify");
-        List<String> steps = verify.sections().get(0).lines().toList();
+        assertTrue(verify.sections().get(0).contains("jbang recover --cluster "));
+        List<String> steps = verify.sections().get(1).lines().toList();
         List<String> ran = new PastingShell("bash", folder).paste(steps);
         assertEquals(verify.lines("next").size(), ran.size(), ran.toString());
     }
