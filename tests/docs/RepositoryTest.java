@@ -207,6 +207,15 @@ public class RepositoryTest {
         assertEquals(scripts, catalog);
     }
 
+    @Test
+    void every_mutant_matches_its_source_exactly_once() throws Exception {
+        for (JsonNode mutant : new ObjectMapper().readTree(ROOT.resolve("tests/bench/mutants.json").toFile())) {
+            String source = read(ROOT.resolve(mutant.get("file").asText()));
+            long matches = Pattern.compile(mutant.get("replace").asText(), Pattern.LITERAL).matcher(source).results().count();
+            assertEquals(1, matches, mutant.get("name").asText());
+        }
+    }
+
     private static String kebab(Path file) {
         return file.getFileName().toString().replace(".java", "").replaceAll("(?<=.)([A-Z])", "-$1").toLowerCase();
     }
