@@ -256,7 +256,7 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                                 + " /var/log/etcd-events.log'");
         assertTrue(log.contains("must issue restore-backup command to proceed"), log);
         typed(
-                block("events-quorum-lost.md", "aws s3 rm"),
+                block("manual-restore.md", "aws s3 rm"),
                 "start_api_servers $NODES",
                 "wait_until 300 same_data $NODES");
     }

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import practice.Cloud;
 import practice.CommandRunner;
+import practice.Fault;
 import practice.PracticeFixture;
 import practice.StateStore;
 import practice.World;
@@ -49,7 +50,7 @@ class AwsCliTest {
               <Tags><member><Key>KubernetesCluster</Key><Value>k8s.mycompany.tld</Value></member>
                 <member><Key>k8s.io/role/master</Key><Value>1</Value></member></Tags>
               <Instances><member><InstanceId>%s</InstanceId>
-                <LifecycleState>%s</LifecycleState></member></Instances>
+                %s</member></Instances>
             </member></AutoScalingGroups></DescribeAutoScalingGroupsResult></Response>
             """;
 
@@ -83,7 +84,14 @@ class AwsCliTest {
                     exchange.sendResponseHeaders(200, 0);
                     exchange.getResponseBody()
                             .write(
-                                    GROUPS.formatted(NODE_A, lifecycle)
+                                    GROUPS.formatted(
+                                                    NODE_A,
+                                                    "<LifecycleState>"
+                                                            + lifecycle.split(" ")[0]
+                                                            + "</LifecycleState>"
+                                                            + (lifecycle.endsWith(" Unhealthy")
+                                                                    ? "<HealthStatus>Unhealthy</HealthStatus>"
+                                                                    : ""))
                                             .getBytes(StandardCharsets.UTF_8));
                     exchange.close();
                 });
@@ -103,7 +111,7 @@ class AwsCliTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"InService, true", "Terminating:Wait, false"})
+    @CsvSource({"InService, true", "Terminating:Wait, false", "InService Unhealthy, false"})
     void an_instance_that_is_being_terminated_is_replaced_and_not_started(
             String lifecycle, boolean isStarted) throws Exception {
         World world =
@@ -116,7 +124,9 @@ class AwsCliTest {
                     isStarted,
                     cloud.journal().stream()
                             .anyMatch(call -> call.action().equals("StartInstances")));
-            assertEquals(!isStarted, requests.toString().contains("ResumeProcesses"));
+            assertEquals(
+                    lifecycle.startsWith("Terminating"),
+                    requests.toString().contains("ResumeProcesses"));
         }
     }
 
@@ -185,5 +195,27 @@ class AwsCliTest {
             sh(env, line.replaceFirst("start_all.*", "launch_node eu-central-1a"));
             assertTrue(requests.get(0).contains("Credential=AKIAOFPROFILE/"), requests.get(0));
         }
+    }
+
+    @Test
+    void a_launch_that_fails_is_explained_and_can_be_repeated() throws Exception {
+        World world = Worlds.named("nodes-gone");
+        try (Cloud cloud = Cloud.start(world)) {
+            Map<String, String> env = new CommandRunner(cloud, world, Map.of()).settings();
+            String launch =
+                    "sh runbooks/commands.sh request_nodes eu-central-1a && sh runbooks/commands.sh launch_status eu-central-1a";
+            cloud.fault(Fault.next(1, "UpdateAutoScalingGroup", Fault.Kind.NO_CAPACITY));
+            assertTrue(sh(env, launch).contains("not enough capacity"));
+            assertEquals(3, cloud.instances().size());
+            assertTrue(sh(env, launch).contains("no failure"));
+            assertEquals(4, cloud.instances().size());
+        }
+    }
+
+    @Test
+    void a_node_without_an_IPv4_address_is_reached_by_IPv6() throws Exception {
+        Map<String, String> known =
+                Map.of("KNOWN_NODES", "i-1.PrivateIpAddress=None i-1.Ipv6Address=2001:db8::1");
+        assertEquals("2001:db8::1", sh(known, "sh runbooks/commands.sh own_hosts i-1").strip());
     }
 }

@@ -200,7 +200,7 @@ class KubernetesRecoveryTest {
 
     /** The runbook's output is from another scenario, so only the exit codes are compared. */
     private void followTheRunbook() throws Exception {
-        RunbookPage.Part page = RunbookPage.read("runbooks/quorum-lost.md").parts().get(0);
+        RunbookPage.Part page = RunbookPage.read("runbooks/manual-restore.md").parts().get(0);
         List<String> commands = page.commands().stream().map(RunbookPage.Command::text).toList();
         Path session = Files.createDirectory(folder.resolve("runbook"));
         List<List<String>> answers = RunbookShell.paste(commands, environment, session).answers();

@@ -95,7 +95,7 @@ class RunbookCommandsTest {
         assertEquals(folders[0], folders[1]);
         assertNotEquals(folders[0], folders[2]);
         assertTrue(Files.isDirectory(Path.of(folders[0])) && Path.of(folders[0]).startsWith(folder), folders[0]);
-        RunbookPage.all().filter(page -> page.name().matches("runbooks/(?!after-a|roll-back|events-|node-access).*")).forEach(page -> {
+        RunbookPage.all().filter(page -> page.name().matches("runbooks/(?!after-a|roll-back|node-access).*")).forEach(page -> {
             String text = String.join("\n", page.lines());
             int loads = text.split("\n\\. runbooks/commands.sh", -1).length;
             assertEquals(loads, text.split(" EVIDENCE=\n\\. runbooks/commands.sh", -1).length, page.name());

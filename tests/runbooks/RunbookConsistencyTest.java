@@ -51,7 +51,7 @@ class RunbookConsistencyTest {
 
     @Test
     void every_shell_function_that_a_page_uses_is_listed() {
-        String index = read("README.md").split("## Shell functions")[1];
+        String index = read("../docs/shell-functions.md");
         Set<String> words =
                 pages().flatMap(page -> matches("\\w+", page)).collect(Collectors.toSet());
         assertEquals(
@@ -72,8 +72,7 @@ class RunbookConsistencyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"before-maintenance.md", "events-quorum-lost.md", "restore-s3-backup.md"})
+    @ValueSource(strings = {"before-maintenance.md", "manual-restore.md", "restore-s3-backup.md"})
     void kops_update_is_previewed_in_an_earlier_block(String file) {
         String page = read(file);
         Matcher apply = Pattern.compile("(kops update cluster[ a-z-]*) --yes").matcher(page);

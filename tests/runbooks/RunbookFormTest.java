@@ -89,6 +89,15 @@ class RunbookFormTest {
         assertEquals(List.of(), page.lines().stream().filter(Pattern.compile("\\[(\\.{2,3}|exit \\d+)]").asPredicate()).toList());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"quorum-lost", "single-master", "one-member-volume-lost", "volumes-not-mounted", "cluster-deleted", "go-back",
+        "quota-exceeded", "disk-full", "certificates-expired"})
+    void an_incident_page_has_the_usual_sections_and_its_test_runs_recover(String name) {
+        RunbookPage page = RunbookPage.read("runbooks/" + name + ".md");
+        assertTrue(headings(page).containsAll(List.of("Symptoms", "Procedure", "Verification", "Rollback")), name);
+        assertTrue(page.parts().get(0).commands().stream().anyMatch(command -> command.text().startsWith("./jbang recover ")), name);
+    }
+
     @Test
     void quorum_lost_begins_with_recover() {
         RunbookPage page = RunbookPage.read("runbooks/quorum-lost.md");
@@ -230,7 +239,7 @@ class RunbookFormTest {
 
     /** Each of these makes blank volumes with all live tags where volumes are missing or not found. */
     @ParameterizedTest
-    @ValueSource(strings = {"quorum-lost", "single-master", "events-quorum-lost", "roll-back-a-restore", "volumes-not-mounted",
+    @ValueSource(strings = {"quorum-lost", "single-master", "manual-restore", "roll-back-a-restore", "volumes-not-mounted",
         "cluster-deleted"})
     void a_page_for_a_lost_quorum_forbids_what_makes_blank_volumes_before_its_first_command(String name) {
         String text = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));

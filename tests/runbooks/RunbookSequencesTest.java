@@ -34,10 +34,27 @@ class RunbookSequencesTest {
                         List.of(expected)));
     }
 
+    /** Steps 2, 3 and 5 with other variables, whose output differs from the page's. */
+    private void restoreByHand(String variables, boolean hasOneNode) {
+        type(variables);
+        for (Block step : section("manual-restore", "Procedure")) {
+            String text = step.text();
+            if (text.contains("restore-volume")) {
+                type(
+                        hasOneNode && text.contains("--stage rest")
+                                ? text.substring(text.lastIndexOf('\n'))
+                                : text);
+            }
+        }
+    }
+
     private void follow(String name, String incident) throws Exception {
+        follow(name, "three-masters", incident);
+    }
+
+    private void follow(String name, String world, String incident) throws Exception {
         RunbookTest.follow(
-                new RunbookPage.Part(name, 0, "three-masters", "etcd", "", incident, blocks),
-                folder);
+                new RunbookPage.Part(name, 0, world, "etcd", "", incident, blocks), folder);
     }
 
     @Test
@@ -58,6 +75,8 @@ class RunbookSequencesTest {
         type("./jbang list-snapshots -o table | grep -c maintenance-", "2");
         type("etcdctl put " + SHOP + " broken && etcdctl put " + TOO_LATE + " lost; unset SET");
         blocks.addAll(section("before-maintenance", "Rollback"));
+        type("./jbang snapshot-all --quiet --keep-for 30d --report \"$EVIDENCE/2-left.json\"");
+        restoreByHand("ETCDS='main events' DISCARD=--discard-survivors", false);
         type("unset SAVED; on_any_node etcdctl get " + SHOP, "second");
         blocks.addAll(section("after-a-restore", "Prerequisites"));
         blocks.addAll(section("after-a-restore", "Follow-up"));
@@ -66,13 +85,13 @@ class RunbookSequencesTest {
 
     @Test
     void a_restore_is_rolled_back_and_repeated_without_losing_a_write() throws Exception {
-        List<Block> restore = section("quorum-lost", "Manual procedure");
-        blocks.addAll(section("quorum-lost", "Diagnosis"));
+        List<Block> restore = section("manual-restore", "Procedure");
+        blocks.addAll(section("manual-restore", "Diagnosis"));
         blocks.addAll(restore.subList(0, restore.size() - 1));
         blocks.addAll(section("roll-back-a-restore", "Procedure"));
         type("./jbang verify-quorum-volumes | jq -r .outcome", "lost");
-        blocks.addAll(restore.subList(1, restore.size()));
-        blocks.addAll(section("quorum-lost", "Verification"));
+        blocks.addAll(restore.subList(2, restore.size()));
+        blocks.addAll(section("manual-restore", "Verification"));
         type("unset SAVED");
         blocks.addAll(section("after-a-restore", "Follow-up").subList(0, 3));
         type("jq '.not_in[].objects_lost' \"$EVIDENCE/after-lost.json\"", "0");
@@ -80,19 +99,20 @@ class RunbookSequencesTest {
     }
 
     @Test
-    void events_is_restored_in_the_middle_of_the_procedure_for_main() throws Exception {
-        type("etcdctl --command-timeout 180s put " + SHOP + " 'before the snapshots'");
-        type("./jbang snapshot-all --quiet --set night-1");
-        type("etcdctl put " + TOO_LATE + " 'after the snapshots'");
-        type("(. tests/rehearsal/incidents/.incident && lose_both b && lose_both c)");
-        List<Block> main = section("quorum-lost", "Manual procedure");
-        List<Block> events = section("events-quorum-lost", "Procedure");
-        blocks.addAll(section("quorum-lost", "Diagnosis"));
-        blocks.addAll(main.subList(0, main.size() - 1));
-        blocks.addAll(events.subList(0, events.size() - 1));
-        type("jq -r '.changes[0].etcd' \"$EVIDENCE/3-plan.json\"", "main");
-        blocks.add(main.get(main.size() - 1));
-        blocks.addAll(section("quorum-lost", "Verification"));
-        follow("main-and-events", "");
+    void events_is_restored_by_the_same_procedure() throws Exception {
+        type(". runbooks/commands.sh");
+        restoreByHand("export KOPS_CLUSTER_NAME=k8s.mycompany.tld ETCDS=events", false);
+        blocks.addAll(section("manual-restore", "Verification"));
+        follow("events", "tests/rehearsal/incidents/events-lost.sh");
+    }
+
+    @Test
+    void the_bad_data_of_a_single_member_is_replaced_by_the_same_procedure() throws Exception {
+        type(". runbooks/commands.sh");
+        restoreByHand(
+                "export KOPS_CLUSTER_NAME=k8s.mycompany.tld ETCDS=main SET=night-1 DISCARD=--discard-survivors",
+                true);
+        type("on_any_node etcdctl get " + SHOP, "before the snapshots");
+        follow("single", "single-master", "tests/rehearsal/incidents/bad-data.sh");
     }
 }

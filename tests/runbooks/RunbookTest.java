@@ -43,6 +43,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,7 +55,7 @@ import java.util.stream.Stream;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class RunbookTest {
-    private static final String QUORUM_LOST = "runbooks/quorum-lost.md";
+    private static final String BY_HAND = "runbooks/manual-restore.md";
     private static final Map<String, String> TOOLS =
             Map.of(
                     "etcd",
@@ -77,18 +78,27 @@ class RunbookTest {
         return RunbookPage.all().flatMap(page -> page.parts().stream());
     }
 
-    /** All parts, or those whose page has the word {@code PAGE} of the environment in its name. */
+    /**
+     * All parts, or those whose page matches the regular expression in the variable {@code PAGE}.
+     */
     private static Stream<RunbookPage.Part> wantedParts() {
-        return parts().filter(
-                        part -> part.page().contains(System.getenv().getOrDefault("PAGE", "")));
+        Predicate<String> isWanted =
+                Pattern.compile(System.getenv().getOrDefault("PAGE", "")).asPredicate();
+        List<RunbookPage.Part> wanted =
+                parts().filter(part -> isWanted.test(part.toString())).toList();
+        assertFalse(wanted.isEmpty(), "no page matches PAGE");
+        assertTrue(
+                parts().anyMatch(part -> part.page().equals(BY_HAND)),
+                BY_HAND + " has no scenario");
+        return wanted.stream();
     }
 
-    static Stream<RunbookPage.Part> quorumLost() {
-        return wantedParts().filter(part -> part.page().equals(QUORUM_LOST));
+    static Stream<RunbookPage.Part> byHand() {
+        return wantedParts().filter(part -> part.page().equals(BY_HAND));
     }
 
     static Stream<RunbookPage.Part> otherPages() {
-        return wantedParts().filter(part -> !part.page().equals(QUORUM_LOST));
+        return wantedParts().filter(part -> !part.page().equals(BY_HAND));
     }
 
     /**
@@ -103,9 +113,9 @@ class RunbookTest {
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("quorumLost")
+    @MethodSource("byHand")
     @Tag("ci")
-    void quorum_lost_shows_what_it_says(RunbookPage.Part part) throws Exception {
+    void the_manual_procedure_shows_what_it_says(RunbookPage.Part part) throws Exception {
         a_page_shows_what_it_says(part);
     }
 
