@@ -76,22 +76,23 @@ record NextRows(Report report, boolean isVerbose) {
         return rows;
     }
 
-    /** Beside recover, only the steps that are due or can lose data fit on one screen. */
+    /** Beside recover, only the commands that are due or can lose data fit on one screen. */
     private int shownSteps() {
         List<Report.WayStep> steps = report.way();
         if (isVerbose || report.recoverCommands().isEmpty()) {
             return steps.size();
         }
-        int shown = 1;
+        int shown = Math.min(1, steps.size());
         for (int n = 0; n < steps.size(); n++) {
             boolean losesData =
                     steps.get(n).recovery().stream()
                             .anyMatch(point -> point.loss() != RecoveryPoint.DataLoss.NONE);
-            if (losesData || report.next().contains(steps.get(n).line())) {
+            String line = steps.get(n).line();
+            if (losesData || report.next().contains(line) && !line.startsWith("# ")) {
                 shown = n + 1;
             }
         }
-        return shown + 1 < steps.size() ? shown : steps.size();
+        return shown;
     }
 
     /** The second stage of a restore loses nothing, and needs no description after the first. */

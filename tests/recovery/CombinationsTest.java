@@ -74,7 +74,9 @@ class CombinationsTest {
     @ParameterizedTest
     @MethodSource("all")
     void the_promise_holds_in_every_combination(Combination faults) throws Exception {
-        RESULTS.merge(faults.members().size() + " members, " + check(faults), 1, Integer::sum);
+        Operator.Result result = check(faults);
+        System.err.println(faults + ": " + result);
+        RESULTS.merge(faults.members().size() + " members, " + result, 1, Integer::sum);
     }
 
     private Operator.Result check(Combination faults) throws Exception {

@@ -30,9 +30,27 @@ final class RepairChoice {
                 return replacing(etcd, now);
             }
         }
-        return isRebuilt || !now.placement(etcd).leftOut().isEmpty()
+        return isRebuilt
+                        || hasLostSeveral(etcd, now, usual)
+                        || !now.placement(etcd).leftOut().isEmpty()
                 ? Choice.onNodes(etcd)
                 : Choice.onVolumes(etcd);
+    }
+
+    /** The steps on volumes remove one empty member at a time, and etcd then refuses to add it. */
+    private static boolean hasLostSeveral(String etcd, Observation now, Strategy usual) {
+        boolean isRestoring =
+                usual.restorePoints().stream()
+                        .anyMatch(point -> point.etcd().equals(etcd) && point.source().isPresent());
+        return !isRestoring
+                && now.disks(etcd).stream()
+                                .filter(
+                                        disk ->
+                                                disk.is(
+                                                        MemberDisk.Kind.MISSING,
+                                                        MemberDisk.Kind.EMPTY))
+                                .count()
+                        > 1;
     }
 
     /** etcd adds no member while another one is down, so none is removed then. */

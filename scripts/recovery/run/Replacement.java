@@ -58,13 +58,12 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
     }
 
     /**
-     * The wait removes a single empty member by itself, unless a new quorum lists it as never
-     * started.
+     * The wait removes a single empty member by itself, unless it has never started under its id.
      */
     private boolean needsRemoval(List<MemberDisk> empty) {
-        boolean isQuorumNew = seen.record().of(etcd).hasNewQuorum();
+        boolean hasNewIds = seen.record().of(etcd).hasNewIds();
         return empty.size() > 1
-                || empty.stream().anyMatch(disk -> isQuorumNew || disk.isStopped(etcd));
+                || empty.stream().anyMatch(disk -> hasNewIds || disk.isStopped(etcd));
     }
 
     /** Before a rejoin, which keeps the ids. */

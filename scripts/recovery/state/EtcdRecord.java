@@ -206,4 +206,9 @@ public final class EtcdRecord {
     public boolean hasNewQuorum() {
         return rebuilt != null || repairs.stream().anyMatch(Rebuild::isBump);
     }
+
+    /** Whether the members were restored under a new token, and so have new ids. */
+    public boolean hasNewIds() {
+        return rebuilt != null && !rebuilt.rejoins() || repairs.stream().anyMatch(Rebuild::isBump);
+    }
 }
