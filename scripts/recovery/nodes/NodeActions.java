@@ -80,8 +80,12 @@ public record NodeActions(
         return String.join(" ", lines);
     }
 
-    public void awaitMounts(String etcd, List<String> nodes) throws Halt {
-        run(List.of(etcd), call(nodes, "wait_until", "300", "have_mounted"));
+    public void awaitMounts(Map<String, List<String>> nodesByEtcd) throws Halt {
+        List<Supplier<NodeCommands.Output>> results = new ArrayList<>();
+        nodesByEtcd.forEach(
+                (etcd, nodes) ->
+                        results.add(begin(etcd, call(nodes, "wait_until", "300", "have_mounted"))));
+        awaitAll(results);
     }
 
     public void removeEmptyKeys(List<String> nodes) throws Halt {
@@ -216,8 +220,16 @@ public record NodeActions(
                             String.join(",", peers));
             List<String> call =
                     call(arguments, "stage_database", database.toString(), member.disk.nodeId());
-            results.add(Connection.beside(() -> run(List.of(etcd), call, false)));
+            results.add(begin(etcd, call));
         }
+        awaitAll(results);
+    }
+
+    private Supplier<NodeCommands.Output> begin(String etcd, List<String> call) {
+        return Connection.beside(() -> run(List.of(etcd), call, false));
+    }
+
+    private static void awaitAll(List<Supplier<NodeCommands.Output>> results) throws Halt {
         for (NodeCommands.Output result : results.stream().map(Supplier::get).toList()) {
             result.haltIfFailed();
         }

@@ -44,4 +44,9 @@ public record History(List<PlannedStep> steps, List<PlannedChange> lastChanges) 
         }
         return List.of();
     }
+
+    /** That step ends with a comparison of the members' data. */
+    public boolean hasJustFormedQuorum(String etcd) {
+        return !steps.isEmpty() && steps.get(steps.size() - 1).is(Action.FORM_QUORUM, etcd);
+    }
 }

@@ -62,7 +62,9 @@ final class Closing {
             List<String> members = now.voters(etcd.etcd());
             List<String> serving = members.stream().filter(now.serving(etcd)::contains).toList();
             members = serving.size() >= etcd.quorum() ? serving : members;
-            nodes.awaitMembers(etcd.etcd(), members);
+            if (!serving.equals(members) || !seen.history().hasJustFormedQuorum(etcd.etcd())) {
+                nodes.awaitMembers(etcd.etcd(), members);
+            }
             working.retainAll(members);
         }
         List<String> started = new ArrayList<>(working);

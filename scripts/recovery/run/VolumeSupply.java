@@ -17,9 +17,9 @@ import java.util.Map;
 /** Gives every member that has a node a volume, and has the nodes mount them. */
 record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Programs programs) {
     void provide(List<String> etcds) throws Halt {
+        create(etcds);
         Map<String, List<String>> mounting = new LinkedHashMap<>();
         for (String etcd : etcds) {
-            create(etcd);
             List<String> waiting = waitingNodes(etcd);
             if (!waiting.isEmpty()) {
                 // A restart spares the minute that etcd-manager sleeps between its searches for a
@@ -28,21 +28,28 @@ record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Progra
                 mounting.put(etcd, waiting);
             }
         }
-        for (String etcd : mounting.keySet()) {
-            nodes.awaitMounts(etcd, mounting.get(etcd));
-        }
+        nodes.awaitMounts(mounting);
     }
 
-    private void create(String etcd) throws Halt {
-        if (needed(etcd).mustDetach()) {
-            programs.stopAndDetach(etcd);
-            seen.recheck();
-        }
-        for (int left = needed(etcd).forRunningNodes().size(); left > 0; left--) {
-            for (Proposal volume : needed(etcd).forRunningNodes().stream().limit(1).toList()) {
-                volumes.create(volume);
+    /** A new volume can change the plan of the next one, but only in its own etcd cluster. */
+    private void create(List<String> etcds) throws Halt {
+        int rounds = 0;
+        for (String etcd : etcds) {
+            if (needed(etcd).mustDetach()) {
+                programs.stopAndDetach(etcd);
                 seen.recheck();
             }
+            rounds = Math.max(rounds, needed(etcd).forRunningNodes().size());
+        }
+        for (int round = 0; round < rounds; round++) {
+            List<Proposal> next =
+                    etcds.stream()
+                            .flatMap(etcd -> needed(etcd).forRunningNodes().stream().limit(1))
+                            .toList();
+            for (Proposal volume : next) {
+                volumes.create(volume);
+            }
+            seen.recheck();
         }
     }
 
