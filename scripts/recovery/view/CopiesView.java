@@ -62,7 +62,7 @@ record CopiesView(RecoveryPlan plan) {
                         .map(at -> "Raft index " + at.index())
                         .orElse("");
         return Row.of(isUsed ? Tone.GOOD : Tone.PLAIN, isUsed ? "used" : "  --")
-                .and(copy.description(), age, position, standing);
+                .and(copy.description(), position, age, standing);
     }
 
     void fill(ArrayNode json) {
