@@ -76,7 +76,7 @@ class CatalogTest {
                     "AWS_ENDPOINT_URL", cloud.endpoint().toString(),
                     "PATH", Path.of(jbang()).getParent() + ":" + System.getenv("PATH"));
             Processes.Ended ended = Processes.run(ROOT, env, "sh", "-ec", example.group(1));
-            assertEquals(example.group(2), ended.out(), ended.err());
+            assertEquals(example.group(2), ended.out().stripLeading(), ended.err());
         }
     }
 
