@@ -686,7 +686,8 @@ replay_inbox() ( # volume, version, [seconds]
     enter_volume "$1" && cd etcd-ops/inbox || exit
     server=$(etcd_program etcd "${2%.*}") && client=$(etcd_program etcdctl "${2%.*}") || exit
     socket=unix://127.0.0.1:1
-    "$server" --name copy --data-dir data --force-new-cluster --quota-backend-bytes 17179869184 --listen-peer-urls unix://127.0.0.1:2 \
+    # Without a Raft snapshot, etcd 3.4 does not record that it has applied entries which change no key.
+    "$server" --name copy --data-dir data --force-new-cluster --snapshot-count 1 --quota-backend-bytes 17179869184 --listen-peer-urls unix://127.0.0.1:2 \
         --listen-client-urls $socket --advertise-client-urls $socket </dev/null >log 2>&1 &
     pid=$!
     trap 'kill -KILL $pid 2>/dev/null; wait $pid 2>/dev/null; rm -rf data db' EXIT
