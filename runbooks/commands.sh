@@ -897,10 +897,12 @@ launch_node() { # zone
         echo "# If the whole cluster was deleted, see runbooks/cluster-deleted.md, Procedure" >&2
         return 1
     fi
-    for group in $(printf '%s\n' "$groups" | sed -n 's/[[:space:]]0$//p'); do # those without an instance
+    empty_groups=$(printf '%s\n' "$groups" | sed -n 's/[[:space:]]0$//p')
+    for group in $empty_groups; do
         aws autoscaling resume-processes --auto-scaling-group-name "$group" --scaling-processes Launch || return
         aws autoscaling update-auto-scaling-group --auto-scaling-group-name "$group" --min-size 1 --max-size 1 --desired-capacity 1 || return
     done
+    [ -z "$empty_groups" ] || return 0
     [ "$(runs_node "$1" | wc -l)" -lt "$(printf '%s\n' "$groups" | wc -l)" ] ||
         echo "Every Auto Scaling group in $1 has a running node. If verify-quorum-volumes still asks for nodes there, see $page" >&2
 }

@@ -264,6 +264,14 @@ class RunbookCommandsTest {
         assertFalse(calls.contains("master-b"), calls);
     }
 
+    @Test
+    void a_node_that_launches_at_once_causes_no_warning() throws Exception {
+        program("aws", "case $2 in describe-auto*) echo master-a 0 ;; describe-instances) case $* in *=running*) echo i-9 ;; esac ;; esac");
+        Processes.Ended ended = bash("request_nodes eu-central-1a");
+        assertEquals(0, ended.code(), ended.err());
+        assertEquals("", ended.err());
+    }
+
     /** kops has deleted the group, or given it another subnet. */
     @ParameterizedTest
     @CsvSource({"'', 1, No control-plane Auto Scaling group found",
