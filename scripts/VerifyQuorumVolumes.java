@@ -34,7 +34,6 @@ import command.OpsCommand;
 import command.TextForm;
 import image.Inspection;
 import cluster.Facts;
-import cluster.Generation;
 import cluster.Plural;
 import cluster.Volume;
 import cluster.EtcdCluster;
@@ -125,7 +124,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             }
             if (judged.stream().anyMatch(e -> !e.isAtHome(state.facts()))) {
                 boolean suitsRecover = recoverySteps().add(state.facts(), cluster, List.of(), set -> SetProof.UNREAD).suitsRecover();
-                if (suitsRecover && judged.stream().noneMatch(e -> e.generation() == Generation.PROTOKUBE && !e.claims().isEmpty())) {
+                if (suitsRecover && judged.stream().noneMatch(EtcdCluster::isRunByProtokube)) {
                     report().recommend(commands().withStore(List.of("recover", "--cluster", cluster)));
                 }
             }

@@ -186,6 +186,11 @@ public record EtcdCluster(
                 && running(facts).size() == members.size();
     }
 
+    /** Without a volume, the generation is only assumed. */
+    public boolean isRunByProtokube() {
+        return generation() == Generation.PROTOKUBE && !claims().isEmpty();
+    }
+
     /** The members whose only volume a running node of the cluster holds. */
     public List<Member> running(Facts facts) {
         List<Member> running = new ArrayList<>();

@@ -77,8 +77,8 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
         boolean hasSource =
                 restore.salvage().isEmpty()
                         || RebuildSources.mounted(restore.data().name(), etcd, now).isPresent();
-        return restore.isTo(target)
-                || !restore.isGoBack() && !hasServed && !hasReturned && hasSource;
+        boolean isStillBest = hasSource && !hasServed && !hasReturned;
+        return restore.isTo(target) || isStillBest && !restore.isGoBack();
     }
 
     /** One --to covers several etcd clusters. The first switched member commits all of them. */

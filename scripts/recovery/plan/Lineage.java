@@ -27,24 +27,19 @@ record Lineage(List<DataCopy> copies, int quorum) {
         for (DataCopy copy : copies) {
             if (copy.identity().isKnown()) {
                 all.add(new Lineage(List.of(copy), quorum));
-                merge(
-                        all,
-                        all.stream()
-                                .filter(
-                                        each ->
-                                                each.has(
-                                                        other ->
-                                                                other.identity()
-                                                                        .matches(copy.identity())))
-                                .toList());
+                merge(all, all.stream().filter(each -> each.sharesIdentity(copy)).toList());
             }
         }
         joinUnread(all);
-        List<Lineage> latest = new ArrayList<>(all);
-        latest.removeIf(
-                one -> all.stream().anyMatch(other -> other.follows(one) && !one.follows(other)));
+        return all.stream().filter(each -> !each.isReplacedAmong(all)).toList();
+    }
 
-        return latest;
+    private boolean sharesIdentity(DataCopy other) {
+        return has(copy -> copy.identity().matches(other.identity()));
+    }
+
+    private boolean isReplacedAmong(List<Lineage> all) {
+        return all.stream().anyMatch(other -> other.follows(this) && !follows(other));
     }
 
     private static void merge(List<Lineage> all, List<Lineage> same) {

@@ -19,17 +19,7 @@ record MemberSteps(Observation now, Strategy strategy, RebuildSteps quorum, List
     List<PlannedStep> steps() {
         List<String> etcds = strategy.onNodes();
         List<PlannedStep> steps = new ArrayList<>();
-        List<String> unsaved =
-                etcds.stream()
-                        .filter(
-                                etcd ->
-                                        replacement(etcd)
-                                                .filter(
-                                                        repair ->
-                                                                !now.record()
-                                                                        .hasCopied(repair.key()))
-                                                .isPresent())
-                        .toList();
+        List<String> unsaved = etcds.stream().filter(this::replacesUnsavedData).toList();
         Action.SAVE_VOLUMES.onAll(unsaved, "save the volumes").ifPresent(steps::add);
         PlannedStep launch = PlannedStep.launching(etcds, now);
         if (!launch.zones().isEmpty() && !quorum.launchesNodes()) {
@@ -64,6 +54,12 @@ record MemberSteps(Observation now, Strategy strategy, RebuildSteps quorum, List
         return strategy.rebuild(etcd).filter(rebuild -> rebuild.origin() == Origin.QUORUM);
     }
 
+    private boolean replacesUnsavedData(String etcd) {
+        return replacement(etcd)
+                .filter(repair -> !now.record().hasCopied(repair.key()))
+                .isPresent();
+    }
+
     private List<MemberDisk> toMount(String etcd) {
         List<MemberDisk> members = new ArrayList<>(now.disks(etcd));
         members.removeAll(now.placement(etcd).leftOut());
@@ -75,8 +71,8 @@ record MemberSteps(Observation now, Strategy strategy, RebuildSteps quorum, List
         Optional<Rebuild> rebuild = strategy.rebuild(etcd);
         List<MemberDisk> members = new ArrayList<>(now.disks(etcd));
         members.removeAll(now.placement(etcd).leftOut());
-        if (bumps.contains(etcd)
-                || rebuild.filter(r -> r.replacesDatabase() || r.isBump()).isPresent()) {
+        boolean switchesData = rebuild.filter(r -> r.replacesDatabase() || r.isBump()).isPresent();
+        if (switchesData || bumps.contains(etcd)) {
             return toMount(etcd).stream().anyMatch(disk -> disk.node().isEmpty());
         }
         if (rebuild.filter(Rebuild::rejoins).isPresent()) {
@@ -86,7 +82,7 @@ record MemberSteps(Observation now, Strategy strategy, RebuildSteps quorum, List
         // id.
         boolean isBlocked = members.size() < now.disks(etcd).size() || !now.unfit(etcd).isEmpty();
         boolean canAdd = !isBlocked || now.record().of(etcd).hasNewQuorum();
-        return replacement(etcd).isPresent()
-                || canAdd && members.stream().anyMatch(disk -> disk.is(Kind.MISSING, Kind.EMPTY));
+        boolean lacksMember = members.stream().anyMatch(disk -> disk.is(Kind.MISSING, Kind.EMPTY));
+        return replacement(etcd).isPresent() || canAdd && lacksMember;
     }
 }

@@ -3,7 +3,6 @@ package scripts.recovery.run;
 import aws.AwsFailure;
 
 import cluster.EtcdCluster;
-import cluster.Generation;
 import cluster.OwnTags;
 import cluster.PlannedChange;
 import cluster.Problem;
@@ -225,7 +224,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
     private Check volumes() {
         List<String> failures = new ArrayList<>();
         for (EtcdCluster etcd : now().etcds()) {
-            if (etcd.generation() == Generation.PROTOKUBE && !etcd.claims().isEmpty()) {
+            if (etcd.isRunByProtokube()) {
                 failures.add(etcd.etcd() + " runs under protokube, which restarts a stopped etcd.");
             }
         }
