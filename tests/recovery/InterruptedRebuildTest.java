@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.util.List;
-import java.util.Set;
-
-/** A rebuild that is killed at each of its steps, with simulated nodes. */
+/**
+ * The operator repeats a killed command, without a new plan. {@link KilledRecoveryTest} covers
+ * other machines.
+ */
 @Tag("slow")
 class InterruptedRebuildTest extends RebuildFixture {
     @ParameterizedTest
@@ -52,35 +52,6 @@ class InterruptedRebuildTest extends RebuildFixture {
         int snapshots = account.cloud().snapshots().size();
         recover(command).mustEnd("done", 0);
         assertEquals(snapshots + 12, account.cloud().snapshots().size());
-        assertRestored();
-    }
-
-    @Test
-    void the_way_to_the_replaced_data_survives_a_kill_between_main_and_events() {
-        start(HEALTHY);
-        String[] command = confirming("--to", BACKUP);
-        killAfter("start_etcd", command);
-        List<String> sets =
-                account.cloud().snapshots().stream()
-                        .map(s -> s.tags().get("etcd-ops/set"))
-                        .toList();
-        String saved = recover(command).mustEnd("done", 0).json().get("return_set").asText();
-        assertTrue(sets.contains(saved), saved + " is among " + sets);
-    }
-
-    @Test
-    void an_abandoned_run_does_not_take_a_serving_cluster_back_later() {
-        start(HEALTHY);
-        killAfter("stop_api_servers", confirming("--to", BACKUP));
-        recover("--yes").mustEnd("done", 0);
-        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
-    }
-
-    @Test
-    void a_bump_continues_after_a_kill() {
-        startWithOnlyASnapshotSet();
-        killAfter("switch_member", "--yes");
-        recover("--yes").mustEnd("done", 0);
         assertRestored();
     }
 }
