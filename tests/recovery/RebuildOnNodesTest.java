@@ -184,7 +184,9 @@ class RebuildOnNodesTest extends OnNodesFixture {
         } else {
             backUp("main", "$(holder a) $(holder b)");
         }
-        shell("corrupt a b && start_etcd $(holder c)");
+        // An intact WAL could be ahead of the copy, and would then be used instead.
+        shell("corrupt a b && damage_wal a /early && damage_wal b /early");
+        shell("start_etcd $(holder c)");
         awaitDamage("$(holder a) $(holder b)");
         Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertRecovered(ALL_KEYS);
