@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 /**
  * Kills every kind of recovery after every change, on the nodes or in EC2. A colleague with an
@@ -83,12 +82,7 @@ class KilledRecoveryTest extends RebuildFixture {
             case ONLY_A_SNAPSHOT_SET -> start(NO_VOLUME.plus(set));
             case ONLY_A_SNAPSHOT_SET_AND_NO_NODE ->
                     start(NO_VOLUME.plus(set).withInstances(node -> node.state("stopped")));
-            case ONLY_ONE_SNAPSHOT ->
-                    start(
-                            NO_VOLUME.plus(
-                                    Stream.of(set)
-                                            .filter(each -> each.volumeId().equals(main("b")))
-                                            .toArray(World.Snapshot[]::new)));
+            case ONLY_ONE_SNAPSHOT -> startWithOnlyOneSnapshot();
             case ONLY_AN_S3_BACKUP -> start(NO_VOLUME);
             case HUNG_NODE -> start(HEALTHY, RestoreFixture.quick().impaired(NODE_C));
             default -> start(THREE);

@@ -75,6 +75,17 @@ class PresentStateTest extends RebuildFixture {
     }
 
     @Test
+    void a_member_that_will_be_switched_back_counts_towards_the_old_quorum() {
+        startWithOnlyOneSnapshot();
+        killAfter("switch_member", confirming());
+
+        recover(confirming()).mustEnd("done", 0);
+
+        assertRestored();
+        assertKeys("main", SimulatedData.BACKED_UP, disks.data.acknowledged("main"));
+    }
+
+    @Test
     void its_own_staged_copy_does_not_fail_the_space_check() {
         start(HEALTHY);
         disks.stagedKib = disks.freeKib - 1024;

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Outages that only a rebuild ends, and the checks of its result. */
 abstract class RebuildFixture extends DisksFixture {
@@ -51,6 +52,16 @@ abstract class RebuildFixture extends DisksFixture {
     void startWithOnlyASnapshotSet() {
         Instant yesterday = Instant.now().minus(Duration.ofDays(1));
         start(NO_VOLUME.plus(Worlds.set("night-1", THREE, yesterday)));
+    }
+
+    World.Snapshot startWithOnlyOneSnapshot() {
+        World.Snapshot lone =
+                Stream.of(Worlds.set("night-1", THREE, Instant.now().minusSeconds(600)))
+                        .filter(snapshot -> snapshot.volumeId().equals(main("b")))
+                        .findAny()
+                        .orElseThrow();
+        start(NO_VOLUME.plus(lone));
+        return lone;
     }
 
     /** Every member has exactly these keys, and every program runs. */

@@ -17,14 +17,12 @@ import practice.Worlds;
 
 import support.Harness;
 
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 /** recover without a snapshot set, recover --to and the revision bump, with simulated nodes. */
 @Tag("ci")
@@ -129,12 +127,7 @@ class RebuildTest extends RebuildFixture {
 
     @Test
     void a_lone_snapshot_after_the_backup_becomes_the_survivor() {
-        World.Snapshot lone =
-                Stream.of(Worlds.set("night-1", THREE, Instant.now().minusSeconds(600)))
-                        .filter(snapshot -> snapshot.volumeId().equals(main("b")))
-                        .findAny()
-                        .orElseThrow();
-        start(NO_VOLUME.plus(lone));
+        World.Snapshot lone = startWithOnlyOneSnapshot();
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(lone.id(), ran.json().at("/recovery/source").asText(), ran.shown());
         assertEquals(

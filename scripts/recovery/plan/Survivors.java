@@ -6,11 +6,13 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
+import scripts.recovery.state.Switchover;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Finds the members whose data may be intact. For a volume that no node has mounted, this is a
@@ -48,21 +50,23 @@ final class Survivors {
         voters.removeAll(now.placement(etcd).leftOut());
         List<String> tokens =
                 voters.stream()
-                        .filter(disk -> disk.is(Kind.MEMBER))
-                        .map(disk -> disk.state().token())
+                        .map(disk -> tokenOf(disk, etcd, now))
+                        .filter(token -> !token.isEmpty())
                         .toList();
-        String commonest =
-                now.quorumToken(etcd)
-                        .or(
-                                () ->
-                                        tokens.stream()
-                                                .max(
-                                                        Comparator.comparing(
-                                                                token ->
-                                                                        Collections.frequency(
-                                                                                tokens, token))))
-                        .orElse("");
-        voters.removeIf(disk -> disk.is(Kind.MEMBER) && !disk.starts(commonest));
+        Comparator<String> byCount =
+                Comparator.comparing(token -> Collections.frequency(tokens, token));
+        Optional<String> commonest = now.quorumToken(etcd).or(() -> tokens.stream().max(byCount));
+        voters.removeIf(
+                disk ->
+                        disk.is(Kind.MEMBER)
+                                && !commonest.equals(Optional.of(tokenOf(disk, etcd, now))));
         return voters;
+    }
+
+    /** A new plan first undoes the switch of an earlier one. */
+    private static String tokenOf(MemberDisk disk, String etcd, Observation now) {
+        return Switchover.of(etcd, now)
+                .map(switchover -> switchover.tokenIfDiscontinued(disk))
+                .orElse(disk.state().token());
     }
 }

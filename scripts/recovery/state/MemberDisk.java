@@ -112,6 +112,11 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return node.map(holder -> holder.managerState(volume.get())).orElse(ManagerState.NONE);
     }
 
+    /** The copy of the state file from before a switch to this token. */
+    Optional<ManagerState> stateBefore(String token) {
+        return node.flatMap(holder -> holder.stateBefore(volume.get(), token));
+    }
+
     /** Whether the volume has data under this token, staged or in place. */
     public boolean hasData(String token) {
         return node.filter(holder -> holder.tokens(volume.get()).contains(token)).isPresent();
@@ -130,7 +135,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
      * of its start, so a token in use counts only if a switch has put it there.
      */
     boolean awaitsSwitch(String token) {
-        boolean wasSwitched = node.flatMap(n -> n.stateBefore(volume.get(), token)).isPresent();
+        boolean wasSwitched = stateBefore(token).isPresent();
         return !token.isEmpty()
                 && hasData(token)
                 && !hasStarted(token)
@@ -144,9 +149,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
 
     /** Whether the copy of the state file from before a switch to this token names no cluster. */
     public boolean hasDamagedStateBefore(String token) {
-        return node.flatMap(holder -> holder.stateBefore(volume.get(), token))
-                .filter(before -> before.token().isEmpty())
-                .isPresent();
+        return stateBefore(token).filter(before -> before.token().isEmpty()).isPresent();
     }
 
     /** The space for a restore, if it is mounted. A restore first discards what was staged. */

@@ -57,6 +57,18 @@ public record Switchover(
                 .toList();
     }
 
+    /**
+     * The token that this member starts if the switch is not continued. Empty if it had no data.
+     */
+    public String tokenIfDiscontinued(MemberDisk disk) {
+        boolean isSwitchedBack = disk.starts(data.token()) && !isDecided();
+        ManagerState state =
+                isSwitchedBack
+                        ? disk.stateBefore(data.token()).orElse(ManagerState.NONE)
+                        : disk.state();
+        return state.token();
+    }
+
     public boolean isStagedEverywhere() {
         return disks.stream().allMatch(disk -> disk.hasData(data.token()));
     }
