@@ -608,6 +608,7 @@ uptime_seconds() {
 take_lock() ( # seconds, run, machine, start time, operator
     mkdir -p "${LOCK%/*}" && exec 9>"$LOCK.guard" && flock -w 10 9 && refuse_other_run || exit
     seconds=$1 machine=$3 && shift && holder=$*
+    # shellcheck disable=SC2046 # one argument per word
     set -- $(lock_holder)
     [ $# = 0 ] || [ "$1" -le 0 ] || [ "${3:-}" = "$machine" ] || fail "another recovery is in progress, run by ${5:-}" || exit
     echo "$(($(uptime_seconds) + seconds)) $holder" >"$LOCK.new" && mv "$LOCK.new" "$LOCK"
@@ -615,6 +616,7 @@ take_lock() ( # seconds, run, machine, start time, operator
 
 # Runs before every command. A run that has lost its lock, for example while its laptop was asleep, must not continue.
 refuse_other_run() (
+    # shellcheck disable=SC2046 # one argument per word
     set -- $(lock_holder)
     [ -z "${RUN:-}" ] || [ $# = 0 ] || [ "${2:-}" = "$RUN" ] || fail "another recovery has taken over, run by ${5:-}"
 )
