@@ -1,5 +1,7 @@
 package recovery;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.core.JsonParser;
@@ -21,6 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import practice.PracticeClock;
 import practice.World;
 
+import scripts.recovery.state.RecordFile;
+import scripts.recovery.state.RecoveryRecord;
+
 import support.Checkout;
 import support.Harness;
 import support.RestoreFixture;
@@ -31,8 +36,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -49,34 +56,86 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         }
     }
 
-    private static List<String> lines(String kind) throws IOException {
-        String file = "tests/released/recoveries/c8106cd-" + kind + ".jsonl";
+    /** The last version that kept its progress in the evidence folder, and not in a record. */
+    private static final String WITHOUT_RECORD = "c8106cd-";
+
+    /** Between the interruption and the next run. The lock has expired by then. */
+    private static final Duration PAUSE = Duration.ofMinutes(10);
+
+    private static List<String> lines(String name) throws IOException {
+        String file = "tests/released/recoveries/" + name + ".jsonl";
         return Files.readAllLines(Checkout.root().resolve(file));
+    }
+
+    private static List<String> names() throws IOException {
+        try (Stream<Path> files =
+                Files.list(Checkout.root().resolve("tests/released/recoveries"))) {
+            return files.map(file -> file.getFileName().toString().replace(".jsonl", ""))
+                    .sorted()
+                    .toList();
+        }
     }
 
     static List<Arguments> all() throws IOException {
         List<Arguments> all = new ArrayList<>();
-        try (Stream<Path> files =
-                Files.list(Checkout.root().resolve("tests/released/recoveries"))) {
-            for (Path file : files.sorted().toList()) {
-                String kind = file.getFileName().toString().replaceAll("c8106cd-|\\.jsonl", "");
-                IntStream.rangeClosed(1, lines(kind).size())
+        for (String name : names()) {
+            if (name.startsWith(WITHOUT_RECORD)) {
+                String kind = name.substring(WITHOUT_RECORD.length());
+                IntStream.rangeClosed(1, lines(name).size())
                         .forEach(n -> all.add(Arguments.of(kind, n)));
             }
         }
         return all;
     }
 
+    static List<String> withRecord() throws IOException {
+        return names().stream().filter(name -> !name.startsWith(WITHOUT_RECORD)).toList();
+    }
+
+    /** Leaves out the last line of each file, in which the recovery has ended. */
+    static List<Arguments> openRecords() throws IOException {
+        List<Arguments> all = new ArrayList<>();
+        for (String name : withRecord()) {
+            IntStream.range(1, lines(name).size()).forEach(n -> all.add(Arguments.of(name, n)));
+        }
+        return all;
+    }
+
+    static Stream<Arguments> openGoBacks() throws IOException {
+        return openRecords().stream().filter(row -> row.get()[0].toString().endsWith("go-back"));
+    }
+
+    /** The home directory stays empty, as on a colleague's machine. */
+    private RecordedState loadRecord(String name, int changes) throws IOException {
+        World world = THREE;
+        List<JsonNode> read = new ArrayList<>();
+        for (String line : lines(name).subList(0, changes)) {
+            JsonNode change = JSON.readTree(line);
+            read.add(change);
+            world = changed(world, change);
+        }
+        RecordedState state = new RecordedState(read);
+        PracticeClock clock = PracticeClock.manual(state.time().plus(PAUSE));
+        start(state.withBackups(world), RestoreFixture.quick().clock(clock));
+        state.loadInto(disks, PAUSE);
+        for (World.Volume volume : disks.volumes("main")) {
+            if (state.isDamaged(volume.id())) {
+                damage(volume.tags().get("k8s.io/etcd/main").substring(0, 1));
+            }
+        }
+        return state;
+    }
+
     /** Returns the options with which the recovery was begun. */
     private String[] load(String kind, int changes) throws IOException {
         World world = THREE;
         ObjectNode state = JSON.createObjectNode();
-        for (String line : lines(kind).subList(0, changes)) {
+        for (String line : lines(WITHOUT_RECORD + kind).subList(0, changes)) {
             ObjectNode change = (ObjectNode) JSON.readTree(line);
             state.setAll(change);
             world = changed(world, change);
         }
-        Instant later = Instant.parse(state.get("time").asText()).plus(Duration.ofMinutes(10));
+        Instant later = Instant.parse(state.get("time").asText()).plus(PAUSE);
         start(world, RestoreFixture.quick().clock(PracticeClock.manual(later)));
         disks.tokens.clear();
         world.volumes().forEach(volume -> disks.data.of(volume.id()).clear());
@@ -197,5 +256,82 @@ class ReleasedRecoveriesTest extends RebuildFixture {
 
         assertTrue(ran.out().contains(file + " is damaged"), ran.shown());
         assertAborted();
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("openRecords")
+    void the_same_command_finishes_a_record(String name, int changes) throws IOException {
+        RecordedState state = loadRecord(name, changes);
+        String[] command = JSON.treeToValue(state.latest("command"), String[].class);
+
+        Harness.Ran ran = recover(command).mustEnd("done", 0);
+
+        assertRecordWasContinued(ran);
+        switch (name.substring(name.indexOf('-') + 1)) {
+            case "go-back" -> {
+                NodesWithDisks.ETCDS.forEach(this::assertWentBack);
+                assertLeadsBack(ran);
+            }
+            case "s3-backup", "restore-and-bump" -> {
+                assertWentBack("main");
+                assertNoKeyLost("events");
+            }
+            case "abort" -> assertAborted();
+            default -> NodesWithDisks.ETCDS.forEach(this::assertNoKeyLost);
+        }
+        assertTrue(recover().json().get("unfinished").isNull());
+    }
+
+    /** recover can often finish without the record, which would hide that it is unreadable. */
+    private void assertRecordWasContinued(Harness.Ran ran) throws IOException {
+        assertFalse(ran.out().contains("RECORD_DAMAGED"), ran.shown());
+        String stored = disks.stored.records.get(disks.volumes("main").get(0).attachedTo());
+        RecoveryRecord record = RecordFile.decode(Base64.getDecoder().decode(stored));
+        assertEquals(Optional.of("operator@laptop"), record.operator(), ran.shown());
+        assertTrue(record.hasEnded(), ran.shown());
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("openGoBacks")
+    void a_recorded_go_back_is_aborted_until_its_data_has_served(String name, int changes)
+            throws IOException {
+        if (loadRecord(name, changes).hasNewDataServed()) {
+            recover("--abort").mustEnd("refused", 20);
+            assertEquals("", calls());
+            return;
+        }
+
+        recover(confirming("--abort")).mustEnd("done", 0);
+
+        assertAborted();
+        assertTrue(recover().json().get("unfinished").isNull());
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("withRecord")
+    void a_record_that_has_ended_leaves_nothing_to_do(String name) throws IOException {
+        loadRecord(name, lines(name).size());
+
+        Harness.Ran ran = recover();
+
+        assertFalse(ran.out().contains("RECORD_DAMAGED"), ran.shown());
+        assertTrue(ran.json().get("unfinished").isNull(), ran.shown());
+        assertEquals(List.of(), ran.texts("planned_steps", "does"), ran.shown());
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({"5219737-go-back, 22", "5219737-restore-and-bump, 15", "5219737-abort, 2"})
+    void a_sample_of_the_records_is_finished(String name, int changes) throws IOException {
+        the_same_command_finishes_a_record(name, changes);
+    }
+
+    @Tag("ci")
+    @Test
+    void a_recorded_go_back_is_aborted_between_its_switches() throws IOException {
+        a_recorded_go_back_is_aborted_until_its_data_has_served("5219737-go-back", 25);
     }
 }
