@@ -203,7 +203,7 @@ public final class PracticeCloud implements Callable<Integer> {
     /** Ends by Ctrl-C only, hence with 130, as the JVM does then: whoever waits for the command sees that it was stopped. */
     private int serve(CommandRunner runner) {
         runner.settings().forEach((name, value) -> console.out().println("export " + name + "="
-                + (name.equals("PATH") ? CommandWords.quoted(value) : value)));
+                + (name.equals("PATH") ? beforeOwnPath(value) : value)));
         console.out().println("unset AWS_PROFILE AWS_DEFAULT_PROFILE AWS_SESSION_TOKEN AWS_ENDPOINT_URL_EC2 AWS_ENDPOINT_URL_STS "
                 + "AWS_ENDPOINT_URL_S3 AWS_IGNORE_CONFIGURED_ENDPOINT_URLS");
         console.out().flush();
@@ -213,6 +213,12 @@ public final class PracticeCloud implements Callable<Integer> {
             Thread.currentThread().interrupt();
         }
         return 130;
+    }
+
+    /** The line is pasted into another shell, which must keep its own PATH. */
+    private static String beforeOwnPath(String path) {
+        String added = path.substring(0, path.length() - PracticeCluster.inheritedPath().length() - 1);
+        return CommandWords.quoted(added) + ":\"$PATH\"";
     }
 
     private int failed(int code, String error, String options) {

@@ -703,9 +703,9 @@ class PracticeCloudTest extends PracticeFixture {
             HttpURLConnection connection = (HttpURLConnection) URI.create(
                     first.split("=", 2)[1] + "/?Action=DescribeVolumes&Version=2016-11-15").toURL().openConnection();
             assertEquals(200, connection.getResponseCode());
-            List<String> rest = Stream.generate(() -> line(lines)).limit(10).toList();
+            List<String> rest = Stream.generate(() -> line(lines)).limit(12).toList();
             assertTrue(rest.contains("export KOPS_CLUSTER_NAME=k8s.mycompany.tld"), rest.toString());
-            assertTrue(rest.get(9).startsWith("unset AWS_PROFILE "), rest.toString());
+            assertTrue(rest.get(11).startsWith("unset AWS_PROFILE "), rest.toString());
             process.toHandle().destroy();
             assertTrue(process.waitFor(3, TimeUnit.MINUTES));
             assertEquals(143, process.exitValue());

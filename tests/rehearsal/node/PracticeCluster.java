@@ -245,11 +245,23 @@ public final class PracticeCluster implements AutoCloseable {
                 "PRACTICE_EVENTS_ENDPOINTS", String.join(",", n.specified(cluster, "events")), LOGS, n.folder().toString())).orElse(Map.of());
     }
 
-    /** The same, and if the nodes have a shell, a PATH on which {@code ssh} reaches them. */
-    public Map<String, String> userEnvironment(String cluster) {
+    /** The same, and a PATH on which {@code ssh} reaches the simulated nodes or fails at once. */
+    public Map<String, String> userEnvironment(String cluster) throws IOException {
         Map<String, String> variables = new HashMap<>(environment(cluster));
-        nodes.filter(Nodes::areReal).ifPresent(real -> variables.put("PATH", real.folder() + ":" + System.getenv("PATH")));
+        Optional<Path> ofNodes = nodes.filter(Nodes::areReal).map(Nodes::folder);
+        // The nodes' folder is deleted at the end, so the user's ssh must not come next.
+        variables.put("PATH", ofNodes.map(folder -> folder + ":").orElse("") + SimulatorSsh.install(System.getenv()) + ":"
+                + inheritedPath());
+        if (ofNodes.isEmpty()) {
+            // A temporary key cannot help, and trying one takes several calls of the AWS CLI per node.
+            variables.put("INSTANCE_CONNECT", "no");
+        }
         return variables;
+    }
+
+    /** The end of the PATH in {@link #userEnvironment}. */
+    public static String inheritedPath() {
+        return System.getenv().getOrDefault("PATH", "/usr/bin:/bin");
     }
 
     /** Whether all these members answer a linearizable read within this time. An open port alone would prove nothing. */

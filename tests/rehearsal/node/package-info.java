@@ -30,6 +30,7 @@
 //SOURCES RealServices.java
 //SOURCES Relay.java
 //SOURCES SimulatedServices.java
+//SOURCES SimulatorSsh.java
 //SOURCES UnsignedEc2.java
 //SOURCES VolumeSearch.java
 //SOURCES Writer.java

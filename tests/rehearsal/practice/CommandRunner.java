@@ -1,6 +1,7 @@
 package practice;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,12 @@ public final class CommandRunner {
 
     /** Runs a command to its end with our streams, and returns its exit code. */
     public int run(List<String> command) throws IOException {
-        return run(new ProcessBuilder(command).inheritIO());
+        List<String> words = new ArrayList<>(command);
+        // Java looks for the program on its own PATH, which has the user's ssh. env looks on the command's.
+        if (words.get(0).equals("ssh")) {
+            words.add(0, "env");
+        }
+        return run(new ProcessBuilder(words).inheritIO());
     }
 
     /** Runs a command with the streams and the folder that the builder names, and returns its exit code. */
