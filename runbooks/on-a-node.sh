@@ -7,6 +7,7 @@ PATH=$PATH:/usr/local/bin:/opt/kops/bin:/home/kubernetes/bin # here nodeup puts 
 MANIFESTS=/etc/kubernetes/manifests
 ASIDE=/etc/kubernetes/stopped
 KEPT_PROGRAM=etcd-ops/restore-program
+KEPT_FOR_REPLAY=etcd-ops/replay-programs
 RECORD=/var/lib/etcd-ops/recovery
 LOCK=/run/etcd-ops/lock
 ETCD=${ETCD:-main}
@@ -151,6 +152,31 @@ hash_data() ( # revision
 hash_keys() ( # revision
     sum=$({ { etcdctl get --prefix --consistency=s --rev "$1" '' || echo FAILED >&3; } | sha256sum; } 3>&1) || exit
     case $sum in *FAILED*) fail "cannot read the keys of $ETCD" ;; *) printf '[{"HashKV":{"hash":"%s"}}]' "${sum%% *}" ;; esac
+)
+
+# Prints the first key of every 500, in Base64, and a checksum of those keys and their values. The first page has an empty name.
+page_checksums() ( # revision
+    from=
+    while page=$(read_page "$1" "$(printf %s "$from" | base64 -d)" 501); do
+        echo "$from $(printf '%s\n' "$page" | head -n 500 | sha256sum | cut -d ' ' -f 1)"
+        from=$(printf '%s\n' "$page" | sed -n '501s/^"key":"\([^"]*\)".*/\1/p')
+        [ -n "$from" ] || exit 0
+    done
+    exit 1
+)
+
+# Prints each key of one such page, in Base64, and a checksum of its value.
+key_checksums() ( # revision, first key
+    page=$(read_page "$1" "$2" 500) || exit
+    printf '%s\n' "$page" | while IFS= read -r pair; do
+        key=${pair#'"key":"'} && sum=$(printf %s "$pair" | sha256sum) && echo "${key%%'"'*} ${sum%% *}"
+    done
+)
+
+# Prints a line of JSON fields for each key, as this member has it. An empty first key means all.
+read_page() ( # revision, first key, count
+    answer=$(etcdctl get --from-key --consistency=s --rev "$1" --limit "$3" --write-out json -- "$2") || exit
+    printf '%s\n' "$answer" | tr '{}' '\n\n' | sed -n '/^"key":/p'
 )
 
 mount_points() { # volume, or a pattern
@@ -495,7 +521,26 @@ describe_volume() ( # mount point
         [ ! -e "$file" ] || echo "$volume.${file#*/}=$(timeout 10 base64 -w 0 "$file")"
     done
     [ ! -e "etcd-ops/recovery-$volume" ] || echo "$volume.record=$(timeout 10 base64 -w 0 "etcd-ops/recovery-$volume")"
+    describe_trashcan "$volume"
     describe_certificates "$volume" pki/*/peers/me.crt pki/*/clients/server.crt
+)
+
+# Prints when etcd-manager moved each data directory to its trashcan, and when etcd last wrote to it.
+describe_trashcan() ( # volume
+    for folder in data-trashcan/*; do
+        [ -d "$folder" ] && ! is_unused "$folder" || continue
+        written=$(stat -c %Y "$folder" "$folder/member/snap/db" "$folder"/member/wal/*.wal 2>/dev/null | sort -n | tail -n 1)
+        echo "$1.trashed.${folder#*/}=$(stat -c %Z "$folder") $written"
+    done
+)
+
+# Succeeds if this data never held a Kubernetes object. A restore that keeps failing leaves such a directory at each attempt, and
+# `recover` would copy each. Without a Raft snapshot, the first WAL file begins with the members and then has every write.
+is_unused() ( # data directory
+    wal=$1/member/wal/0000000000000000-0000000000000000.wal
+    begins_with() { head -c 1048576 "$1" 2>/dev/null | grep -aF "$2" >/dev/null; }
+    ! ls "$1"/member/snap/*.snap >/dev/null 2>&1 && begins_with "$wal" peerURLs &&
+        ! begins_with "$wal" /registry/ && ! begins_with "$1/member/snap/db" /registry/
 )
 
 # Certificates are public, and not every image has openssl, so the caller reads their dates.
@@ -546,7 +591,7 @@ describe_member() (
     echo "$ETCD.manager=$(echo "$managers" | head -n 1)"
     echo "$ETCD.process=$(echo "$process" | head -n 1)"
     echo "$ETCD.manifest=$(has_manifest $MANIFESTS "etcd-$ETCD" && echo yes)"
-    for pid in $process; do echo "$ETCD.quota=$(variable_of "$pid" ETCD_QUOTA_BACKEND_BYTES)"; done
+    for pid in $process; do describe_process "$pid"; done
     find_client_certificate
     describe_certificates "$ETCD" "$pki/$client.crt" /etc/kubernetes/pki/etcd-manager-"$ETCD"/*-ca.crt
     describe_service && exit
@@ -554,12 +599,24 @@ describe_member() (
     [ -n "$managers" ] || kubelet_errors | describe_lines "$ETCD.kubelet_log"
 )
 
+describe_process() ( # process of etcd
+    echo "$ETCD.quota=$(variable_of "$1" ETCD_QUOTA_BACKEND_BYTES)"
+    data=/proc/$1/root$(variable_of "$1" ETCD_DATA_DIR)
+    echo "$ETCD.created=$(timeout 10 stat -c %W "$data" 2>/dev/null)"
+    echo "$ETCD.raft_snapshot=$(timeout 10 ls "$data/member/snap" 2>/dev/null | grep -m 1 '\.snap$')"
+)
+
+# The namespace kube-system identifies the Kubernetes cluster.
+describe_identity() {
+    [ "$ETCD" != main ] || echo "main.kube_system=$(etcdctl get /registry/namespaces/kube-system --write-out json 2>/dev/null)"
+}
+
 # Succeeds if the member serves.
 describe_service() (
     reported=$(etcdctl endpoint status --write-out json 2>/dev/null)
     echo "$ETCD.status=$reported"
     case $waits:$reported in no:*'"etcdserver: no leader"'*) echo "$ETCD.read_skipped=yes" && exit 1 ;; esac
-    error=$(answers_read 2>&1) && echo "$ETCD.serves=yes" && exit
+    error=$(answers_read 2>&1) && echo "$ETCD.serves=yes" && describe_identity && exit
     echo "$ETCD.serves="
     # If etcd has started or exited in the meantime, that explains the error.
     if find_etcd 2>/dev/null && [ "$(etcd_process)" = "$process" ]; then
@@ -685,8 +742,7 @@ open_inbox() ( # volume
 # Starts the member files in the inbox as a cluster of their own, which applies their WAL, and prints its compressed snapshot.
 # This etcd listens only on sockets in the inbox. It is killed at the end, because one that hangs ignores other signals.
 replay_inbox() ( # volume, version, [seconds]
-    enter_volume "$1" && cd etcd-ops/inbox || exit
-    server=$(etcd_program etcd "${2%.*}") && client=$(etcd_program etcdctl "${2%.*}") || exit
+    enter_volume "$1" && server=$(replay_program etcd "$2") && client=$(replay_program etcdctl "$2") && cd etcd-ops/inbox || exit
     socket=unix://127.0.0.1:1
     # Without a Raft snapshot, etcd 3.4 does not record that it has applied entries which change no key.
     "$server" --name copy --data-dir data --force-new-cluster --snapshot-count 1 --quota-backend-bytes 17179869184 --listen-peer-urls unix://127.0.0.1:2 \
@@ -697,14 +753,33 @@ replay_inbox() ( # volume, version, [seconds]
     ask() { ETCDCTL_API=3 timeout 600 "$client" --endpoints $socket "$@" </dev/null >answer 2>&1; }
     limit=$(($(uptime_seconds) + ${3:-600}))
     until ask get --limit 1 /; do
-        why=$(grep -E -m 1 '^(panic|fatal error)|"level":"(panic|fatal)"' log || tail -n 1 log)
-        kill -0 $pid 2>/dev/null || fail "etcd does not start from the copy: $(printf %.300s "$why")" || exit
-        [ "$(uptime_seconds)" -lt $limit ] || fail "etcd does not start from the copy: no answer within ${3:-600} s" || exit
+        kill -0 $pid 2>/dev/null || { wait $pid; explain_failed_replay $?; exit; }
+        [ "$(uptime_seconds)" -lt $limit ] || fail "etcd has not replayed the copy within ${3:-600} s" || exit
         sleep 1
     done
     ask snapshot save db || fail "cannot save the replayed data: $(tail -n 1 answer)" || exit
     gzip -1 <db
 )
+
+# `recover` gives up a copy only for the last of these messages. Go exits 1 or 2 by itself, and a full volume may have no room for the log.
+explain_failed_replay() ( # exit status of etcd
+    why=$(grep -E -m 1 '^(panic|fatal error)|"level":"(panic|fatal)"' log || tail -n 1 log)
+    of_node=$(grep -Eio -m 1 'no space left|out of memory|cannot allocate memory|input/output error|too many open files|read-only file system' log)
+    [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -gt 1024 ] || of_node='no space left'
+    [ "$1" -le 2 ] || of_node="etcd was killed, or could not be run (exit status $1)"
+    [ -z "$of_node" ] || fail "the node could not replay the copy: $(echo "$of_node" | head -n 1)" || exit
+    fail "etcd does not start from the copy: $(printf %.300s "$why")"
+)
+
+# A member that has run since it was copied is replayed again, after the container of etcd-manager has ended.
+keep_replay_programs() ( # volume, version
+    enter_volume "$1" && mkdir -p $KEPT_FOR_REPLAY || exit
+    for name in etcd etcdctl; do program=$(etcd_program $name "${2%.*}") && cp -f "$program" $KEPT_FOR_REPLAY/$name || exit; done
+)
+
+replay_program() { # name, version
+    if [ -z "$(manager_processes)" ] && [ -x "$KEPT_FOR_REPLAY/$1" ]; then echo "$PWD/$KEPT_FOR_REPLAY/$1"; else etcd_program "$1" "${2%.*}"; fi
+}
 
 # Copies the program to the volume, because a bump also needs it after the container of etcd-manager has ended.
 keep_restore_program() ( # version
@@ -749,7 +824,7 @@ switch_member() ( # volume, token, state in Base64
     if [ -e state ] && ! grep -qF -e "$2" state; then
         write_file "etcd-ops/state-before-$2" "$(base64 -w 0 state)" || fail "cannot copy $PWD/state" || exit
     fi
-    write_state "$3" && rm -f $KEPT_PROGRAM && echo "$INSTANCE: etcd $ETCD is switched to data/$2"
+    write_state "$3" && rm -rf $KEPT_PROGRAM $KEPT_FOR_REPLAY && echo "$INSTANCE: etcd $ETCD is switched to data/$2"
 )
 
 # Undoes switch_member, and leaves the new data staged. Only for data that has not served, because its writes would be left behind.
@@ -778,16 +853,28 @@ write_state() { # state in Base64
 # Prints a compressed WAL file, or no data if there are fewer files. A member that starts without a quorum answers nobody, so only its
 # WAL shows which writes it has.
 wal_file() ( # volume, token, 1 for the newest file
-    enter_volume "$1" && cd "data/$2/member/wal" || exit
-    file=$(printf '%s\n' *.wal | LC_ALL=C sort -r | sed -n "$3p")
+    enter_volume "$1" && files=$(data_files "$2") || exit
+    file=$(printf '%s\n' "$files" | grep '/wal/[^/]*\.wal$' | LC_ALL=C sort -r | sed -n "$3p")
     gzip -1 <"${file:-/dev/null}"
+)
+
+data_folder() { # token
+    if [ -d "data-trashcan/$1" ]; then echo "data-trashcan/$1"; else echo "data/$1"; fi
+}
+
+# Missing files are a fact about the data, so that is no failure. A volume that cannot be read is one.
+data_files() ( # token
+    folder=$(data_folder "$1")
+    ls . >/dev/null || exit
+    [ ! -e "$folder/member" ] || find "$folder/member" -type f '(' -name db -o -name '*.snap' -o -name '*.wal' ')'
 )
 
 # Prints the database, the Raft snapshots and the WAL of a member without a quorum, as a compressed archive.
 member_files() ( # volume, token
-    enter_volume "$1" && cd "data/$2" || exit
+    enter_volume "$1" && files=$(data_files "$2") || exit
+    [ -z "$files" ] || cd "$(data_folder "$2")" || exit
     # An etcd that keeps restarting touches its files, which tar reports with status 1.
-    find member -type f '(' -name db -o -name '*.snap' -o -name '*.wal' ')' | tar -I 'gzip -1' -cf - -T - || [ $? = 1 ]
+    printf %s "$files" | cut -d / -f 3- | tar -I 'gzip -1' -cf - -T - || [ $? = 1 ]
 )
 
 # Prints the members that the local etcd knows, as JSON. The peer port answers even if there is no quorum.
@@ -807,6 +894,17 @@ set_aside() ( # volume
     done
     sync && is_empty_volume . || fail "$1 is not empty" || exit
     [ ! -d "$kept" ] || echo "$INSTANCE: the old data is kept in $PWD/$kept"
+)
+
+# Moves the trashcan of each etcd volume to where `recover` does not look, so that it accepts the cluster that serves now.
+set_trashcan_aside() (
+    check_identity || exit
+    for folder in $(mount_points 'vol-[^ /]*'); do
+        [ -e "$folder/data-trashcan" ] || continue
+        kept=$folder/etcd-ops/trashcan-$(date -u +%Y%m%d-%H%M%S)
+        (umask 077 && mkdir -p "$folder/etcd-ops") && mv -T "$folder/data-trashcan" "$kept" && sync "$folder" || exit
+        echo "$INSTANCE: the old data is kept in $kept"
+    done
 )
 
 # Discards the history before a revision. Current keys stay.

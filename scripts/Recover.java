@@ -182,7 +182,7 @@ public final class Recover extends OpsCommand {
     private Request request() {
         boolean isNewUsage = target.isPresent() || !stopNodes.isEmpty();
         return new Request(
-                target, isNewUsage || !plan.isYes() || plan.isNamed(), stopNodes, isAbort);
+                target, isNewUsage || !plan.isYes() || plan.isNamed(), stopNodes, isAbort, false);
     }
 
     private Wiring wire(String cluster, NodeCommands functions, Databases databases) {

@@ -1,6 +1,7 @@
 package image;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,5 +63,16 @@ public record DatabaseFile(
                             });
         }
         return keys;
+    }
+
+    /** The minor version of the etcd cluster that wrote it, such as 3.5.0. Empty if it has none. */
+    public static String clusterVersion(Path file) throws IOException {
+        try (ImageFile source = new ImageFile(file)) {
+            byte[] version =
+                    Database.of(new Image(source))
+                            .records("cluster")
+                            .getOrDefault("clusterVersion", new byte[0]);
+            return new String(version, StandardCharsets.UTF_8);
+        }
     }
 }

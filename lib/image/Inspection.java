@@ -46,6 +46,7 @@ public final class Inspection {
     private Report report;
     private boolean goesOn;
     private boolean isRefused;
+    private Optional<AwsFailure> endedBy = Optional.empty();
 
     /** Reads as if the option were set. */
     public static Inspection always() {
@@ -199,6 +200,11 @@ public final class Inspection {
         return isAsked ? read(List.of(snapshot)).stream().findFirst() : Optional.empty();
     }
 
+    /** The failure after which no further snapshot was read. */
+    public Optional<AwsFailure> failure() {
+        return endedBy;
+    }
+
     /** Those of the snapshots that could be read. */
     private List<Inspected> read(List<Snapshot> snapshots) {
         List<Snapshot> open = snapshots.stream().filter(s -> !read.containsKey(s.id())).distinct().toList();
@@ -210,6 +216,7 @@ public final class Inspection {
             if (!goesOn) {
                 throw failure;
             }
+            endedBy = Optional.of(failure);
             isAsked = false; // who may not read one may read none
             open.forEach(s -> failed.put(s.id(), failure.kind() == AwsFailure.Kind.DENIED ? Unread.DENIED : Unread.FAILED));
             unread("", failure.getMessage());

@@ -15,6 +15,7 @@
 //SOURCES InspectionReport.java
 //SOURCES Journal.java
 //SOURCES Judged.java
+//SOURCES KubeSystem.java
 //SOURCES Log.java
 //SOURCES LogRecords.java
 //SOURCES Member.java

@@ -107,7 +107,8 @@ record RecoveryView(Report report, RecoveryPoint point) {
     }
 
     private String dataLoss() {
-        if (point.salvage().isPresent() && point.loss() != DataLoss.NONE_IF_SURVIVOR_CURRENT) {
+        boolean isOwnData = point.salvage().isPresent() && point.source().isEmpty();
+        if (isOwnData && point.loss() != DataLoss.NONE_IF_SURVIVOR_CURRENT) {
             return point.loss() == DataLoss.NONE
                     ? "None."
                     : "Any writes after the last readable entry of " + survivors() + ".";

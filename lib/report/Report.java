@@ -42,7 +42,7 @@ import sets.SnapshotSet;
  */
 public final class Report {
     public static final String FORMAT_VERSION = "1.0";
-    public static final String TOOL_VERSION = "0.2.0";
+    public static final String TOOL_VERSION = "0.3.0";
     /** How many clusters are named in one line. */
     private static final int MOST_NAMES = 5;
     public static final DateTimeFormatter RUN_TIME =

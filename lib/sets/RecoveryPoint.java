@@ -48,7 +48,9 @@ public record RecoveryPoint(
         public enum Kind {
             SNAPSHOT_SET,
             SNAPSHOT,
-            S3_BACKUP
+            S3_BACKUP,
+            /** The files that etcd-manager has moved aside on a member's volume. */
+            TRASHCAN
         }
 
         public Source(String name, boolean isSet, Instant at, boolean mayBeOlder) {
@@ -61,6 +63,7 @@ public record RecoveryPoint(
                 case SNAPSHOT_SET -> "snapshot set " + name;
                 case SNAPSHOT -> "snapshot " + name;
                 case S3_BACKUP -> "S3 backup " + name;
+                case TRASHCAN -> "data-trashcan of " + name.split(":")[0];
             };
         }
     }

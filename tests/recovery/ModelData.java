@@ -8,6 +8,7 @@ import com.google.protobuf.UnknownFieldSet;
 import image.DatabaseFile;
 import image.Image;
 import image.ImageFile;
+import image.KubeSystem;
 import image.LogRecords;
 import image.Message;
 
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,9 +53,46 @@ record ModelData(
     static final String SEGMENT = "0000000000000000-0000000000000000.wal";
     private static final int PAGE = 16384;
     private static final int TERM = 2;
+    private static final String NAMESPACE = "kube-system ";
+
+    /** The key that stands for the namespace kube-system. */
+    static String kubeSystem(String uid, Instant createdAt) {
+        return NAMESPACE + uid + " " + createdAt.getEpochSecond();
+    }
+
+    /** As an API server stores it. */
+    Optional<byte[]> namespace() {
+        return keys.stream()
+                .filter(key -> key.startsWith(NAMESPACE))
+                .findFirst()
+                .map(key -> valueOf(key).toByteArray());
+    }
+
+    private static ByteString valueOf(String key) {
+        if (!key.startsWith(NAMESPACE)) {
+            return text("v");
+        }
+        String[] words = key.split(" ");
+        ByteString none = ByteString.EMPTY;
+        ByteString metadata =
+                message(
+                        text("kube-system"),
+                        none,
+                        none,
+                        none,
+                        text(words[1]),
+                        none,
+                        0,
+                        message(Long.valueOf(words[2])));
+        return text("k8s\0").concat(message(none, message(metadata)));
+    }
 
     ModelData with(List<String> others) {
         return new ModelData(etcd, token, member, members, List.copyOf(others), damage);
+    }
+
+    ModelData damaged(Damage part) {
+        return new ModelData(etcd, token, member, members, keys, Optional.of(part));
     }
 
     ModelData of(String other) {
@@ -149,9 +188,18 @@ record ModelData(
     }
 
     static List<String> keysIn(Path database) throws IOException {
+        String namespace =
+                KubeSystem.in(database)
+                        .map(
+                                found ->
+                                        kubeSystem(
+                                                found.id(),
+                                                found.createdAt().orElse(Instant.EPOCH)))
+                        .orElse("");
         return DatabaseFile.keys(database).entrySet().stream()
                 .sorted(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
+                .map(key -> key.equals(KubeSystem.KEY) ? namespace : key)
                 .toList();
     }
 
@@ -181,7 +229,12 @@ record ModelData(
             long revision = revisions.size() + 2;
             revisions.put(
                     number(revision).concat(text("_")).concat(number(0)),
-                    message(text(key), revision, revision, 1, text("v")));
+                    message(
+                            text(key.startsWith(NAMESPACE) ? KubeSystem.KEY : key),
+                            revision,
+                            revision,
+                            1,
+                            valueOf(key)));
         }
         Map<ByteString, ByteString> peers = new LinkedHashMap<>();
         String prefix = etcd.equals("events") ? "etcd-events-" : "etcd-";
@@ -195,6 +248,13 @@ record ModelData(
         ByteString inline = ByteString.copyFrom(new byte[16]);
         Map<ByteString, ByteString> buckets =
                 Map.of(
+                        text("cluster"),
+                        inline.concat(
+                                leaf(
+                                        0,
+                                        Map.of(
+                                                text("clusterVersion"),
+                                                text(StateStore.ETCD_VERSION)))),
                         text("key"),
                         inline.concat(leaf(0, revisions)),
                         text("members"),

@@ -9,6 +9,7 @@ import practice.Worlds;
 import scripts.export.Backup;
 import scripts.recovery.nodes.NodeCommands;
 
+import support.RecoveryRules;
 import support.RestoreFixture;
 
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -36,7 +38,7 @@ import java.util.stream.Collectors;
  * wins it, and a client writes whenever an API server works. {@link CombinationsOnNodesTest}
  * compares it with the real programs.
  */
-final class ModelNodes implements NodeCommands {
+final class ModelNodes implements NodeCommands, RecoveryRules.Witness {
     private static final List<String> ETCDS = List.of("main", "events");
 
     /** The rules that a run has broken. */
@@ -53,7 +55,13 @@ final class ModelNodes implements NodeCommands {
     /** Gets the name of each function that can change something, after it has run. */
     Consumer<String> afterChange = function -> {};
 
+    final ModelFaults faults = new ModelFaults();
+
     boolean crashesOnReplay;
+    long freeKib = 10 << 20;
+
+    /** Whether the next recovery replaces the data of a serving cluster. */
+    boolean mayStopApi;
 
     /** Whether the run was killed, so that its clean-up has no effect either. */
     boolean isDead;
@@ -104,6 +112,9 @@ final class ModelNodes implements NodeCommands {
         words.remove("on_node");
         List<String> nodes = words.stream().filter(word -> word.startsWith("i-")).toList();
         words.removeAll(nodes);
+        if (faults.fails(words.get(0), output)) {
+            return false;
+        }
         boolean holdsApi = !variables.getOrDefault("HOLD_API_SERVERS", "").isEmpty();
         try {
             for (String etcd : variables.get("ETCD").split(" ")) {
@@ -179,7 +190,7 @@ final class ModelNodes implements NodeCommands {
             List<String> words, List<String> nodes, String etcd, Consumer<String> out)
             throws IOException {
         String wait = "waited in vain: " + etcd + " " + words;
-        switch (words.get(0)) {
+        switch (words.get(0).split(" ")[0]) {
             case "describe_node" -> describe(nodes.get(0), out);
             case "restore_support" -> out.accept("bump");
             case "launch_status" ->
@@ -196,15 +207,30 @@ final class ModelNodes implements NodeCommands {
                                                             + ":2380\"]}")
                                     .toList()
                                     .toString());
-            case "fetch_member" -> data.get(words.get(2)).write(Path.of(words.get(1), "data"));
+            case "data_hashes" ->
+                    nodes.forEach(
+                            node ->
+                                    out.accept(
+                                            node
+                                                    + (faults.wrong.contains(
+                                                                    held(node, etcd).orElseThrow())
+                                                            ? " 666 0"
+                                                            : " 111 0")));
+            case "page_checksums", "key_checksums" ->
+                    out.accept(faults.checksum(held(nodes.get(0), etcd).orElseThrow()));
+            case "fetch_member" ->
+                    files(words.get(2), words.get(3)).write(Path.of(words.get(1), "data"));
             case "fetch_database" ->
                     Files.write(
                             Path.of(words.get(1)),
-                            running(nodes.get(0), etcd).orElseThrow().backup());
+                            faults.asStored(
+                                            held(nodes.get(0), etcd).orElseThrow(),
+                                            running(nodes.get(0), etcd).orElseThrow())
+                                    .backup());
             case "fetch_wal" -> {
                 Files.write(
                         Path.of(words.get(1), "1.gz"),
-                        ModelData.gzip(data.get(words.get(2)).wal()));
+                        ModelData.gzip(files(words.get(2), words.get(3)).wal()));
                 Files.write(Path.of(words.get(1), "2.gz"), ModelData.gzip(new byte[0]));
             }
             case "replay_member" -> {
@@ -234,6 +260,45 @@ final class ModelNodes implements NodeCommands {
             default -> {}
         }
         return true;
+    }
+
+    private ModelData files(String volume, String token) {
+        return faults.trashed(volume, token)
+                .orElseGet(() -> faults.asStored(volume, data.get(volume)));
+    }
+
+    /** What etcd-manager does for a missing etcd-cluster-created file, and for a restore. */
+    void replaceMain(String token, List<String> keys, Instant at, List<String> volumes) {
+        for (String volume : volumes) {
+            ModelData old = data.put(volume, newData(token, volume, "main", keys));
+            faults.trashcan(volume).add(new ModelFaults.Trash(old, at));
+        }
+        leaders.remove("main");
+        mayStopApi = true;
+        settle();
+    }
+
+    @Override
+    public synchronized Optional<RecoveryRules.Facts> facts() {
+        boolean agree =
+                serving("main").stream()
+                                .map(
+                                        node ->
+                                                faults.wrong.contains(
+                                                        held(node, "main").orElseThrow()))
+                                .distinct()
+                                .count()
+                        <= 1;
+        boolean isOwn = leader() == null || !faults.isReset.test(leader());
+        boolean runsApi = nodes().stream().anyMatch(node -> !stopped.contains(node + "api"));
+        RecoveryRules.Facts facts =
+                new RecoveryRules.Facts(
+                        leaders.keySet().containsAll(ETCDS),
+                        runsApi,
+                        agree && isOwn,
+                        faults.hasUnreadCopy);
+        faults.hasUnreadCopy = false;
+        return Optional.of(facts).filter(any -> !isDead);
     }
 
     private boolean require(boolean holds, String violation) {
@@ -274,6 +339,7 @@ final class ModelNodes implements NodeCommands {
         Optional<ModelData> old =
                 Optional.ofNullable(next == null ? data.remove(volume) : data.put(volume, next));
         old.ifPresent(held -> unused(volume).put(held.token(), held));
+        faults.wrong.remove(volume);
         return old;
     }
 
@@ -320,6 +386,10 @@ final class ModelNodes implements NodeCommands {
                     wasApiUp || !leaders.keySet().containsAll(ETCDS),
                     "a member was added before the API was back");
             empty.forEach(volume -> data.put(volume, leaders.get(etcd).of(memberOf(volume, etcd))));
+            if (faults.wrong.contains(faults.leader)) {
+                faults.wrong.addAll(empty);
+            }
+            faults.filledLater.addAll(empty);
             removed.removeIf(member -> member.startsWith(etcd));
         }
     }
@@ -327,15 +397,24 @@ final class ModelNodes implements NodeCommands {
     void settle() {
         ETCDS.forEach(this::elect);
         boolean isUp = isApiUp();
-        require(isUp || !wasApiUp, "the API was stopped again");
+        if (wasApiUp && !isUp) {
+            require(mayStopApi, "the API was stopped again");
+            mayStopApi = false;
+            acknowledged.clear();
+        }
         wasApiUp = isUp;
         if (isUp && acknowledged.isEmpty()) {
-            acknowledged.add("/k/later");
+            acknowledged.add(keys().contains("/k/later") ? "/k/latest" : "/k/later");
             List<String> keys = new ArrayList<>(keys());
             keys.addAll(acknowledged);
-            leaders.put("main", leaders.get("main").with(keys));
-            elect("main");
+            acknowledge(keys);
         }
+    }
+
+    /** The serving quorum of main has these keys from now on. */
+    void acknowledge(List<String> keys) {
+        leaders.put("main", leaders.get("main").with(keys));
+        elect("main");
     }
 
     private void elect(String etcd) {
@@ -442,12 +521,13 @@ final class ModelNodes implements NodeCommands {
     private void describeVolume(String volume, Consumer<String> out) {
         Optional<ModelData> held = Optional.ofNullable(data.get(volume));
         out.accept("state=" + held.map(ModelData::state).orElse(""));
-        out.accept("free_kib=" + (10 << 20));
+        out.accept("free_kib=" + freeKib);
         out.accept(
                 "tokens="
                         + String.join(" ", unused(volume).keySet())
                         + " "
                         + held.map(ModelData::token).orElse(""));
+        faults.describeTrashcan(volume, out);
         out.accept("started=" + String.join(" ", started(volume)));
         if (held.isPresent() && beforeSwitch.containsKey(volume)) {
             out.accept(
@@ -466,10 +546,14 @@ final class ModelNodes implements NodeCommands {
             List.of("log=invalid database", "log=etcd process exited").forEach(out);
         }
         Optional<ModelData> member = running(node, etcd);
-        out.accept("process=" + (member.isPresent() ? "34" : ""));
+        int restarts = held(node, etcd).filter(faults.filledLater::contains).isPresent() ? 1 : 0;
+        out.accept(
+                "process="
+                        + member.map(data -> data.id() + restarts).map(String::valueOf).orElse(""));
         out.accept("serves=" + (serves(node, etcd) ? "yes" : ""));
         if (serves(node, etcd)) {
             hasServed.add(member.orElseThrow().token());
+            faults.describeServing(held(node, etcd).orElseThrow(), member.get(), out);
         }
         if (member.map(ModelData::token).filter(hasServed::contains).isPresent()) {
             out.accept(

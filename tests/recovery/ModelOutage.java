@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +36,9 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
     final RestoreFixture account;
     final ModelDisks disks;
     final ModelNodes nodes;
+    final Map<String, String> variables = new HashMap<>();
     private final Combination faults;
-    private final Path home;
+
     private final World healthy;
 
     ModelOutage(Combination faults, Path home) {
@@ -46,7 +48,14 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
     ModelOutage(Combination faults, Path home, UnaryOperator<World> edit) {
         assumeTrue(PracticeFixture.isInstalled("mkfs.ext4"), "mkfs.ext4 is not installed");
         this.faults = faults;
-        this.home = home;
+        variables.putAll(
+                Map.of(
+                        "KOPS_CLUSTER_NAME",
+                        C,
+                        "KOPS_STATE_STORE",
+                        StateStore.URL,
+                        "HOME",
+                        home.toString()));
         disks = new ModelDisks(home);
         healthy = RecoverFixture.withFullSpec(Worlds.named(faults.world()), "");
         World world = withCopies(healthy);
@@ -179,15 +188,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
 
     @Override
     public Harness.Ran recover(String... options) {
-        Map<String, String> env =
-                Map.of(
-                        "KOPS_CLUSTER_NAME",
-                        C,
-                        "KOPS_STATE_STORE",
-                        StateStore.URL,
-                        "HOME",
-                        home.toString());
-        return Harness.in(account.cloud()).with(env).recover(nodes, options);
+        return Harness.in(account.cloud()).with(variables).recover(nodes, options);
     }
 
     @Override

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,8 +16,6 @@ import practice.Worlds;
 import support.Harness;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -29,40 +25,8 @@ import java.util.stream.Stream;
  * Which copy recover chooses, and what it says about it, in histories that {@link CombinationsTest}
  * lacks.
  */
-class NewestCopyTest {
+class NewestCopyTest extends ModelFixture {
     private static final String ALL_LOST = "NO_VOLUME NO_VOLUME NO_VOLUME";
-
-    @TempDir private Path home;
-    private ModelOutage outage;
-
-    private void start(String members, String set, String backup) {
-        outage =
-                new ModelOutage(
-                        Combination.parse(
-                                "%s set=%s backup=%s damage=DATABASE"
-                                        .formatted(members, set, backup)),
-                        home);
-    }
-
-    @AfterEach
-    void close() {
-        if (outage != null) {
-            outage.close();
-        }
-    }
-
-    private void backUp(ModelData data, Instant at) {
-        Stream.of(ModelOutage.backup(data, at)).forEach(outage.account.cloud()::put);
-    }
-
-    private Harness.Ran confirm() {
-        return outage.recover("--yes", "--plan", outage.recover().planId());
-    }
-
-    private void assertRecovers(int keys) {
-        confirm().mustEnd("done", 0);
-        assertEquals(Combination.keys(keys), outage.keys());
-    }
 
     @Tag("ci")
     @ParameterizedTest

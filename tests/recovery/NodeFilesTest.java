@@ -11,6 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import scripts.recovery.state.ManagerState;
 
@@ -192,5 +194,71 @@ class NodeFilesTest {
                 Processes.run(
                         Checkout.root(), Map.of("EVIDENCE", folder.toString()), "sh", "-c", script);
         assertTrue(ended.code() == 0 && ended.err().contains("has the alarm NOSPACE"), ended.err());
+    }
+
+    @Test
+    void a_trashcan_is_listed_and_read_unless_it_never_held_an_object() throws Exception {
+        String trash =
+                "stop && mkdir -p master-vol-1/data-trashcan && mv master-vol-1/data/token-old master-vol-1/data-trashcan/";
+        shell("write_first_state vol-1 $OLD && start && " + trash + "token-unused");
+        shell("start && ask put /registry/a v && " + trash + "token-used");
+
+        String described = shell("describe_volume $HERE/master-vol-1 | grep trashed");
+
+        assertTrue(described.matches("vol-1.trashed.token-used=\\d+ \\d+"), described);
+        assertTrue(
+                shell("member_files vol-1 token-used | tar -tzf -")
+                        .lines()
+                        .toList()
+                        .contains("member/snap/db"));
+        shell("wal_file vol-1 token-used 1 | zgrep -q /registry/a");
+        assertEquals(
+                "",
+                shell(
+                        "set_trashcan_aside >&2 && describe_volume $HERE/master-vol-1 | sed -n /trashed/p"));
+        shell("ls master-vol-1/etcd-ops/trashcan-*/token-used/member/snap/db");
+    }
+
+    @Test
+    void missing_files_are_an_empty_answer_and_not_a_failure() throws Exception {
+        assertEquals(
+                "",
+                shell(
+                        "member_files vol-1 gone >files && tar -tzf files && wal_file vol-1 gone 1 >wal && gzip -dc <wal"));
+    }
+
+    @Test
+    void checksums_lead_to_the_key_that_has_changed_without_showing_a_value() throws Exception {
+        String script =
+                """
+     write_first_state vol-1 $OLD >&2 && start && for n in 1 2 3 4 5 6; do
+         { echo; for m in $(seq 100 199); do echo put /key-$n$m secret; done; printf '\\n\\n'; } | ask txn >&2
+     done && ask put /key-6150 changed >&2 || exit
+     differing() { { "$1" 7 "$2" && "$1" 8 "$2"; } | sort | uniq -u | cut -d ' ' -f 1 | uniq | base64 -d; }
+     page=$(differing page_checksums '') && echo $page $(differing key_checksums $page) $(key_checksums 7 '' | wc -l)
+     """;
+        assertEquals("/key-6100 /key-6150 500", shell(script));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    echo panic: invalid database; exit 2              | etcd does not start from the copy
+    kill -KILL $$                                     | the node could not replay the copy
+    echo panic: no space left on device; exit 2       | the node could not replay the copy
+    echo fatal error: runtime: out of memory; exit 2  | the node could not replay the copy
+    """)
+    void only_an_etcd_that_fails_on_the_data_counts_against_the_copy(String etcd, String message)
+            throws Exception {
+        Files.writeString(folder.resolve("server"), "#!/bin/sh\n" + etcd);
+        String script =
+                """
+     etcd_program() { if [ $1 = etcd ]; then echo "$HERE/server"; else echo false; fi; }
+     chmod +x server && open_inbox vol-1 && replay_inbox vol-1 any
+     """;
+        String error = run(script).err();
+        assertTrue(error.contains(message), error);
     }
 }

@@ -1,5 +1,6 @@
 package recovery;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,9 +13,12 @@ import practice.World;
 
 import scripts.recovery.nodes.NodeCommands;
 
+import support.RecoveryRules;
 import support.RestoreFixture;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -32,7 +36,7 @@ import java.util.function.Consumer;
  * Nodes whose volumes hold a state file and data directories. A member serves if a quorum runs with
  * its token. {@link RebuildOnNodesTest} runs the real functions.
  */
-final class NodesWithDisks implements NodeCommands {
+final class NodesWithDisks implements NodeCommands, RecoveryRules.Witness {
     static final String OLD = "old";
     static final Set<String> ALL_KEYS = Set.of("/early", "/late");
     static final List<String> ETCDS = List.of("main", "events");
@@ -70,6 +74,15 @@ final class NodesWithDisks implements NodeCommands {
 
     /** Each is a node and an etcd cluster, joined. */
     final Set<String> stoppedManagers = new HashSet<>();
+
+    /** The same for the etcd-managers whose manifest is gone. They are among the stopped ones. */
+    final Set<String> withoutManifest = new HashSet<>();
+
+    /** The same for the members that run, and cannot reach their peers. */
+    final Set<String> isolated = new HashSet<>();
+
+    /** In seconds. */
+    long longestWait;
 
     /** By volume and new token, the token that a switch has replaced. */
     final Map<List<String>, String> statesBefore = new HashMap<>();
@@ -120,6 +133,12 @@ final class NodesWithDisks implements NodeCommands {
             output.accept(function + " went wrong");
             return false;
         }
+        boolean needsManifest = List.of("pause_etcd", "start_etcd").contains(function);
+        if (needsManifest
+                && nodes.stream().anyMatch(node -> withoutManifest.contains(node + etcd))) {
+            output.accept("no etcd-" + etcd + " manifest");
+            return false;
+        }
         if (stored.refuses(variables, nodes, output)) {
             return false;
         }
@@ -129,6 +148,9 @@ final class NodesWithDisks implements NodeCommands {
             return isSuccess;
         }
         effects.getOrDefault(function, any -> {}).accept(words);
+        if (function.equals("fetch_wal") && !effects.containsKey(function)) {
+            writeEmptyWal(Path.of(words.get(1)));
+        }
         if (words.contains("sync")) {
             backUp();
         }
@@ -150,8 +172,40 @@ final class NodesWithDisks implements NodeCommands {
             afterCall.accept(function);
             afterChange.run();
         }
-        boolean needsLeader = function.startsWith("wait_for") || function.equals("start_quorum");
-        return !needsLeader || nodes.stream().anyMatch(node -> serves(node, etcd));
+        boolean isUp =
+                switch (function) {
+                    case "wait_for_leader", "start_quorum" ->
+                            nodes.stream().anyMatch(node -> serves(node, etcd));
+                    case "wait_for_members" -> nodes.stream().allMatch(node -> serves(node, etcd));
+                    default -> true;
+                };
+        if (!isUp) {
+            longestWait = Math.max(longestWait, SimulatedWait.fail(variables, output));
+        }
+        return isUp;
+    }
+
+    private static void writeEmptyWal(Path folder) {
+        for (String name : List.of("1.gz", "2.gz")) {
+            assertDoesNotThrow(
+                    () -> Files.write(folder.resolve(name), ModelData.gzip(new byte[0])));
+        }
+    }
+
+    @Override
+    public synchronized Optional<RecoveryRules.Facts> facts() {
+        List<String> nodes =
+                volumes("main").stream()
+                        .map(World.Volume::attachedTo)
+                        .filter(node -> !node.isEmpty())
+                        .toList();
+        boolean hasQuorums =
+                ETCDS.stream()
+                        .allMatch(etcd -> nodes.stream().anyMatch(node -> serves(node, etcd)));
+        boolean runsApi =
+                !stoppedApiServers.containsAll(nodes) || failing.contains("start_api_servers");
+        return Optional.of(new RecoveryRules.Facts(hasQuorums, runsApi, true, false))
+                .filter(any -> !isDead);
     }
 
     /** Returns whether the function can change something. */
@@ -340,7 +394,9 @@ final class NodesWithDisks implements NodeCommands {
         stored.describe(node, mounted(node), out);
         for (String etcd : ETCDS) {
             out.accept(etcd + ".manager=" + (stoppedManagers.contains(node + etcd) ? "" : "33"));
-            out.accept(etcd + ".store=" + StateStore.backups(C, etcd));
+            if (!withoutManifest.contains(node + etcd)) {
+                out.accept(etcd + ".store=" + StateStore.backups(C, etcd));
+            }
             out.accept(etcd + ".cluster-name=" + clusterName(etcd));
             out.accept(etcd + ".dns-suffix=.internal." + C);
             for (String flag : List.of("peer-urls", "client-urls", "quarantine-client-urls")) {
@@ -397,7 +453,7 @@ final class NodesWithDisks implements NodeCommands {
         List<World.Instance> all = new ArrayList<>(account.cloud().instances());
         all.removeIf(instance -> instance.tags().containsKey("k8s.io/role/node"));
         long voters = all.stream().filter(other -> token(other.id(), etcd).equals(token)).count();
-        return token.isPresent() && voters > all.size() / 2;
+        return token.isPresent() && voters > all.size() / 2 && !isolated.contains(node + etcd);
     }
 
     boolean acceptsWrites() {
@@ -444,6 +500,9 @@ final class NodesWithDisks implements NodeCommands {
     }
 
     private void start(String node, String etcd) {
+        if (withoutManifest.contains(node + etcd)) {
+            return;
+        }
         stoppedManagers.remove(node + etcd);
         String zone = account.now().instance(node).zone();
         String device = etcd.equals("main") ? "/dev/xvdy" : "/dev/xvdz";

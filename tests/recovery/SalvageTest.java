@@ -311,7 +311,9 @@ class SalvageTest {
     printf '#!/bin/sh\\nuntil [ -s pid ]; do sleep 0.1; done; false' >ask
     chmod +x hang ask && ! replay_inbox . any 0 && [ ! -e /proc/$(cat etcd-ops/inbox/pid) ]
     """);
-        assertTrue(ended.code() == 0 && ended.err().contains("no answer within"), ended.err());
+        assertTrue(
+                ended.code() == 0 && ended.err().contains("has not replayed the copy within"),
+                ended.err());
     }
 
     @Tag("ci")

@@ -4,6 +4,7 @@ import practice.World;
 
 import scripts.recovery.nodes.NodeCommands;
 
+import support.RecoveryRules;
 import support.RestoreFixture;
 
 import java.time.Duration;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
  * The functions of {@code runbooks/commands.sh} for nodes that only attach and detach volumes.
  * {@link RecoverOnNodesTest} runs the real ones.
  */
-final class SimulatedNodes implements NodeCommands {
+final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness {
     private static final List<String> ETCDS = List.of("main", "events");
     private static final Set<String> READING =
             Set.of(
@@ -207,5 +208,21 @@ final class SimulatedNodes implements NodeCommands {
         return account.cloud().volumes().stream()
                 .filter(volume -> volume.tags().containsKey("k8s.io/etcd/" + etcd))
                 .toList();
+    }
+
+    @Override
+    public Optional<RecoveryRules.Facts> facts() {
+        boolean cannotStartApi =
+                failing.contains("start_api_servers") || ineffective.contains("start_api_servers");
+        boolean runsApi =
+                volumes("main").stream()
+                        .map(World.Volume::attachedTo)
+                        .anyMatch(node -> !node.isEmpty() && !stoppedApiServers.contains(node));
+        return Optional.of(
+                new RecoveryRules.Facts(
+                        ETCDS.stream().allMatch(this::serves),
+                        runsApi || cannotStartApi,
+                        !hasDifferentData,
+                        false));
     }
 }

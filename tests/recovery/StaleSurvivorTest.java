@@ -198,11 +198,16 @@ class StaleSurvivorTest extends RebuildFixture {
 
     @Test
     void a_survivor_that_is_read_only_after_the_confirmation_changes_the_plan() {
-        startWith(ONLY_C, lateBackup);
-        disks.failing.add("fetch_wal");
-        disks.effects.put("start_etcd", call -> disks.failing.clear());
+        startWith(ONLY_C.withVolume(main("c"), World.Volume::detached), lateBackup);
         assertEquals(List.of("PLAN_DIFFERS"), recover(confirming()).errors());
         assertFalse(calls().contains("write_first_state"), calls());
         assertPlans("s3_backup", "all_since_snapshot");
+    }
+
+    @Test
+    void a_survivor_whose_WAL_does_not_arrive_is_not_preferred_to_the_backup() {
+        startWith(ONLY_C, lateBackup);
+        disks.failing.add("fetch_wal");
+        assertEquals(List.of("COPY_UNREAD"), recover().mustEnd("refused", 20).errors());
     }
 }

@@ -113,6 +113,47 @@ class KubernetesRecoveryTest {
     }
 
     @Test
+    void a_restore_is_healthy_and_a_reset_is_undone_after_an_API_server_has_written()
+            throws Throwable {
+        String restore =
+                """
+     restore_newest() {
+         KOPS_STATE_STORE=s3://my-kops-state store_backup a && before=$(statuses $(nodes) | jq -c 'map(.header.cluster_id)') &&
+             etcd-manager-ctl-20260707 --backup-store=$store restore-backup $name && reload_managers $(nodes) &&
+             wait_until 600 is_restored $store "$before" $(nodes)
+     }\
+     """;
+        withKubernetes(
+                () -> {
+                    List<List<String>> answers =
+                            typed(
+                                    "reset",
+                                    restore,
+                                    "wait_until 600 api_is_ready",
+                                    "create 1 2 && restore_newest && on_nodes 'ls -d /mnt/*/data-trashcan/*' $(nodes)",
+                                    "restart_api_servers $(nodes) && wait_until 300 api_is_ready && ./jbang snapshot-all --quiet -o line",
+                                    "./jbang recover | jq -r '.outcome, (.planned_steps | length)'",
+                                    "create 3 4 && uid=$(api get namespace kube-system -o jsonpath={.metadata.uid})",
+                                    "reset_main && restart_api_servers $(nodes) && wait_until 300 api_is_ready",
+                                    "wait_until 60 api create configmap new && [ $(maps) = configmap/new ]",
+                                    "! ./jbang recover -o table --report $EVIDENCE/plan.json",
+                                    "./jbang recover -o table --yes --plan $(jq -r .plan_id $EVIDENCE/plan.json)",
+                                    "[ $(api get namespace kube-system -o jsonpath={.metadata.uid}) = $uid ] && maps",
+                                    "./jbang recover -o line");
+                    assertTrue(
+                            answers.get(4).containsAll(List.of("healthy", "0")),
+                            answers.get(4).toString());
+                    assertTrue(
+                            answers.get(8).toString().matches(".*CLUSTER_RESET.*has accepted.*"),
+                            answers.get(8).toString());
+                    assertEquals(
+                            List.of(
+                                    "configmap/map-1 configmap/map-2 configmap/map-3 configmap/map-4"),
+                            answers.get(10));
+                });
+    }
+
+    @Test
     void a_worker_that_joined_after_the_recovery_point_is_named_and_comes_back() throws Throwable {
         String join =
                 """

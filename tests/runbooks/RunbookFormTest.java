@@ -91,7 +91,7 @@ class RunbookFormTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"quorum-lost", "single-master", "one-member-volume-lost", "volumes-not-mounted", "cluster-deleted", "go-back",
-        "quota-exceeded", "disk-full", "certificates-expired"})
+        "quota-exceeded", "cluster-reset", "disk-full", "certificates-expired"})
     void an_incident_page_has_the_usual_sections_and_its_test_runs_recover(String name) {
         RunbookPage page = RunbookPage.read("runbooks/" + name + ".md");
         assertTrue(headings(page).containsAll(List.of("Symptoms", "Procedure", "Verification", "Rollback")), name);

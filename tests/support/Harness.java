@@ -193,7 +193,11 @@ public final class Harness {
     }
 
     public Ran recover(NodeCommands nodes, String... args) {
-        return run(new Recover(nodes)::run, args);
+        Ran ran = run(new Recover(nodes)::run, args);
+        if (nodes instanceof RecoveryRules.Witness witness) {
+            witness.facts().ifPresent(facts -> RecoveryRules.check(facts, ran, List.of(args)));
+        }
+        return ran;
     }
 
     public Ran inspect(String... args) {

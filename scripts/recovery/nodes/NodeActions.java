@@ -16,14 +16,17 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.ManagerState;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberUrls;
+import scripts.recovery.state.UnusableCopy;
 
 import steps.NodeStep;
 
 import store.BackupStore;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,14 +44,27 @@ import java.util.stream.Stream;
  */
 public record NodeActions(
         NodeCommands commands, Path evidence, String runId, Consumer<String> progress) {
+    /** With this variable, a wait returns after a part of its time. It has the seconds so far. */
+    private static final String WAITED = "ETCD_OPS_WAITED";
+
+    private static final String STILL_WAITING = "etcd-ops-still-waiting";
+
     /** A member for which a database is staged. */
     public record Recipient(MemberDisk disk, MemberUrls urls) {}
 
     /**
+     * Returns false if the step has started its members, and they are not up yet.
+     *
      * @param holdsApiServers whether they stay off, even if the step would start them
      */
-    public void execute(NodeStep step, boolean holdsApiServers) throws Halt {
-        run(step.etcds(), step.words(), holdsApiServers).haltIfFailed();
+    public boolean execute(NodeStep step, boolean holdsApiServers) throws Halt {
+        Map<String, String> variables =
+                new HashMap<>(Map.of("HOLD_API_SERVERS", holdsApiServers ? "yes" : ""));
+        if (List.of(NodeStep.Operation.START_ALL, NodeStep.Operation.START_QUORUM)
+                .contains(step.operation())) {
+            variables.put(WAITED, "0");
+        }
+        return hasEnded(run(step.etcds(), step.words(), variables));
     }
 
     public void stopApiServers(List<String> nodes) throws Halt {
@@ -70,7 +86,7 @@ public record NodeActions(
 
     /** Does not wait for the node. Returns why the request failed. */
     public Optional<String> requestNode(String zone) {
-        return run(List.of(), List.of("request_nodes", zone), false).failure();
+        return run(List.of(), List.of("request_nodes", zone), Map.of()).failure();
     }
 
     /** What Auto Scaling says about its latest attempt in this zone. */
@@ -170,26 +186,28 @@ public record NodeActions(
         run(List.of(etcd), List.of("fetch_database", to.toString(), node));
     }
 
-    /**
-     * Has this member's node apply the WAL in a member's files. Returns the error if etcd itself
-     * fails on them.
-     */
-    public Optional<String> replay(String etcd, MemberDisk on, String version, Path files, Path to)
-            throws Halt {
+    /** Has this member's node apply the WAL in a member's files. */
+    public void replay(String etcd, MemberDisk on, String version, Path files, Path to)
+            throws Halt, UnusableCopy {
         List<String> where = List.of(on.nodeId(), on.volumeId(), CommandWords.quoted(version));
         NodeCommands.Output result =
                 run(
                         List.of(etcd),
                         call(where, "replay_member", files.toString(), to.toString()),
-                        false);
+                        Map.of());
         Optional<String> crash =
                 result.lines().stream()
                         .filter(line -> line.contains("etcd does not start from the copy"))
                         .findFirst();
-        if (crash.isEmpty()) {
-            result.haltIfFailed();
+        if (crash.isPresent()) {
+            throw new UnusableCopy(crash.get());
         }
-        return crash;
+        result.haltIfFailed();
+    }
+
+    /** Lets the member's node replay and stage data after its etcd-manager has stopped. */
+    public void keepReplayPrograms(String etcd, MemberDisk member, String version) throws Halt {
+        run(List.of(etcd), onVolume(member, "keep_replay_programs", version));
     }
 
     /**
@@ -226,7 +244,7 @@ public record NodeActions(
     }
 
     private Supplier<NodeCommands.Output> begin(String etcd, List<String> call) {
-        return Connection.beside(() -> run(List.of(etcd), call, false));
+        return Connection.beside(() -> run(List.of(etcd), call, Map.of()));
     }
 
     private static void awaitAll(List<Supplier<NodeCommands.Output>> results) throws Halt {
@@ -256,13 +274,27 @@ public record NodeActions(
         run(List.of(), List.of("wait_until", "600", "nodes_have_booted"));
     }
 
-    public void awaitLeader(String etcd, List<String> nodes) throws Halt {
-        run(List.of(etcd), call(nodes, "wait_for_leader"));
+    /** Waits for a part of the time limit. Returns whether one of the members serves. */
+    public boolean awaitLeader(String etcd, List<String> nodes, Duration waited) throws Halt {
+        return await(etcd, call(nodes, "wait_for_leader"), waited);
     }
 
-    /** Waits for identical data, and replaces members whose volume is empty. */
-    public void awaitMembers(String etcd, List<String> nodes) throws Halt {
-        run(List.of(etcd), call(nodes, "wait_for_members"));
+    /** The same for identical data on all of them. It replaces members whose volume is empty. */
+    public boolean awaitMembers(String etcd, List<String> nodes, Duration waited) throws Halt {
+        return await(etcd, call(nodes, "wait_for_members"), waited);
+    }
+
+    private boolean await(String etcd, List<String> call, Duration waited) throws Halt {
+        return hasEnded(
+                run(List.of(etcd), call, Map.of(WAITED, Long.toString(waited.toSeconds()))));
+    }
+
+    private static boolean hasEnded(NodeCommands.Output result) throws Halt {
+        if (result.lines().contains(STILL_WAITING)) {
+            return false;
+        }
+        result.haltIfFailed();
+        return true;
     }
 
     public void startApiServers(List<String> nodes) throws Halt {
@@ -278,24 +310,31 @@ public record NodeActions(
     }
 
     private void run(List<String> etcds, List<String> call) throws Halt {
-        run(etcds, call, false).haltIfFailed();
+        run(etcds, call, Map.of()).haltIfFailed();
     }
 
     private NodeCommands.Output run(
-            List<String> etcds, List<String> call, boolean holdsApiServers) {
+            List<String> etcds, List<String> call, Map<String, String> more) {
         Map<String, String> variables =
-                Map.of(
-                        "ETCD",
-                        String.join(" ", etcds),
-                        "EVIDENCE",
-                        evidence.toString(),
-                        NodeLocks.RUN,
-                        runId,
-                        "HOLD_API_SERVERS",
-                        holdsApiServers ? "yes" : "");
+                new HashMap<>(
+                        Map.of(
+                                "ETCD",
+                                String.join(" ", etcds),
+                                "EVIDENCE",
+                                evidence.toString(),
+                                NodeLocks.RUN,
+                                runId,
+                                "HOLD_API_SERVERS",
+                                ""));
+        variables.putAll(more);
         List<String> lines = new ArrayList<>();
-
-        boolean isSuccess = commands.run(variables, call, progress.andThen(lines::add));
-        return new NodeCommands.Output(isSuccess, lines);
+        Consumer<String> output =
+                line -> {
+                    lines.add(line);
+                    if (!line.equals(STILL_WAITING)) {
+                        progress.accept(line);
+                    }
+                };
+        return new NodeCommands.Output(commands.run(variables, call, output), lines);
     }
 }

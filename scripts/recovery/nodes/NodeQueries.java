@@ -20,8 +20,10 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Registration;
 import scripts.recovery.state.RestoreSupport;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,10 +36,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The read-only questions that recover asks the nodes. A check returns why it failed. */
 public final class NodeQueries {
+    private static final Pattern CHECKSUM =
+            Pattern.compile(
+                    "([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)? [0-9a-f]{64}");
+
     private final ClusterShell commands;
     private final Ec2Queries ec2;
 
@@ -49,9 +56,15 @@ public final class NodeQueries {
         this.ec2 = ec2;
     }
 
-    /** What all nodes can do. If they differ, the members would get different data. */
+    /**
+     * What all nodes can do. If they differ, the members would get different data. Next to a
+     * quorum, a node without etcd-manager does not count, because nothing is restored on it.
+     */
     public RestoreSupport restoreSupport(String etcd, String version, Observation now) {
-        return now.nodes().stream()
+        List<Node> managed =
+                now.nodes().stream().filter(node -> node.manager(etcd).isPresent()).toList();
+        List<Node> asked = managed.size() >= now.etcd(etcd).quorum() ? managed : now.nodes();
+        return asked.stream()
                 .map(node -> restoreSupport(etcd, version, node))
                 .min(Comparator.naturalOrder())
                 .orElse(RestoreSupport.UNKNOWN);
@@ -130,27 +143,33 @@ public final class NodeQueries {
         return commands.run(variables, call(reachable, "save_logs"), line -> {});
     }
 
-    /** Returns the compressed files in their order, or none if they could not be copied. */
-    public List<Path> fetchWal(String etcd, MemberDisk member, Path folder) {
-        String token = CommandWords.quoted(member.state().token());
-        List<String> call =
-                List.of("fetch_wal", folder.toString(), member.nodeId(), member.volumeId(), token);
-        return ask(etcd, call).isSuccess()
-                ? List.of(folder.resolve("2.gz"), folder.resolve("1.gz"))
-                : List.of();
+    /**
+     * Copies the last two WAL files, compressed, to FOLDER/2.gz and 1.gz. Returns why that failed.
+     */
+    public Optional<String> fetchWal(String etcd, MemberDisk member, String token, Path folder) {
+        return fetch("fetch_wal", etcd, member, token, folder);
     }
 
     /** Copies a member's data directory to FOLDER/data. Returns why that failed. */
     public Optional<String> fetchMember(String etcd, MemberDisk member, String token, Path folder) {
-        return ask(
-                        etcd,
-                        List.of(
-                                "fetch_member",
-                                folder.toString(),
-                                member.nodeId(),
-                                member.volumeId(),
-                                CommandWords.quoted(token)))
-                .failure();
+        return fetch("fetch_member", etcd, member, token, folder);
+    }
+
+    private Optional<String> fetch(
+            String function, String etcd, MemberDisk member, String token, Path folder) {
+        List<String> call =
+                List.of(
+                        function,
+                        folder.toString(),
+                        member.nodeId(),
+                        member.volumeId(),
+                        CommandWords.quoted(token));
+        return ask(etcd, call).failure();
+    }
+
+    /** Writes a compressed etcd snapshot of a running member. Returns why that failed. */
+    public Optional<String> fetchDatabase(String etcd, String node, Path to) {
+        return ask(etcd, List.of("fetch_database", to.toString(), node)).failure();
     }
 
     /** By node, the hash of its data at this revision. Empty if the hashes cannot be compared. */
@@ -165,6 +184,40 @@ public final class NodeQueries {
             }
         }
         return compactions.size() == 1 ? hashes : Map.of();
+    }
+
+    /**
+     * The first keys whose values differ between two members at this revision. Only names and
+     * checksums leave the nodes. Empty if they cannot be listed.
+     */
+    public List<String> differingKeys(String etcd, String one, String other, long revision) {
+        List<String> pages = differingNames(etcd, one, other, "page_checksums " + revision);
+        if (pages.isEmpty()) {
+            return List.of();
+        }
+        String call = "key_checksums " + revision + " " + CommandWords.quoted(pages.get(0));
+        return differingNames(etcd, one, other, call);
+    }
+
+    /** Each line of the function's output has a name in Base64, and a checksum. */
+    private List<String> differingNames(String etcd, String one, String other, String function) {
+        Map<String, Integer> counts = new HashMap<>();
+        for (String node : List.of(one, other)) {
+            NodeCommands.Output answer = ask(etcd, List.of("on_node", node, function));
+            if (!answer.isSuccess()) {
+                return List.of();
+            }
+            answer.lines().stream()
+                    .filter(CHECKSUM.asMatchPredicate())
+                    .forEach(line -> counts.merge(line, 1, Integer::sum));
+        }
+        counts.values().removeIf(count -> count > 1);
+        return counts.keySet().stream()
+                .map(line -> Base64.getDecoder().decode(line.split(" ")[0]))
+                .map(name -> new String(name, StandardCharsets.UTF_8).replaceAll("\\p{C}", "?"))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** The Node objects. Empty if no API server lists them. */

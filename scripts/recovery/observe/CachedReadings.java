@@ -1,9 +1,14 @@
 package scripts.recovery.observe;
 
+import aws.AwsFailure;
+import aws.Connection;
+
+import cluster.Problem;
 import cluster.Snapshot;
 
 import image.Inspected;
 import image.Inspection;
+import image.KubeSystem;
 import image.Log;
 
 import scripts.recovery.nodes.NodeQueries;
@@ -13,21 +18,32 @@ import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RestoreSupport;
+import scripts.recovery.state.UnusableCopy;
 
 import sets.SetProof;
 import sets.SnapshotSet;
 
+import store.BackupStore;
+import store.Lifecycles;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads backups, snapshots and the nodes' programs when the planner first asks for them. */
 public final class CachedReadings implements Readings {
     private final Inspection inspection = Inspection.always();
+    private final Map<String, List<Problem>> dangers = new HashMap<>();
+    private final Connection connection;
     private final NodeQueries nodes;
     private final Databases databases;
     private final WalReader wals;
     private final MemberCopies members;
 
-    public CachedReadings(NodeQueries nodes, Databases databases) {
+    CachedReadings(NodeQueries nodes, Databases databases, Connection connection) {
+        this.connection = connection;
         this.nodes = nodes;
         this.databases = databases;
         this.members = new MemberCopies(nodes, databases);
@@ -49,28 +65,55 @@ public final class CachedReadings implements Readings {
     }
 
     @Override
-    public Optional<Inspected> snapshot(Snapshot snapshot) {
-        return inspection.of(snapshot);
+    public Optional<Inspected> snapshot(Snapshot snapshot) throws Halt {
+        Optional<Inspected> read = inspection.of(snapshot);
+        Optional<AwsFailure> failure = inspection.failure();
+        if (failure.isPresent() && !ReadFailures.isFinal(failure.get())) {
+            throw ReadFailures.ofAws(failure.get());
+        }
+        return read;
     }
 
     @Override
-    public LocalCopy backup(String url) throws Halt {
+    public LocalCopy backup(String url) throws Halt, UnusableCopy {
         return databases.backup(url);
     }
 
     @Override
-    public LocalCopy member(Inspected snapshot) throws Halt {
+    public LocalCopy member(Inspected snapshot) throws Halt, UnusableCopy {
         return databases.member(snapshot);
     }
 
     @Override
-    public Optional<Log> wal(String etcd, MemberDisk member) {
-        return wals.of(etcd, member);
+    public Optional<KubeSystem> kubeSystem(LocalCopy copy) throws Halt, UnusableCopy {
+        return databases.kubeSystem(copy);
+    }
+
+    @Override
+    public List<Problem> lifecycleDangers(BackupStore store, Instant now) {
+        return dangers.computeIfAbsent(
+                store.url(), url -> Lifecycles.dangers(connection, List.of(store), now));
+    }
+
+    @Override
+    public Optional<Log> wal(String etcd, MemberDisk member, String token) throws Halt {
+        return wals.of(etcd, member, token);
     }
 
     @Override
     public Salvaged salvage(String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
-            throws Halt {
+            throws Halt, UnusableCopy {
         return members.salvage(etcd, member, token, base);
+    }
+
+    /** For a member that may have run since its WAL was read. */
+    public Optional<Log> rereadWal(String etcd, MemberDisk member) throws Halt {
+        wals.forget(member, member.state().token());
+        return wal(etcd, member, member.state().token());
+    }
+
+    /** The next question copies the member's files again. */
+    public void forgetFiles(MemberDisk member) {
+        members.forget(member, member.state().token());
     }
 }

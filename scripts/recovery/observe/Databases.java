@@ -3,8 +3,6 @@ package scripts.recovery.observe;
 import aws.AwsFailure;
 import aws.Connection;
 
-import cluster.ProblemCode;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -14,6 +12,7 @@ import image.Copy;
 import image.DatabaseFile;
 import image.Flaw;
 import image.Inspected;
+import image.KubeSystem;
 import image.SnapshotReader;
 
 import report.Console;
@@ -23,6 +22,7 @@ import scripts.export.CopiedWal;
 import scripts.proof.MemberFiles;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
+import scripts.recovery.state.UnusableCopy;
 
 import store.BackupStores;
 
@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,6 +48,7 @@ public final class Databases implements AutoCloseable {
     private final Connection connection;
     private final Console console;
     private final Once<LocalCopy> copies = new Once<>();
+    private final Once<Optional<KubeSystem>> namespaces = new Once<>();
     private Optional<PrivateFolder> folder = Optional.empty();
 
     public Databases(Connection connection, Console console) {
@@ -57,11 +59,11 @@ public final class Databases implements AutoCloseable {
     /**
      * @param url of the backup's folder
      */
-    LocalCopy backup(String url) throws Halt {
+    LocalCopy backup(String url) throws Halt, UnusableCopy {
         return once(url, into -> download(url, into));
     }
 
-    LocalCopy member(Inspected snapshot) throws Halt {
+    LocalCopy member(Inspected snapshot) throws Halt, UnusableCopy {
         return once(snapshot.resource(), into -> extract(snapshot, into));
     }
 
@@ -74,34 +76,65 @@ public final class Databases implements AutoCloseable {
     }
 
     /** Announces a read that can take long. */
-    Path folderFor(String location) throws IOException {
+    void announce(String location) {
         console.err().println("Reading " + location);
-        return newFolder();
     }
 
-    private LocalCopy once(String location, Copying copying) throws Halt {
+    private LocalCopy once(String location, Copying copying) throws Halt, UnusableCopy {
         return copies.get(
                 location,
                 () -> {
                     try {
-                        return copying.into(folderFor(location));
+                        announce(location);
+                        return copying.into(newFolder());
                     } catch (Flaw damaged) {
-                        throw new Halt(
-                                ProblemCode.CHECK_FAILED,
+                        throw new UnusableCopy(
                                 location + " is not restorable: " + damaged.getMessage() + ".");
-                    } catch (AwsFailure unreadable) {
-                        throw new Halt(ProblemCode.CHECK_FAILED, unreadable.getMessage() + ".");
+                    } catch (AwsFailure failure) {
+                        if (ReadFailures.isFinal(failure)) {
+                            throw new UnusableCopy(failure.getMessage() + ".");
+                        }
+                        throw ReadFailures.ofAws(failure);
                     } catch (IOException | UncheckedIOException e) {
-                        throw cannotCopy(location, e);
+                        throw ReadFailures.ofThisMachine(location, e);
                     }
                 });
     }
 
-    static Halt cannotCopy(String location, Exception cause) {
-        return new Halt(
-                ProblemCode.CHECK_FAILED,
-                "Cannot copy %s: %s. Set TMPDIR to a folder with more space."
-                        .formatted(location, cause.getMessage()));
+    /** Empty if the database does not have the namespace. */
+    Optional<KubeSystem> kubeSystem(LocalCopy copy) throws Halt, UnusableCopy {
+        return namespaces.get(
+                copy.path().toString(),
+                () -> {
+                    try {
+                        return readKubeSystem(copy.path());
+                    } catch (Flaw damaged) {
+                        throw new UnusableCopy(damaged.getMessage() + ".");
+                    } catch (IOException | UncheckedIOException e) {
+                        throw ReadFailures.ofThisMachine(copy.path().toString(), e);
+                    }
+                });
+    }
+
+    private static Optional<KubeSystem> readKubeSystem(Path copy) throws IOException {
+        if (Files.isDirectory(copy)) {
+            return KubeSystem.in(MemberFiles.database(copy));
+        }
+        Path database = Path.of(copy + ".db");
+        try {
+            Backup.unpack(copy, database);
+            return KubeSystem.in(database);
+        } finally {
+            Files.deleteIfExists(database);
+        }
+    }
+
+    static void delete(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
     }
 
     private LocalCopy download(String url, Path into) throws IOException {

@@ -145,7 +145,12 @@ public final class IncidentFile {
             if (token != null) {
                 etcd.staged(
                         new StagedData(
-                                token, "", old.bumped.contains(begun.etcd()), true, List.of()));
+                                token,
+                                "",
+                                old.bumped.contains(begun.etcd()),
+                                true,
+                                List.of(),
+                                null));
             }
         }
     }

@@ -1,17 +1,21 @@
 package scripts.recovery.observe;
 
-import cluster.ProblemCode;
-
+import image.DatabaseFile;
 import image.Flaw;
 
+import scripts.export.Backup;
+import scripts.proof.MemberFiles;
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Readings;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Position;
+import scripts.recovery.state.UnusableCopy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -31,38 +35,76 @@ final class MemberCopies {
     }
 
     Readings.Salvaged salvage(
-            String etcd, MemberDisk member, String token, Optional<LocalCopy> base) throws Halt {
-        String name = member.volumeId() + ":data/" + token;
-        Path files = folders.get(name, () -> fetch(etcd, member, token, name));
+            String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
+            throws Halt, UnusableCopy {
+        String name = member.locationOf(token);
         return results.get(
                 name + base.map(LocalCopy::path),
                 () -> {
                     try {
-                        return Salvaging.join(
-                                files,
-                                member.state().version(),
-                                base.map(LocalCopy::path),
-                                databases.newFolder());
+                        boolean isServing = member.serves(etcd) && member.starts(token);
+                        return isServing && base.isEmpty()
+                                ? saveSnapshot(etcd, member, name)
+                                : join(etcd, member, token, base);
                     } catch (Flaw unfit) {
-                        throw new Halt(ProblemCode.CHECK_FAILED, unfit.getMessage() + ".");
+                        throw new UnusableCopy(unfit.getMessage() + ".");
                     } catch (IOException | UncheckedIOException e) {
-                        throw Databases.cannotCopy(name, e);
+                        throw ReadFailures.ofThisMachine(name, e);
                     }
                 });
     }
 
+    void forget(MemberDisk member, String token) {
+        folders.forgetAllOf(member.locationOf(token));
+        results.forgetAllOf(member.locationOf(token));
+    }
+
+    /** The files of a serving member change while they are read. */
+    private Readings.Salvaged saveSnapshot(String etcd, MemberDisk member, String name)
+            throws Halt, IOException {
+        databases.announce(name);
+        Path folder =
+                ReadFailures.fetch(
+                        name,
+                        databases,
+                        into ->
+                                nodes.fetchDatabase(
+                                        etcd, member.nodeId(), into.resolve(Backup.DATA)));
+        Path packed = folder.resolve(Backup.DATA);
+        DatabaseFile contents = Salvaging.verify(packed, 0);
+        long bytes = member.node().orElseThrow().databaseBytes(etcd);
+        return new Readings.Salvaged(
+                new LocalCopy(packed, member.state().version(), bytes, contents),
+                Position.of(contents),
+                0,
+                true);
+    }
+
+    private Readings.Salvaged join(
+            String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
+            throws Halt, UnusableCopy, IOException {
+        String name = member.locationOf(token);
+        Path files = folders.get(name, () -> fetch(etcd, member, token, name));
+        // The state file describes only the data that it starts.
+        String version = member.starts(token) ? member.state().version() : versionOf(files, base);
+        return Salvaging.join(files, version, base.map(LocalCopy::path), databases.newFolder());
+    }
+
+    private static String versionOf(Path files, Optional<LocalCopy> base) throws IOException {
+        if (base.isPresent()) {
+            return base.get().version();
+        }
+        Path database = MemberFiles.database(files);
+        return Files.isRegularFile(database) ? DatabaseFile.clusterVersion(database) : "";
+    }
+
     private Path fetch(String etcd, MemberDisk member, String token, String name) throws Halt {
         try {
-            Path folder = databases.folderFor(name);
-            Optional<String> failure = nodes.fetchMember(etcd, member, token, folder);
-            if (failure.isPresent()) {
-                throw new Halt(
-                        ProblemCode.CHECK_FAILED,
-                        "Cannot copy " + name + ": " + failure.get() + ".");
-            }
-            return folder;
+            databases.announce(name);
+            return ReadFailures.fetch(
+                    name, databases, into -> nodes.fetchMember(etcd, member, token, into));
         } catch (IOException e) {
-            throw Databases.cannotCopy(name, e);
+            throw ReadFailures.ofThisMachine(name, e);
         }
     }
 }

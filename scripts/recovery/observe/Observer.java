@@ -18,7 +18,7 @@ import report.Console;
 import report.Report;
 
 import scripts.recovery.nodes.NodeQueries;
-import scripts.recovery.plan.Readings;
+import scripts.recovery.state.Comparison;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -37,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Checks the cluster as {@code verify-quorum-volumes --inspect} does, and asks the nodes too. */
 public final class Observer {
@@ -48,7 +49,7 @@ public final class Observer {
     private final Console console;
     private final CachedReadings readings;
     private final List<String> stopNodes;
-    private final Dissenters dissenters;
+    private final Comparisons comparisons;
     private Optional<String> stateStore;
 
     /**
@@ -61,9 +62,9 @@ public final class Observer {
             Databases databases,
             List<String> stopNodes,
             Console console) {
-        this.readings = new CachedReadings(queries, databases);
+        this.readings = new CachedReadings(queries, databases, loader.session().connection());
         this.stopNodes = stopNodes;
-        this.dissenters = new Dissenters(queries);
+        this.comparisons = new Comparisons(queries);
         this.cluster = loader.scope().cluster().orElseThrow();
         this.template = loader;
         this.session = loader.session();
@@ -72,8 +73,13 @@ public final class Observer {
         this.stateStore = Optional.of(stores.named(console.env())).filter(url -> !url.isEmpty());
     }
 
-    public Readings readings() {
+    public CachedReadings readings() {
         return readings;
+    }
+
+    /** The next observation hashes the members' data again. */
+    public void forgetComparison(String etcd) {
+        comparisons.forget(etcd);
     }
 
     public Observation observe(RecoveryRecord record, List<Problem> damagedRecords) {
@@ -103,14 +109,23 @@ public final class Observer {
         facts = withRebuilt(state.facts(), nodes, record);
         List<EtcdCluster> judged = loader.judge(facts, cluster);
         loader.checkRecycleBin(judged, cluster);
+        Map<String, Comparison> compared = new TreeMap<>();
+        for (EtcdCluster etcd : judged) {
+            Optional<Comparison> comparison = comparisons.of(etcd.etcd(), nodes);
+            if (comparison.isPresent()) {
+                compared.put(etcd.etcd(), comparison.get());
+                nodes = comparison.get().marked(nodes, etcd.quorum());
+            }
+        }
         return new Observation(
                 cluster,
                 console.time().instant(),
                 loader.scope().generation(),
                 facts,
                 judged,
-                dissenters.marked(nodes, judged),
+                nodes,
                 apiNodes,
+                compared,
                 stateStore,
                 backups,
                 findings.problems(),

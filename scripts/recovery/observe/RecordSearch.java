@@ -40,6 +40,9 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
         RecoveryRecord record = open.orElse(fresh);
         if (open.isPresent()) {
             now = observer.observe(record, stored.problems());
+            if (finishServedSwitches(now)) {
+                now = observer.observe(record, stored.problems());
+            }
             record = planner.isOfEarlierOutage(now) ? fresh : record;
         }
         for (RecoveryRecord other : stored.records()) {
@@ -58,13 +61,27 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
         return new Found(now, stored);
     }
 
+    /** The run may have ended before it could record that. Returns whether there was one. */
+    private static boolean finishServedSwitches(Observation now) {
+        boolean hasFinished = false;
+        for (String etcd : now.etcdNames()) {
+            if (Switchover.of(etcd, now).filter(Switchover::isFinished).isPresent()) {
+                now.record().of(etcd).begun().ifPresent(now.record()::finish);
+                hasFinished = true;
+            }
+        }
+        return hasFinished;
+    }
+
     /** The record may be damaged, or on the machine on which an older release was interrupted. */
     private static void addWhatTheStateFilesShow(Observation now) {
         RecoveryRecord record = now.record();
         boolean isUnrecorded = false;
         for (String etcd : now.etcdNames()) {
             List<MemberDisk> disks = now.disks(etcd);
-            Optional<StagedData> shown = Switchover.shownBy(disks);
+            Optional<StagedData> shown =
+                    Switchover.shownBy(disks)
+                            .filter(data -> !Switchover.to(data, etcd, now).isFinished());
             Optional<String> recorded = record.of(etcd).staged().map(StagedData::token);
             if (shown.isPresent() && recorded.isEmpty()) {
                 List<String> members = disks.stream().map(MemberDisk::member).toList();

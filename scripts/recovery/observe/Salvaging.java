@@ -89,11 +89,12 @@ public final class Salvaging {
      *
      * @param index of the last entry that it must have
      * @throws Flaw if it is damaged or incomplete
+     * @throws IOException also if the file did not arrive as etcd has written it
      */
     public static DatabaseFile verify(Path packed, long index) throws IOException {
         Path database = Path.of(packed + ".db");
         try {
-            Backup.unpack(packed, database);
+            unpackReceived(packed, database);
             DatabaseFile contents = Revisions.verify(database);
             if (contents.applied() < index) {
                 throw Flaw.damaged("etcd applied the WAL only up to entry " + contents.applied());
@@ -101,6 +102,14 @@ public final class Salvaging {
             return contents;
         } finally {
             Files.deleteIfExists(database);
+        }
+    }
+
+    private static void unpackReceived(Path packed, Path database) throws IOException {
+        try {
+            Backup.unpack(packed, database);
+        } catch (Flaw cutOff) {
+            throw new IOException("the file from the node is incomplete", cutOff);
         }
     }
 }

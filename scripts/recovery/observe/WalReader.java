@@ -7,58 +7,63 @@ import image.ImageFile;
 import image.Log;
 
 import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.UnusableCopy;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
-/**
- * Reads the end of a member's WAL from its node, once per run: without a quorum, it gains no write.
- */
+/** Reads the end of a member's WAL from its node, once per run unless it is told to forget it. */
 final class WalReader {
     private final NodeQueries nodes;
     private final Databases databases;
-    private final Map<String, Optional<Log>> byData = new HashMap<>();
+    private final Once<Log> logs = new Once<>();
 
     WalReader(NodeQueries nodes, Databases databases) {
         this.nodes = nodes;
         this.databases = databases;
     }
 
-    /** Empty if it cannot be read to its end. */
-    Optional<Log> of(String etcd, MemberDisk survivor) {
-        if (!survivor.is(MemberDisk.Kind.MEMBER, MemberDisk.Kind.DAMAGED)) {
+    /** Empty if the WAL is missing or damaged, or if no node has mounted the volume. */
+    Optional<Log> of(String etcd, MemberDisk member, String token) throws Halt {
+        if (member.node().isEmpty() || token.isEmpty()) {
             return Optional.empty();
         }
-        String key = survivor.volumeId() + " " + survivor.state().token();
-        if (!byData.containsKey(key)) {
-            Optional<Log> log = fetch(etcd, survivor);
-            // An intact member is asked again, because only the connection can have failed.
-            if (log.isPresent() || survivor.is(MemberDisk.Kind.DAMAGED)) {
-                byData.put(key, log);
-            }
-        }
-        return byData.getOrDefault(key, Optional.empty());
-    }
-
-    private Optional<Log> fetch(String etcd, MemberDisk survivor) {
+        String name = member.locationOf(token);
         try {
-            List<Path> files = nodes.fetchWal(etcd, survivor, databases.newFolder());
-            return files.isEmpty() ? Optional.empty() : read(files.get(0), files.get(1));
-        } catch (IOException | UncheckedIOException | Flaw unreadable) {
+            return Optional.of(
+                    logs.get(name, () -> fetch(etcd, member, token, "the WAL of " + name)));
+        } catch (UnusableCopy damaged) {
             return Optional.empty();
         }
     }
 
-    private static Optional<Log> read(Path earlier, Path newest) throws IOException {
+    void forget(MemberDisk member, String token) {
+        logs.forgetAllOf(member.locationOf(token));
+    }
+
+    private Log fetch(String etcd, MemberDisk member, String token, String name)
+            throws Halt, UnusableCopy {
+        try {
+            Path folder =
+                    ReadFailures.fetch(
+                            name, databases, into -> nodes.fetchWal(etcd, member, token, into));
+            return read(folder.resolve("2.gz"), folder.resolve("1.gz"));
+        } catch (Flaw damaged) {
+            throw new UnusableCopy(damaged.getMessage());
+        } catch (IOException | UncheckedIOException e) {
+            throw ReadFailures.ofThisMachine(name, e);
+        }
+    }
+
+    private static Log read(Path earlier, Path newest) throws IOException {
         try (ImageFile first = unpack(earlier);
                 ImageFile last = unpack(newest)) {
             List<Content> segments =
@@ -66,9 +71,10 @@ final class WalReader {
                             ? List.of(new Image(last))
                             : List.of(new Image(first), new Image(last));
             Log log = Log.of(segments, false);
-            return log.damage().isEmpty() && log.lastIndex() > 0
-                    ? Optional.of(log)
-                    : Optional.empty();
+            if (!log.damage().isEmpty() || log.lastIndex() == 0) {
+                throw Flaw.damaged("the WAL cannot be read to its end");
+            }
+            return log;
         }
     }
 

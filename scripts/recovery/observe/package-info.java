@@ -1,11 +1,12 @@
 //SOURCES CachedReadings.java
+//SOURCES Comparisons.java
 //SOURCES Databases.java
-//SOURCES Dissenters.java
 //SOURCES EvidenceFolders.java
 //SOURCES IncidentFile.java
 //SOURCES MemberCopies.java
 //SOURCES Observer.java
 //SOURCES Once.java
+//SOURCES ReadFailures.java
 //SOURCES RecordSearch.java
 //SOURCES Salvaging.java
 //SOURCES StoredRecords.java

@@ -12,7 +12,7 @@ public enum Action {
     SAVE_VOLUMES(30, Effect.ONLY_PREPARES),
     /** Its targets are availability zones. */
     LAUNCH_NODES(180, Effect.ONLY_PREPARES),
-    PROVIDE_VOLUMES(60),
+    PROVIDE_VOLUMES(60, Effect.MAY_ADD_MEMBERS),
     STAGE(30),
     CHECK_SURVIVORS(10),
     /** Stops the API servers, and the step's etcd clusters. */
@@ -29,17 +29,17 @@ public enum Action {
     FORM_QUORUM(60, Effect.FORMS_QUORUM),
     /** Starts the API servers of the quorum, before the other members are added. */
     RESUME_API(30),
-    ADD_MEMBERS(90),
+    ADD_MEMBERS(90, Effect.MAY_ADD_MEMBERS),
     COMPACT(30),
     DEFRAGMENT(90),
     DISARM(10),
     /** A step of {@code steps.RecoveryPlanner}, which declares its own effects and duration. */
-    ON_VOLUMES(0),
+    ON_VOLUMES(0, Effect.MAY_ADD_MEMBERS),
     DECIDE(0),
     AWAIT_SNAPSHOTS(60, Effect.ONLY_WAITS),
     AWAIT_LEADER(30, Effect.ONLY_WAITS),
     AWAIT_UPGRADE(120, Effect.ONLY_WAITS),
-    START_SERVING(60),
+    START_SERVING(60, Effect.MAY_ADD_MEMBERS),
     TAKE_SET(60),
     AWAIT_API_SERVERS(30, Effect.ONLY_WAITS),
     START_API_SERVERS(60),
@@ -52,6 +52,8 @@ public enum Action {
         ONLY_WAITS,
         /** Stops the members on the step's nodes. */
         STOPS,
+        /** An empty member may get the data of a serving quorum. */
+        MAY_ADD_MEMBERS,
         /** Gives votes to members that had none. */
         FORMS_QUORUM
     }

@@ -12,6 +12,7 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Switchover;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -72,17 +73,16 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
                 now.serves(etcd) || history.steps().isEmpty() && given.hasServedSince(etcd, now);
         // A member that returns can give the old data a quorum again.
         List<String> absent = switchover.map(staged -> staged.data().absent()).orElse(List.of());
-        boolean hasReturned =
-                !Collections.disjoint(absent, MemberDisk.names(now.placement(etcd).present()));
-        boolean hasSource =
-                restore.salvage().isEmpty()
-                        || RebuildSources.mounted(restore.data().name(), etcd, now).isPresent();
+        List<MemberDisk> present = new ArrayList<>(now.placement(etcd).present());
+        present.removeIf(disk -> disk.isStopped(etcd));
+        boolean hasReturned = !Collections.disjoint(absent, MemberDisk.names(present));
+        boolean hasSource = restore.salvage().isEmpty() || restore.sourceDisk(now).isPresent();
         boolean isStillBest = hasSource && !hasServed && !hasReturned;
         return restore.isTo(target) || isStillBest && !restore.isGoBack();
     }
 
     /** One --to covers several etcd clusters. The first switched member commits all of them. */
-    private boolean isCommitted(Rebuild restore) {
+    boolean isCommitted(Rebuild restore) {
         Optional<String> name = Optional.of(restore.data().name());
         for (String etcd : now.etcdNames()) {
             EtcdRecord record = now.record().of(etcd);

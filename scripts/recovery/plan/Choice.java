@@ -39,6 +39,17 @@ public record Choice(
     }
 
     Choice refused(ProblemCode code, String why) {
-        return new Choice(etcd, isOnNodes, rebuild, selection, Optional.of(new Halt(code, why)));
+        return refused(new Halt(code, why));
+    }
+
+    Choice refused(Halt why) {
+        return new Choice(etcd, isOnNodes, rebuild, selection, Optional.of(why));
+    }
+
+    /** Whether copies were compared, and none can be used or chosen. */
+    boolean lacksCopy() {
+        return selection
+                .filter(found -> found.used().isEmpty() && found.ranking().choices().isEmpty())
+                .isPresent();
     }
 }

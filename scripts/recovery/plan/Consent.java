@@ -5,6 +5,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.Confirmation;
+import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestorePoint;
@@ -16,6 +17,8 @@ import sets.RecoveryPoint.DataLoss;
 import store.BackupStore;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -105,9 +108,7 @@ public record Consent(RecoveryPlan plan) {
         if (mayLoseData && deleted.isPresent()) {
             return Optional.of(deleted.get() + " was deleted after you confirmed the plan.");
         }
-        return plan.strategy().risks().stream()
-                .filter(risk -> !isAccepted(risk))
-                .findFirst()
+        return unacceptedRisk()
                 .map(
                         risk ->
                                 risk.is(ProblemCode.RECORD_DAMAGED)
@@ -116,17 +117,25 @@ public record Consent(RecoveryPlan plan) {
     }
 
     /**
-     * The bump, the quota of restored data and a member that returns late belong to the confirmed
-     * restore.
+     * The bump, the quota of restored data, and a member that returns late or cannot start that
+     * data belong to the confirmed restore.
      */
     private boolean completesRestore(Rebuild rebuild) {
-        Optional<Rebuild> restore =
-                now().record().of(rebuild.etcd()).rebuilt().filter(Rebuild::replacesDatabase);
-        return rebuild.isBump()
-                || rebuild.keepsData()
-                        && given().isGiven()
-                        && restore.filter(done -> done.discarded().containsAll(rebuild.discarded()))
-                                .isPresent();
+        EtcdRecord record = now().record().of(rebuild.etcd());
+        List<String> covered = new ArrayList<>();
+        record.rebuilt()
+                .filter(Rebuild::replacesDatabase)
+                .ifPresent(done -> covered.addAll(done.discarded()));
+        String token = now().quorumToken(rebuild.etcd()).orElse("none");
+        now().disks(rebuild.etcd()).stream()
+                .filter(disk -> disk.starts(token))
+                .forEach(disk -> covered.add(disk.member()));
+        boolean isCovered = record.hasNewIds() && covered.containsAll(rebuild.discarded());
+        return rebuild.isBump() || rebuild.keepsData() && given().isGiven() && isCovered;
+    }
+
+    Optional<Problem> unacceptedRisk() {
+        return plan.strategy().risks().stream().filter(risk -> !isAccepted(risk)).findFirst();
     }
 
     private boolean isAccepted(Problem risk) {

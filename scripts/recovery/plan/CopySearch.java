@@ -21,7 +21,9 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Position;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.UnusableCopy;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,47 +44,45 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     /**
      * @param survivors the members whose volume may hold intact data, with or without a node
      */
-    List<DataCopy> all(List<MemberDisk> survivors) {
+    List<DataCopy> all(List<MemberDisk> survivors) throws Halt {
         List<DataCopy> stored = stored(survivors);
         List<DataCopy> others = new ArrayList<>(stored);
         Placement placement = now.placement(etcd);
-        survivors.stream()
-                .filter(placement.leftOut()::contains)
-                .forEach(disk -> others.add(absent(disk, placement.failure(disk).orElseThrow())));
+        for (MemberDisk disk : survivors) {
+            if (placement.leftOut().contains(disk)) {
+                others.add(absent(disk, placement.failure(disk).orElseThrow()));
+            }
+        }
         Map<MemberDisk, DataCopy> damaged = new LinkedHashMap<>();
-        now.disks(etcd).stream()
-                .filter(disk -> disk.is(MemberDisk.Kind.DAMAGED))
-                .forEach(
-                        disk ->
-                                damaged.put(
-                                        disk,
-                                        fromWal(disk, Kind.DAMAGED_MEMBER)
-                                                .withFlaw("Its data is damaged.")));
+        for (MemberDisk disk : now.disks(etcd)) {
+            if (disk.is(MemberDisk.Kind.DAMAGED)) {
+                damaged.put(
+                        disk, fromWal(disk, Kind.DAMAGED_MEMBER).withFlaw("Its data is damaged."));
+            }
+        }
         others.addAll(damaged.values());
-
         List<DataCopy> all = new ArrayList<>(others);
-        survivors.stream()
-                .filter(disk -> !placement.leftOut().contains(disk))
-                .forEach(disk -> all.add(survivor(disk, others)));
-        damaged.forEach(
-                (disk, wal) -> {
-                    if (all.stream()
-                            .noneMatch(
-                                    copy ->
-                                            copy.is(
-                                                            Kind.MEMBER,
-                                                            Kind.ABSENT_MEMBER,
-                                                            Kind.ROLLED_FORWARD,
-                                                            Kind.MEMBER_DATABASE)
-                                                    && covers(copy, wal))) {
-                        try {
-                            all.add(new Salvages(sources, now, etcd).best(disk, stored));
-                        } catch (Halt impossible) {
-                            all.set(all.indexOf(wal), wal.withFlaw(impossible.getMessage()));
-                        }
-                    }
-                });
+        for (MemberDisk disk : survivors) {
+            if (!placement.leftOut().contains(disk)) {
+                all.add(survivor(disk, others));
+            }
+        }
+        for (MemberDisk disk : damaged.keySet()) {
+            DataCopy wal = damaged.get(disk);
+            try {
+                if (all.stream().noneMatch(copy -> makesSalvageNeedless(copy, wal))) {
+                    all.add(new Salvages(sources, now, etcd).best(disk, stored));
+                }
+            } catch (UnusableCopy impossible) {
+                all.set(all.indexOf(wal), wal.withFlaw(impossible.getMessage()));
+            }
+        }
         return all;
+    }
+
+    private static boolean makesSalvageNeedless(DataCopy copy, DataCopy wal) {
+        return copy.is(Kind.MEMBER, Kind.ABSENT_MEMBER, Kind.ROLLED_FORWARD, Kind.MEMBER_DATABASE)
+                && covers(copy, wal);
     }
 
     private static boolean covers(DataCopy copy, DataCopy other) {
@@ -90,8 +90,13 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     }
 
     /** The newest readable S3 backup, and the same among each member's snapshots. */
-    List<DataCopy> stored(List<MemberDisk> survivors) {
-        List<DataCopy> copies = new ArrayList<>(backups());
+    List<DataCopy> stored(List<MemberDisk> survivors) throws Halt {
+        return stored(survivors, Instant.MAX);
+    }
+
+    /** The same, of those that were taken until this time. */
+    List<DataCopy> stored(List<MemberDisk> survivors, Instant until) throws Halt {
+        List<DataCopy> copies = new ArrayList<>(backups(until));
         // A survivor has all that its snapshots have, unless its data may be of another cluster.
         boolean areOfOneCluster = MemberDisk.areOfOneCluster(now.disks(etcd));
         List<String> live =
@@ -103,7 +108,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         for (MemberDisk disk : now.disks(etcd)) {
             int wanted = disk.is(MemberDisk.Kind.DAMAGED) ? SNAPSHOTS_OF_DAMAGED : 1;
             for (Snapshot snapshot :
-                    RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), now)) {
+                    RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), until, now)) {
                 if (wanted == 0 || live.contains(SnapshotRecord.sourceVolume(snapshot))) {
                     continue;
                 }
@@ -119,10 +124,12 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         return copies;
     }
 
-    private List<DataCopy> backups() {
+    private List<DataCopy> backups(Instant until) throws Halt {
         List<DataCopy> copies = new ArrayList<>();
         for (Rebuild.Data backup :
-                now.store(etcd).map(RebuildSources::latestBackups).orElse(List.of())) {
+                now.store(etcd)
+                        .map(store -> RebuildSources.latestBackups(store, until))
+                        .orElse(List.of())) {
             try {
                 DatabaseFile file = sources.fetch(etcd, backup, now).contents();
                 copies.add(
@@ -135,7 +142,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                                 Optional.of(Position.of(file)),
                                 ""));
                 break;
-            } catch (Halt unreadable) {
+            } catch (UnusableCopy unreadable) {
                 copies.add(
                         unread(
                                 Kind.S3_BACKUP,
@@ -148,7 +155,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         return copies;
     }
 
-    private DataCopy snapshot(Kind kind, MemberDisk of, Snapshot snapshot) {
+    private DataCopy snapshot(Kind kind, MemberDisk of, Snapshot snapshot) throws Halt {
         Rebuild.Data data = DataCopy.dataOf(snapshot);
         Optional<Volume> source = now.facts().volume(SnapshotRecord.sourceVolume(snapshot));
         Optional<Inspected> read = sources.read(snapshot).filter(found -> found.data().canStart());
@@ -179,29 +186,33 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     }
 
     /** Only a snapshot from after the loss of its node has all of a member's writes. */
-    private DataCopy absent(MemberDisk disk, FailedLaunch launch) {
-        return now.facts().snapshots().values().stream()
-                .filter(
-                        snapshot ->
-                                snapshot.volume().equals(disk.volumeId()) && !snapshot.isFailed())
-                .filter(
-                        snapshot ->
-                                SnapshotRecord.of(snapshot).set().equals(Optional.of(launch.set())))
-                .findFirst()
-                .map(snapshot -> snapshot(Kind.ABSENT_MEMBER, disk, snapshot))
-                .orElse(
-                        unread(
-                                Kind.ABSENT_MEMBER,
-                                disk.member(),
-                                dataOf(disk),
-                                disk.volume(),
-                                "Its volume could not be snapshotted."));
+    private DataCopy absent(MemberDisk disk, FailedLaunch launch) throws Halt {
+        Optional<Snapshot> taken =
+                now.facts().snapshots().values().stream()
+                        .filter(
+                                snapshot ->
+                                        snapshot.volume().equals(disk.volumeId())
+                                                && !snapshot.isFailed())
+                        .filter(
+                                snapshot ->
+                                        SnapshotRecord.of(snapshot)
+                                                .set()
+                                                .equals(Optional.of(launch.set())))
+                        .findFirst();
+        return taken.isPresent()
+                ? snapshot(Kind.ABSENT_MEMBER, disk, taken.get())
+                : unread(
+                        Kind.ABSENT_MEMBER,
+                        disk.member(),
+                        dataOf(disk),
+                        disk.volume(),
+                        "Its volume could not be snapshotted.");
     }
 
     /**
      * Its status can show that a member has all writes. Only its WAL can show that it lacks some.
      */
-    private DataCopy survivor(MemberDisk disk, List<DataCopy> others) {
+    private DataCopy survivor(MemberDisk disk, List<DataCopy> others) throws Halt {
         DataCopy atLeast = withoutWal(disk);
         boolean isEnough =
                 atLeast.position().isPresent()
@@ -236,21 +247,14 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                 "The WAL of " + disk.member() + " was not read.");
     }
 
-    private DataCopy fromWal(MemberDisk disk, Kind kind) {
-        Optional<Log> wal = sources.readings().wal(etcd, disk);
-        List<String> ids =
-                wal.map(
-                                log ->
-                                        List.of(
-                                                Long.toHexString(log.member()),
-                                                Long.toHexString(log.cluster())))
-                        .orElse(List.of());
+    private DataCopy fromWal(MemberDisk disk, Kind kind) throws Halt {
+        Optional<Log> wal = sources.readings().wal(etcd, disk, disk.state().token());
         return new DataCopy(
                 kind,
                 disk.member(),
                 dataOf(disk),
                 disk.volume(),
-                disk.identity(etcd).with(ids),
+                disk.identity(etcd).withIdsOf(wal),
                 wal.map(log -> Position.of(log, revision(disk))),
                 "");
     }

@@ -17,7 +17,9 @@ import java.util.Optional;
  */
 record MemberSteps(Observation now, Strategy strategy, RebuildSteps quorum, List<String> bumps) {
     List<PlannedStep> steps() {
-        List<String> etcds = strategy.onNodes();
+        // A new member would copy the leader, which may be the one with the wrong data.
+        List<String> etcds = new ArrayList<>(strategy.onNodes());
+        etcds.removeIf(etcd -> now.dispute(etcd).isPresent() && strategy.rebuild(etcd).isEmpty());
         List<PlannedStep> steps = new ArrayList<>();
         List<String> unsaved = etcds.stream().filter(this::replacesUnsavedData).toList();
         Action.SAVE_VOLUMES.onAll(unsaved, "save the volumes").ifPresent(steps::add);

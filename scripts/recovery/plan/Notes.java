@@ -11,6 +11,7 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.UnusableCopy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +29,7 @@ record Notes(RebuildSources sources, Observation now) {
                             launch.zone(),
                             "Member " + disk.member() + " is left out. " + launch.sentences()));
         }
-        if (choice.selection()
-                .filter(found -> found.used().isEmpty() && found.ranking().choices().isEmpty())
-                .isPresent()) {
+        if (choice.lacksCopy()) {
             notes.add(
                     Problem.warning(
                             ProblemCode.NO_READABLE_COPY,
@@ -70,7 +69,7 @@ record Notes(RebuildSources sources, Observation now) {
                             .contents()
                             .alarms()
                             .contains(DatabaseFile.Alarm.NOSPACE);
-        } catch (Halt unreadable) {
+        } catch (Halt | UnusableCopy unreadable) {
             return false; // The check of the recovery point reports it.
         }
     }

@@ -30,16 +30,17 @@ import java.util.TreeSet;
  */
 public record Planner(Request request, Readings readings) {
     public RecoveryPlan plan(Observation now, History history) {
+        List<Doubt> doubts = new DataDoubts(new RebuildSources(readings), now).all();
         boolean wasAborting = now.record().status() == RecoveryRecord.Status.ABORTING;
         if (request.isAbort() || wasAborting && request.target().isEmpty()) {
-            RecoveryPlan abort = abort(now, history);
+            RecoveryPlan abort = abort(now, history, doubts);
             if (request.isAbort() || abort.refusal().isEmpty()) {
                 return abort;
             }
         }
-        Strategy usual = onVolumes(now, history, Set.of());
+        Strategy usual = onVolumes(now, history, Set.of()).with(doubts);
         try {
-            Strategy strategy = withChoices(usual, now, history);
+            Strategy strategy = withChoices(usual, now, history).with(doubts);
             RecoveryPlan plan = plan(now, history, strategy);
             return strategy.choices().stream()
                     .flatMap(choice -> choice.refusal().stream())
@@ -51,8 +52,15 @@ public record Planner(Request request, Readings readings) {
         }
     }
 
+    /** The planner for a whole run that begins in this state. */
+    public Planner forRun(Optional<String> planId, Observation now) {
+        Planner planner =
+                GoBacks.isRetry(planId, now) ? new Planner(request.asRetry(), readings) : this;
+        return planId.map(id -> planner.forPlanId(id, now)).orElse(planner);
+    }
+
     /** A plain --yes that stops prints the id of its own plan. That id still selects that plan. */
-    public Planner forPlanId(String id, Observation now) {
+    private Planner forPlanId(String id, Observation now) {
         Planner plain = new Planner(request.withoutRebuilds(), readings);
         if (plan(now, History.NONE).id().equals(id)) {
             return this;
@@ -65,12 +73,16 @@ public record Planner(Request request, Readings readings) {
 
     /** The steps back to the state before the recovery, or the reason why there are none. */
     public RecoveryPlan abort(Observation now, History history) {
+        return abort(now, history, List.of());
+    }
+
+    private RecoveryPlan abort(Observation now, History history, List<Doubt> doubts) {
         Recovery none = onVolumes(now, history, Set.of()).onVolumes().withoutSteps();
         UndoSteps undo = new UndoSteps(now, history);
         RecoveryPlan plan =
                 new RecoveryPlan(
                         now,
-                        new Strategy(List.of(), none, List.of(), now.damagedRecords()),
+                        new Strategy(List.of(), none, List.of(), now.damagedRecords(), doubts),
                         undo.ofAbort(),
                         List.of(),
                         List.of(),
@@ -78,6 +90,14 @@ public record Planner(Request request, Readings readings) {
                         true,
                         Optional.empty());
         return undo.whyNoAbort().map(plan::refused).orElse(plan);
+    }
+
+    /** The steps that restart what a failed rebuild has stopped, as far as nothing was switched. */
+    public List<PlannedStep> restarts(Observation now, History history) {
+        RecoveryPlan abort = abort(now, history);
+        return abort.refusal().isEmpty()
+                ? abort.steps()
+                : new UndoSteps(now, history).ofUnswitched();
     }
 
     /** Whether a quorum has served since the confirmation, and must now be restored again. */
@@ -114,8 +134,9 @@ public record Planner(Request request, Readings readings) {
     private Strategy withChoices(Strategy usual, Observation now, History history) throws Halt {
         RebuildSources sources = new RebuildSources(readings);
         BegunRebuilds begun = new BegunRebuilds(now, history, request.target());
+        GoBacks goBacks = new GoBacks(sources, now, request, history);
         List<Choice> choices =
-                new RebuildChoice(sources, now, planning(now), usual, begun).choose(request);
+                new RebuildChoice(sources, now, planning(now), usual, begun).choose(goBacks);
         Set<String> others = new TreeSet<>();
         choices.stream()
                 .filter(choice -> !choice.isOnNodes() && choice.refusal().isEmpty())
@@ -124,7 +145,7 @@ public record Planner(Request request, Readings readings) {
         if (others.size() < choices.size()) {
             rest =
                     others.isEmpty()
-                            ? Strategy.of(usual.onVolumes().withoutSteps())
+                            ? Strategy.of(usual.onVolumes().withoutSteps(), List.of())
                             : onVolumes(now, history, others);
         }
         List<Problem> risks = new ArrayList<>();
@@ -137,6 +158,7 @@ public record Planner(Request request, Readings readings) {
         notes.addAll(
                 begun.notes(
                         choices.stream().flatMap(choice -> choice.rebuild().stream()).toList()));
+        notes.addAll(goBacks.notes());
         // A damaged copy is harmless next to an intact one, which has the confirmation.
         boolean mayHideFacts = !now.record().confirmation().isGiven();
         (mayHideFacts ? risks : notes).addAll(now.damagedRecords());
@@ -144,7 +166,8 @@ public record Planner(Request request, Readings readings) {
                 choices,
                 rest.onVolumes(),
                 risks.stream().distinct().toList(),
-                notes.stream().distinct().toList());
+                notes.stream().distinct().toList(),
+                List.of());
     }
 
     /**
@@ -158,7 +181,7 @@ public record Planner(Request request, Readings readings) {
                 RecoveryPlanner.plan(
                         planning(now).selecting(etcds), changes, RecoveryPlanner.MAX_STEPS);
         List<Problem> risks = new Risks(now).of(steps.steps());
-        return new Strategy(List.of(), steps, risks, List.of());
+        return Strategy.of(steps, risks);
     }
 
     private PlanningState planning(Observation now) {

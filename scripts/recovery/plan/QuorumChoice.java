@@ -14,6 +14,7 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Rebuild.Origin;
+import scripts.recovery.state.UnusableCopy;
 
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
@@ -54,7 +55,7 @@ final class QuorumChoice {
         disks = now.disks(name);
     }
 
-    Choice choose() {
+    Choice choose() throws Halt {
         if (disks.stream().anyMatch(disk -> disk.is(Kind.LEFTOVERS))) {
             return Choice.onVolumes(name);
         }
@@ -88,7 +89,7 @@ final class QuorumChoice {
     }
 
     /** A rejoin is compared until its quorum runs, because a survivor may be mounted only later. */
-    Choice continuing(Rebuild rejoin) {
+    Choice continuing(Rebuild rejoin) throws Halt {
         Choice afresh = fromNewestCopy(Optional.empty());
         boolean isSame =
                 afresh.rebuild()
@@ -139,7 +140,7 @@ final class QuorumChoice {
                 planning.with(known).selecting(Set.of(name)), List.of(), RecoveryPlanner.MAX_STEPS);
     }
 
-    private Choice fromNewestCopy(Optional<RecoveryPoint.Source> set) {
+    private Choice fromNewestCopy(Optional<RecoveryPoint.Source> set) throws Halt {
         List<DataCopy> copies = new CopySearch(sources, now, name).all(Survivors.all(name, now));
         Ranking ranking =
                 new Ranking(
@@ -161,11 +162,11 @@ final class QuorumChoice {
             }
             try {
                 return Choice.of(from(selection)).after(selection);
-            } catch (Halt unusable) {
+            } catch (Halt failed) {
+                return Choice.onVolumes(name).after(selection).refused(failed);
+            } catch (UnusableCopy unusable) {
                 if (best.get().is(DataCopy.Kind.MEMBER)) {
-                    return Choice.onVolumes(name)
-                            .after(selection)
-                            .refused(unusable.code(), unusable.getMessage());
+                    return Choice.onVolumes(name).after(selection).refused(unusable.toHalt());
                 }
                 ranking = ranking.rejecting(best.get(), unusable.getMessage());
             }
@@ -233,7 +234,8 @@ final class QuorumChoice {
                                         .after(new Selection(ranking, Optional.of(copy))));
     }
 
-    private Choice withoutCopy(Ranking ranking) {
+    static Choice withoutCopy(Ranking ranking) {
+        String name = ranking.etcd();
         Choice none = Choice.onVolumes(name).after(new Selection(ranking, Optional.empty()));
         if (!ranking.choices().isEmpty()) {
             return none.refused(
@@ -256,7 +258,7 @@ final class QuorumChoice {
      * A rejoin keeps the ids, so an absent member with other writes would return into a conflicting
      * history.
      */
-    private Rebuild from(Selection selection) throws Halt {
+    private Rebuild from(Selection selection) throws Halt, UnusableCopy {
         DataCopy best = selection.used().orElseThrow();
         boolean isCertain = selection.risks().isEmpty();
         if (best.is(DataCopy.Kind.MEMBER)) {

@@ -1,8 +1,10 @@
 package scripts.recovery.plan;
 
+import cluster.Problem;
 import cluster.Snapshot;
 
 import image.Inspected;
+import image.KubeSystem;
 import image.Log;
 
 import scripts.recovery.state.Halt;
@@ -11,15 +13,21 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Position;
 import scripts.recovery.state.RestoreSupport;
+import scripts.recovery.state.UnusableCopy;
 
 import sets.SetProof;
 import sets.SnapshotSet;
 
+import store.BackupStore;
+
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The facts that are too expensive to read in advance. Each is read once per run, so the planner
- * gets the same answer to the same question. None of them changes anything.
+ * gets the same answer to the same question. None of them changes anything. A {@link Halt} says
+ * that the read failed, and an {@link UnusableCopy} that the data did.
  */
 public interface Readings {
     /** What all nodes can do. If they differ, the members would get different data. */
@@ -27,18 +35,24 @@ public interface Readings {
 
     SetProof proof(SnapshotSet set);
 
-    /** Empty if the snapshot cannot be read. */
-    Optional<Inspected> snapshot(Snapshot snapshot);
+    /** Empty if AWS refuses to read the snapshot. */
+    Optional<Inspected> snapshot(Snapshot snapshot) throws Halt;
 
     /**
      * @param url of the backup's folder
      */
-    LocalCopy backup(String url) throws Halt;
+    LocalCopy backup(String url) throws Halt, UnusableCopy;
 
-    LocalCopy member(Inspected snapshot) throws Halt;
+    LocalCopy member(Inspected snapshot) throws Halt, UnusableCopy;
 
-    /** The end of a member's WAL. Empty if it cannot be read to its end. */
-    Optional<Log> wal(String etcd, MemberDisk member);
+    /** Empty if the copy does not have the namespace. */
+    Optional<KubeSystem> kubeSystem(LocalCopy copy) throws Halt, UnusableCopy;
+
+    /** The lifecycle rules that will delete etcd-manager's files. */
+    List<Problem> lifecycleDangers(BackupStore store, Instant now);
+
+    /** The end of the WAL under this token. Empty if it is missing or damaged. */
+    Optional<Log> wal(String etcd, MemberDisk member, String token) throws Halt;
 
     /** A member's data on this machine, ready to be restored. */
     record Salvaged(LocalCopy files, Position position, long writes, boolean isWhole) {}
@@ -50,5 +64,5 @@ public interface Readings {
      * @param base empty for the member's own database
      */
     Salvaged salvage(String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
-            throws Halt;
+            throws Halt, UnusableCopy;
 }

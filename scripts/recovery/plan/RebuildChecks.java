@@ -18,6 +18,7 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestoreSupport;
+import scripts.recovery.state.UnusableCopy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                     // The damaged data stays.
                     checkSpace(rebuild.etcd(), now.databaseBytes(rebuild.etcd()), now);
                 }
-            } catch (Halt failed) {
+            } catch (Halt | UnusableCopy failed) {
                 failures.add(failed.getMessage());
             }
         }
@@ -61,7 +62,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
     }
 
     /** Nodes that are not running etcd-manager yet are checked when this is repeated. */
-    public LocalCopy checkBackup(Rebuild rebuild) throws Halt {
+    public LocalCopy checkBackup(Rebuild rebuild) throws Halt, UnusableCopy {
         LocalCopy data = sources.fetch(rebuild, now);
         checkNoCorruption(data.contents(), rebuild);
         checkPrograms(rebuild.etcd(), version(rebuild));
@@ -69,9 +70,9 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
         return data;
     }
 
-    public static void checkNoCorruption(DatabaseFile data, Rebuild rebuild) throws Halt {
+    public static void checkNoCorruption(DatabaseFile data, Rebuild rebuild) throws UnusableCopy {
         if (data.alarms().contains(DatabaseFile.Alarm.CORRUPT)) {
-            throw failure(
+            throw new UnusableCopy(
                     "The alarm CORRUPT is active in "
                             + rebuild.description()
                             + ", so etcd would refuse all requests.");
@@ -79,7 +80,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
     }
 
     /** The etcd version that starts the data. A bump keeps the one that runs. */
-    public String version(Rebuild rebuild) throws Halt {
+    public String version(Rebuild rebuild) throws Halt, UnusableCopy {
         EtcdVersions versions = now.versions(rebuild.etcd());
         return rebuild.restoresBackup()
                 ? versions.forData(sources.fetch(rebuild, now).version(), rebuild.description())
@@ -96,7 +97,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                 MemberUrls.of(etcd, now);
                 checkPrograms(name, now.versions(name).current());
                 checkSpace(name, 2 * now.databaseBytes(name), now);
-            } catch (Halt failed) {
+            } catch (Halt | UnusableCopy failed) {
                 failures.add(failed.getMessage());
             }
         }
@@ -136,9 +137,10 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                 && now.emptyMembers().stream().anyMatch(m -> m.startsWith(etcd + "/"));
     }
 
-    private void checkPrograms(String etcd, String version) throws Halt {
+    private void checkPrograms(String etcd, String version) throws UnusableCopy {
         if (sources.readings().restoreSupport(etcd, version, now) == RestoreSupport.NOTHING) {
-            throw failure("A node lacks etcd " + version + ", or the program that restores it.");
+            throw new UnusableCopy(
+                    "A node lacks etcd " + version + ", or the program that restores it.");
         }
     }
 
@@ -148,7 +150,8 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
         for (MemberDisk disk : MemberDisk.of(now.etcd(etcd), now)) {
             Optional<Long> free = disk.usableBytes();
             if (free.isPresent() && free.get() < needed) {
-                throw failure(
+                throw new Halt(
+                        ProblemCode.CHECK_FAILED,
                         "%s (%s/%s) has %d MiB free, but needs %d MiB."
                                 .formatted(
                                         disk.volumeId(),
@@ -158,9 +161,5 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                                         needed / MIB));
             }
         }
-    }
-
-    private static Halt failure(String why) {
-        return new Halt(ProblemCode.CHECK_FAILED, why);
     }
 }

@@ -16,6 +16,7 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Salvage;
+import scripts.recovery.state.UnusableCopy;
 
 import sets.SetProof;
 import sets.SnapshotSet;
@@ -23,6 +24,7 @@ import sets.SnapshotSets;
 
 import store.BackupStore;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -54,7 +56,7 @@ public record RebuildSources(Readings readings) {
     }
 
     /** Newest first. The older ones matter only if these are damaged. */
-    static List<Rebuild.Data> latestBackups(BackupStore store) {
+    static List<Rebuild.Data> latestBackups(BackupStore store, Instant until) {
         List<String> names = new ArrayList<>(store.backups());
         Collections.reverse(names);
         return names.stream()
@@ -64,6 +66,7 @@ public record RebuildSources(Readings readings) {
                                         || !names.contains(
                                                 name.substring(BackupStore.KEPT.length())))
                 .flatMap(name -> backup(store, name).stream())
+                .filter(backup -> !Instant.ofEpochMilli(backup.at()).isAfter(until))
                 .limit(MOST_BACKUPS)
                 .toList();
     }
@@ -109,11 +112,13 @@ public record RebuildSources(Readings readings) {
     }
 
     /** One member's snapshots by any tool, newest first, including pending ones. */
-    static List<Snapshot> latestSnapshots(EtcdCluster etcd, String member, Observation now) {
+    static List<Snapshot> latestSnapshots(
+            EtcdCluster etcd, String member, Instant until, Observation now) {
         return newestFirst(etcd, now)
                 .filter(each -> each.member().member().equals(member))
                 .map(MemberSnapshot::snapshot)
                 .filter(each -> each.state().equals("pending") || isAvailable(each))
+                .filter(each -> !each.startAt().isAfter(until))
                 .limit(MOST_CANDIDATES)
                 .toList();
     }
@@ -128,10 +133,11 @@ public record RebuildSources(Readings readings) {
     }
 
     /** Empty if the snapshot cannot be read. */
-    Optional<Inspected> read(Snapshot snapshot) {
-        return Optional.of(snapshot)
-                .filter(Snapshot::isCompleted)
-                .flatMap(readings::snapshot)
+    Optional<Inspected> read(Snapshot snapshot) throws Halt {
+        if (!snapshot.isCompleted()) {
+            return Optional.empty();
+        }
+        return readings.snapshot(snapshot)
                 .filter(read -> read.data().health() != Member.Health.UNREADABLE);
     }
 
@@ -143,38 +149,36 @@ public record RebuildSources(Readings readings) {
     }
 
     /** The verified data of a rebuild, on this machine. */
-    LocalCopy fetch(Rebuild rebuild, Observation now) throws Halt {
-        if (rebuild.salvage().isEmpty()) {
-            return fetch(rebuild.etcd(), rebuild.data(), now);
-        }
-        Salvage planned = rebuild.salvage().get();
+    LocalCopy fetch(Rebuild rebuild, Observation now) throws Halt, UnusableCopy {
+        return rebuild.salvage().isEmpty()
+                ? fetch(rebuild.etcd(), rebuild.data(), now)
+                : salvage(rebuild, now).files();
+    }
+
+    /** For a rebuild from a member's files. */
+    public Readings.Salvaged salvage(Rebuild rebuild, Observation now) throws Halt, UnusableCopy {
+        Salvage planned = rebuild.salvage().orElseThrow();
         MemberDisk disk =
-                mounted(rebuild.data().name(), rebuild.etcd(), now)
+                rebuild.sourceDisk(now)
                         .orElseThrow(() -> refusal(rebuild.data().name() + " is not mounted."));
         Readings.Salvaged found =
                 salvage(rebuild.etcd(), disk, rebuild.token(), planned.base(), now);
         if (found.position().index() < planned.index()) {
-            throw refusal(
+            throw new UnusableCopy(
                     "The WAL of " + disk.member() + " is shorter than when the plan was made.");
         }
-        return found.files();
-    }
-
-    static Optional<MemberDisk> mounted(String volume, String etcd, Observation now) {
-        return now.disks(etcd).stream()
-                .filter(disk -> disk.node().isPresent() && disk.volumeId().equals(volume))
-                .findFirst();
+        return found;
     }
 
     Readings.Salvaged salvage(
             String etcd, MemberDisk disk, String token, Rebuild.Data base, Observation now)
-            throws Halt {
+            throws Halt, UnusableCopy {
         boolean isOwn = base.equals(Rebuild.Data.CURRENT);
         return readings.salvage(
                 etcd, disk, token, isOwn ? Optional.empty() : Optional.of(fetch(etcd, base, now)));
     }
 
-    LocalCopy fetch(String etcd, Rebuild.Data data, Observation now) throws Halt {
+    LocalCopy fetch(String etcd, Rebuild.Data data, Observation now) throws Halt, UnusableCopy {
         String location = data.location();
         if (data.isInS3()) {
             return readings.backup(
@@ -182,11 +186,11 @@ public record RebuildSources(Readings readings) {
                             .flatMap(store -> storedAs(store, data.name()))
                             .orElse(location));
         }
-        Optional<Inspected> snapshot =
-                Optional.ofNullable(now.facts().snapshots().get(location))
-                        .flatMap(readings::snapshot);
+        Snapshot snapshot = now.facts().snapshots().get(location);
+        Optional<Inspected> read =
+                snapshot == null ? Optional.empty() : readings.snapshot(snapshot);
         return readings.member(
-                snapshot.orElseThrow(() -> refusal("Cannot read " + location + ".")));
+                read.orElseThrow(() -> new UnusableCopy("Cannot read " + location + ".")));
     }
 
     private static Halt refusal(String why) {

@@ -18,6 +18,7 @@ import steps.Step;
 import store.BackupStore;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -101,7 +102,9 @@ public record RecoveryPlan(
         return new Causes(now, stopsOrWaits);
     }
 
-    /** Whether it repairs damaged members or the quota, and nothing else is wrong. */
+    /**
+     * Whether it repairs members or the quota, or leaves a member out, and nothing else is wrong.
+     */
     public boolean isRepair() {
         boolean areVolumesHealthy = now.etcds().stream().allMatch(e -> e.isAtHome(now.facts()));
         boolean replacesMembers =
@@ -111,9 +114,22 @@ public record RecoveryPlan(
                                         !r.isGoBack()
                                                 && !r.discarded().isEmpty()
                                                 && !now.record().isOpen());
-        return areVolumesHealthy
-                && strategy.hasRebuilds()
-                && (replacesMembers || causes().mayBeRepaired());
+        if (!strategy.hasRebuilds()) {
+            return areVolumesHealthy && !isAbort && now.hasLeaders() && !causes().isEmpty();
+        }
+        return areVolumesHealthy && (replacesMembers || causes().mayBeRepaired());
+    }
+
+    /** The time of the newest S3 backup. After a reset, those of the new cluster do not count. */
+    public Optional<Instant> newestBackup(BackupStore store) {
+        Optional<Instant> reset =
+                strategy.doubts().stream()
+                        .filter(doubt -> doubt.etcd().equals(store.etcd()))
+                        .flatMap(doubt -> doubt.resetAt().stream())
+                        .findFirst();
+        return reset.isEmpty()
+                ? store.newestAt()
+                : store.newestUntil(reset.get()).flatMap(BackupStore::time);
     }
 
     /** The S3 backup that is ahead of the survivors of a rebuild. */

@@ -56,7 +56,10 @@ final class RepairChoice {
     /** etcd adds no member while another one is down, so none is removed then. */
     static Choice replacing(String etcd, Observation now) {
         List<String> unfit = MemberDisk.names(now.unfit(etcd));
-        if (unfit.isEmpty() || !now.placement(etcd).leftOut().isEmpty()) {
+        boolean isOneDown =
+                !now.placement(etcd).leftOut().isEmpty()
+                        || now.nodes().stream().anyMatch(node -> node.cannotStart(etcd));
+        if (unfit.isEmpty() || isOneDown) {
             return Choice.onNodes(etcd);
         }
         return Choice.of(Rebuild.keepingData(etcd, Origin.QUORUM, unfit));

@@ -1,14 +1,15 @@
 package scripts.recovery.plan;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Identity;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Salvage;
+import scripts.recovery.state.Trashed;
+import scripts.recovery.state.UnusableCopy;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,10 +17,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the database with which most of a member's WAL can be saved. */
-record Salvages(RebuildSources sources, Observation now, String etcd) {
+/**
+ * Finds the database with which most of a member's WAL can be saved.
+ *
+ * @param trashed the data to read instead of that which the member starts
+ */
+record Salvages(RebuildSources sources, Observation now, String etcd, Optional<Trashed> trashed) {
     /** Each attempt copies a whole database to this machine. */
     private static final int MOST_SNAPSHOTS = 3;
+
+    Salvages(RebuildSources sources, Observation now, String etcd) {
+        this(sources, now, etcd, Optional.empty());
+    }
 
     /**
      * A backup comes first, because only a backup has a checksum. Throws with the reasons if
@@ -27,7 +36,7 @@ record Salvages(RebuildSources sources, Observation now, String etcd) {
      *
      * @param stored the backups and snapshots
      */
-    DataCopy best(MemberDisk disk, List<DataCopy> stored) throws Halt {
+    DataCopy best(MemberDisk disk, List<DataCopy> stored) throws Halt, UnusableCopy {
         Map<Rebuild.Data, String> bases = new LinkedHashMap<>();
         stored.stream()
                 .filter(copy -> copy.isRead() && copy.is(Kind.S3_BACKUP))
@@ -44,37 +53,42 @@ record Salvages(RebuildSources sources, Observation now, String etcd) {
             try {
                 DataCopy copy = join(disk, base);
                 best = best.filter(earlier -> !copy.isAfter(earlier)).or(() -> Optional.of(copy));
-                if (copy.data().salvage().isWhole() || copy.is(Kind.MEMBER_DATABASE)) {
+                if (copy.data().salvage().isWhole() || base.equals(Rebuild.Data.CURRENT)) {
                     break;
                 }
-            } catch (Halt unfit) {
+            } catch (UnusableCopy unfit) {
                 reasons.add("With " + bases.get(base) + ": " + unfit.getMessage());
             }
         }
-        return best.orElseThrow(
-                () -> new Halt(ProblemCode.CHECK_FAILED, String.join(" ", reasons)));
+        return best.orElseThrow(() -> new UnusableCopy(String.join(" ", reasons)));
     }
 
-    DataCopy join(MemberDisk disk, Rebuild.Data base) throws Halt {
-        Readings.Salvaged found = sources.salvage(etcd, disk, disk.state().token(), base, now);
+    DataCopy join(MemberDisk disk, Rebuild.Data base) throws Halt, UnusableCopy {
+        String token = trashed.map(Trashed::token).orElse(disk.state().token());
+        Readings.Salvaged found = sources.salvage(etcd, disk, token, base, now);
+        long trashedAt = trashed.map(data -> data.movedAt().toEpochMilli()).orElse(0L);
         Salvage salvage =
                 new Salvage(
                         disk.member(),
                         base,
                         found.position().index(),
                         found.writes(),
-                        found.isWhole());
-        Rebuild.Data data = salvage.asData(disk.volumeId());
+                        found.isWhole(),
+                        trashedAt);
+        Rebuild.Data data =
+                salvage.asData(trashed.map(old -> old.nameOn(disk)).orElse(disk.volumeId()));
         Optional<String> rejection = now.record().of(etcd).rejection(data);
         if (rejection.isPresent()) {
-            throw new Halt(ProblemCode.CHECK_FAILED, rejection.get());
+            throw new UnusableCopy(rejection.get());
         }
+        Kind ofMember = salvage.usesOwnDatabase() ? Kind.MEMBER_DATABASE : Kind.ROLLED_FORWARD;
+        Identity identity = trashed.map(Trashed::identity).orElse(disk.identity(etcd));
         return new DataCopy(
-                salvage.usesOwnDatabase() ? Kind.MEMBER_DATABASE : Kind.ROLLED_FORWARD,
+                trashed.isPresent() ? Kind.TRASHCAN : ofMember,
                 disk.member(),
                 data,
                 disk.volume(),
-                disk.identity(etcd).withPeers(found.files().contents().members()),
+                identity.withPeers(found.files().contents().members()),
                 Optional.of(found.position()),
                 "");
     }

@@ -7,13 +7,16 @@ import scripts.recovery.plan.Ranking.Standing;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.WalEnd;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The ranking of an etcd cluster's copies, the one that the plan uses, and the writes that this
@@ -123,11 +126,24 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
                         .filter(copy -> copy.is(Kind.S3_BACKUP))
                         .max(Comparator.comparing(DataCopy::seenAt))
                         .filter(copy -> ranking.standing(copy) != Standing.OTHER_CLUSTER);
-        if (backup.isEmpty() || used.filter(DataCopy::isOfMember).isEmpty()) {
+        boolean usesSurvivor =
+                used.filter(copy -> copy.isOfMember() && !copy.is(Kind.TRASHCAN)).isPresent();
+        if (backup.isEmpty() || !usesSurvivor) {
             return Optional.empty();
         }
         return used.get().includes(backup.get())
                 ? Optional.of(false)
                 : backup.filter(this::isAhead).map(any -> true);
+    }
+
+    /** By member. */
+    Map<String, WalEnd> walEnds() {
+        Map<String, WalEnd> ends = new TreeMap<>();
+        for (DataCopy copy : ranking.copies()) {
+            if (copy.is(Kind.DAMAGED_MEMBER) || copy.is(Kind.MEMBER) && copy.isRead()) {
+                copy.position().ifPresent(end -> ends.put(copy.member(), WalEnd.of(end)));
+            }
+        }
+        return ends;
     }
 }

@@ -3,7 +3,6 @@ package scripts.recovery.plan;
 import cluster.Instance;
 
 import scripts.recovery.state.EtcdVersions;
-import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
 import steps.CommandStep;
@@ -46,20 +45,18 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         List<PlannedStep> others =
                 new ArrayList<>(new MemberSteps(now, strategy, quorum, bumps).steps());
         others.addAll(onVolumes.subList(forQuorum, onVolumes.size()));
-        boolean isApiOff =
-                !now.hasLeaders()
-                        || !quorum.withoutQuorum().isEmpty()
-                        || !bumps.isEmpty()
-                        || now.servingEverything().stream().noneMatch(Node::isApiServerReady);
-        boolean hasOthers = !others.isEmpty() || !now.emptyMembers().isEmpty();
-        if (isApiOff && hasOthers && !history.has(Action.RESUME_API)) {
-            steps.add(Action.RESUME_API.of("start the API servers of the quorum"));
+        List<String> restarted = new ArrayList<>(quorum.withoutQuorum());
+        restarted.addAll(bumps);
+        if (steps.isEmpty() && others.isEmpty() && !isUnfinished()) {
+            return steps;
+        }
+        if (!history.has(Action.RESUME_API)
+                && ApiSteps.comeFirst(now, restarted, !others.isEmpty())) {
+            steps.add(ApiSteps.resume());
         }
         steps.addAll(others);
-        if (!steps.isEmpty() || isUnfinished()) {
-            steps.add(startServing());
-            steps.add(takeSet());
-        }
+        steps.add(startServing());
+        steps.add(takeSet());
         return steps;
     }
 
@@ -88,9 +85,7 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
 
     /** A recovery that was interrupted can have healthy volumes and still lack its last steps. */
     private boolean isUnfinished() {
-        boolean lacksOnlyApi =
-                now.silent().isEmpty() && !now.hasAlarm() && !now.runsAllApiServers();
-        return now.record().isOpen() || !now.emptyMembers().isEmpty() || lacksOnlyApi;
+        return now.record().isOpen() || !now.emptyMembers().isEmpty() || ApiSteps.isOneMissing(now);
     }
 
     private List<PlannedStep> preparations() {

@@ -6,9 +6,11 @@ import cluster.ProblemCode;
 import cluster.Snapshot;
 
 import scripts.recovery.state.EtcdRecord.BackupLead;
+import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.WalEnd;
 
 import sets.RecoveryPoint;
 
@@ -31,12 +33,35 @@ import java.util.Set;
  * @param onVolumes the steps for the etcd clusters that are not rebuilt
  * @param risks signs of newer data, which a person must accept
  * @param notes what else the plan must say
+ * @param doubts about the data that is there now
  */
 public record Strategy(
-        List<Choice> choices, Recovery onVolumes, List<Problem> risks, List<Problem> notes) {
+        List<Choice> choices,
+        Recovery onVolumes,
+        List<Problem> risks,
+        List<Problem> notes,
+        List<Doubt> doubts) {
+    static Strategy of(Recovery onVolumes, List<Problem> risks) {
+        return new Strategy(List.of(), onVolumes, risks, List.of(), List.of());
+    }
 
-    static Strategy of(Recovery onVolumes) {
-        return new Strategy(List.of(), onVolumes, List.of(), List.of());
+    Strategy with(List<Doubt> found) {
+        return new Strategy(choices, onVolumes, risks, notes, found);
+    }
+
+    public void haltOnDoubt() throws Halt {
+        if (!doubts.isEmpty()) {
+            throw doubts.get(0).toHalt();
+        }
+    }
+
+    /** Where the WALs of the members ended when the copies were ranked. Empty if they were not. */
+    public Optional<Map<String, WalEnd>> walEnds(String etcd) {
+        return selection(etcd).map(Selection::walEnds);
+    }
+
+    private Optional<Selection> selection(String etcd) {
+        return selections().stream().filter(each -> each.ranking().etcd().equals(etcd)).findFirst();
     }
 
     public List<Rebuild> rebuilds() {
@@ -119,11 +144,7 @@ public record Strategy(
 
     /** The latest comparison of the S3 backup with the survivors, in this plan or before it. */
     public BackupLead backupLead(String etcd, RecoveryRecord record) {
-        Optional<Boolean> isAhead =
-                selections().stream()
-                        .filter(each -> each.ranking().etcd().equals(etcd))
-                        .findFirst()
-                        .flatMap(Selection::isBackupAhead);
+        Optional<Boolean> isAhead = selection(etcd).flatMap(Selection::isBackupAhead);
         if (isAhead.isPresent()) {
             return isAhead.get() ? BackupLead.AHEAD : BackupLead.NOT_AHEAD;
         }

@@ -82,6 +82,20 @@ record UndoSteps(Observation now, History history) {
         return steps;
     }
 
+    /** Restarts the old data, also in a recovery whose earlier changes cannot be undone. */
+    List<PlannedStep> ofUnswitched() {
+        List<PlannedStep> steps = new ArrayList<>();
+        BegunRebuilds begun = new BegunRebuilds(now, history, Optional.empty());
+        for (String etcd : now.etcdNames()) {
+            Optional<Rebuild> restore =
+                    now.record().of(etcd).begun().filter(Rebuild::replacesDatabase);
+            if (restore.isPresent() && !begun.isCommitted(restore.get())) {
+                starting(etcd, now.withoutManager(etcd), steps);
+            }
+        }
+        return steps;
+    }
+
     /** Undoes what an earlier run has begun, and this strategy does not continue. */
     List<PlannedStep> ofDiscontinued(Strategy strategy) {
         List<PlannedStep> steps = new ArrayList<>();

@@ -1,9 +1,14 @@
 //SOURCES Action.java
+//SOURCES ApiSteps.java
 //SOURCES BegunRebuilds.java
 //SOURCES Choice.java
 //SOURCES Consent.java
 //SOURCES CopySearch.java
+//SOURCES DataDoubts.java
+//SOURCES Doubt.java
 //SOURCES EtcdGuard.java
+//SOURCES FormerCluster.java
+//SOURCES GoBacks.java
 //SOURCES History.java
 //SOURCES Lineage.java
 //SOURCES MemberSteps.java
@@ -21,6 +26,7 @@
 //SOURCES RecoveryPlan.java
 //SOURCES RepairChoice.java
 //SOURCES Request.java
+//SOURCES Reset.java
 //SOURCES RevisionBumps.java
 //SOURCES Risks.java
 //SOURCES SafetyCopy.java

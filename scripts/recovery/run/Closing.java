@@ -8,6 +8,7 @@ import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.Action;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
@@ -31,10 +32,17 @@ final class Closing {
     private final Watch seen;
     private final NodeActions nodes;
     private final VolumeActions volumes;
+    private final MemberWaits waits;
     private final Progress progress;
     private Optional<String> newSet = Optional.empty();
 
-    Closing(Watch seen, NodeActions nodes, VolumeActions volumes, Progress progress) {
+    Closing(
+            Watch seen,
+            NodeActions nodes,
+            VolumeActions volumes,
+            MemberWaits waits,
+            Progress progress) {
+        this.waits = waits;
         this.seen = seen;
         this.nodes = nodes;
         this.volumes = volumes;
@@ -62,8 +70,10 @@ final class Closing {
             List<String> members = now.voters(etcd.etcd());
             List<String> serving = members.stream().filter(now.serving(etcd)::contains).toList();
             members = serving.size() >= etcd.quorum() ? serving : members;
-            if (!serving.equals(members) || !seen.history().hasJustFormedQuorum(etcd.etcd())) {
-                nodes.awaitMembers(etcd.etcd(), members);
+            boolean isCompared =
+                    serving.equals(members) && seen.history().hasJustFormedQuorum(etcd.etcd());
+            if (!isCompared && now.dispute(etcd.etcd()).isEmpty()) {
+                members = waits.awaitQuorum(etcd.etcd(), members);
             }
             working.retainAll(members);
         }
@@ -79,30 +89,50 @@ final class Closing {
         List<String> compared = seen.history().justCompared(now.nodeIds());
         List<String> working = new ArrayList<>(apiServers());
         for (EtcdCluster etcd : now.etcds()) {
-            // On the nodes, an earlier step has added every member that can be added.
-            boolean isOnNodes = seen.plan().strategy().onNodes().contains(etcd.etcd());
-            List<String> members =
-                    isOnNodes || !now.unfit(etcd.etcd()).isEmpty()
-                            ? now.voters(etcd.etcd())
-                            : now.holders(etcd);
+            List<String> members = expected(etcd.etcd());
             if (members.size() < etcd.quorum()) {
                 throw new Halt(ProblemCode.ETCD_SILENT, now.silence());
             }
-            if (!compared.contains(etcd.etcd()) || now.silent().contains(etcd)) {
-                nodes.awaitMembers(etcd.etcd(), members);
+            boolean isCompared = compared.contains(etcd.etcd()) && !now.silent().contains(etcd);
+            if (!isCompared && now.dispute(etcd.etcd()).isEmpty()) {
+                members = waits.awaitAll(etcd.etcd(), members);
             }
-            now.holders(etcd).stream()
-                    .filter(node -> !members.contains(node))
-                    .forEach(working::remove);
+            List<String> out = new ArrayList<>(now.nodeIds());
+            out.removeAll(members);
+            working.removeAll(out);
             seen.record().of(etcd.etcd()).stopped(false);
         }
         if (compared.isEmpty() || !now.runsAllApiServers()) {
-            nodes.startApiServers(apiServers());
+            startApiServers(working);
         }
         seen.record().stoppedApi(false);
         nodes.awaitApiServers(working);
         if (!seen.history().has(Action.RESUME_API)) {
             announceApi();
+        }
+    }
+
+    private List<String> expected(String etcd) {
+        Observation now = seen.now();
+        List<String> members = new ArrayList<>(now.voters(etcd));
+        // On the nodes, an earlier step has added every member that can be added.
+        if (!seen.plan().strategy().onNodes().contains(etcd) && now.unfit(etcd).isEmpty()) {
+            now.disks(etcd).stream()
+                    .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
+                    .forEach(disk -> members.add(disk.nodeId()));
+        }
+        return now.holders(now.etcd(etcd)).stream().filter(members::contains).toList();
+    }
+
+    /** On a node that lacks a member, it may exit at once. It is ready as soon as the member is. */
+    private void startApiServers(List<String> working) throws Halt {
+        nodes.startApiServers(working);
+        List<String> others =
+                apiServers().stream().filter(node -> !working.contains(node)).toList();
+        if (!others.isEmpty()) {
+            attempt(
+                    "Starting the API server next to a missing member",
+                    () -> nodes.startApiServers(others));
         }
     }
 

@@ -19,11 +19,11 @@ import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord.Status;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Observes, plans, checks the plan, and takes its first step, until no step is left. */
 record ControlLoop(
@@ -31,11 +31,7 @@ record ControlLoop(
     /** Saving and reading recur in one recovery, but no step is needed more often than this. */
     private static final int MOST_REPEATS = 4;
 
-    /** What a failed rebuild may do without a confirmation, because it only undoes our stops. */
-    private static final Set<Action> RESTARTS =
-            Set.of(Action.START_STOPPED, Action.START_API_SERVERS);
-
-    void run() throws Halt, IOException {
+    void run() throws Halt {
         progress.begin();
         RecoveryPlan previous = seen.plan();
         observe();
@@ -49,13 +45,13 @@ record ControlLoop(
             }
             EtcdGuard.check(seen.plan());
         } catch (Halt failed) {
-            restartAfterFailure(previous);
+            afterFailure(previous);
             throw failed;
         }
         end();
     }
 
-    private void observe() throws Halt, IOException {
+    private void observe() throws Halt {
         List<String> known = seen.now().nodeIds();
         seen.refresh();
         // Auto Scaling can launch a node at any time. It will start etcd, so it must be asked too.
@@ -64,7 +60,11 @@ record ControlLoop(
             actions.awaitBoot();
             seen.refresh();
         }
-        lock.extendTo(seen.now());
+        try {
+            lock.extendTo(seen.now());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         if (hasOtherRecord()) {
             throw new Halt(
                     ProblemCode.PLAN_DIFFERS,
@@ -140,39 +140,20 @@ record ControlLoop(
                 && planned.filter(rebuild -> !onlyPrepares || !rebuild.discarded().isEmpty())
                         .isPresent()) {
             record.begin(planned.get());
+            plan.strategy().walEnds(etcd).ifPresent(record::sawWalEnds);
             record.backupLead(plan.strategy().backupLead(etcd, seen.record()));
         }
     }
 
-    /** Before the first switch nothing is owed, so a failed rebuild must not keep the API down. */
-    private void restartAfterFailure(RecoveryPlan failed) throws IOException {
+    private void afterFailure(RecoveryPlan failed) {
         try {
-            if (progress.isInterrupted() || hasOtherRecord()) {
-                return;
-            }
-            journal.save();
-            if (failed.strategy().hasRebuilds() && seen.record().hasStoppedApi()) {
-                restart();
+            if (!progress.isInterrupted() && !hasOtherRecord()) {
+                new AfterFailure(seen, actions, journal, progress, this::observe).run(failed);
             }
         } catch (Halt | AwsFailure alsoFailed) {
             // The first failure is the one to report. The result lists what is still stopped.
             progress.detail(alsoFailed.getMessage());
         }
-    }
-
-    private void restart() throws Halt, IOException {
-        for (int round = 0; round <= seen.now().etcds().size(); round++) {
-            observe();
-            RecoveryPlan abort = seen.abortPlan();
-            if (!abort.hasWork() || !RESTARTS.contains(abort.steps().get(0).action())) {
-                break;
-            }
-            PlannedStep step = abort.steps().get(0);
-            progress.undo(step, actions.of(step));
-            seen.forgetSteps();
-            journal.save();
-        }
-        seen.refresh();
     }
 
     private void end() throws Halt {
@@ -186,30 +167,47 @@ record ControlLoop(
                             ? "etcd is up, but an alarm blocks all writes."
                             : "etcd has lost its leader again.");
         }
-        List<String> absent = isAbort ? List.of() : absentMembers(now);
-        if (!absent.isEmpty()) {
-            // The record stays open, so that the run which adds them knows what EC2 does not show.
+        if (isAbort) {
+            journal.end(Status.ABORTED);
+            seen.plan().strategy().haltOnDoubt();
+            return;
+        }
+        Preflight.checkStateStore(now);
+        List<String> absent = new ArrayList<>();
+        boolean isOwed = false;
+        for (String etcd : now.etcdNames()) {
+            for (MemberDisk disk : absentMembers(etcd)) {
+                absent.add(etcd + "/" + disk.member());
+                // The run that adds it must know what EC2 does not show.
+                isOwed |= !disk.is(MemberDisk.Kind.MEMBER) || seen.record().of(etcd).hasChanged();
+            }
+        }
+        if (isOwed) {
             seen.record().forgetFailedLaunches();
             journal.save();
+        } else {
+            journal.end(Status.FINISHED);
+        }
+        seen.plan().strategy().haltOnDoubt();
+        if (!absent.isEmpty()) {
             throw new Halt(
                     ProblemCode.MEMBER_ABSENT,
                     "The Kubernetes API is up, without "
                             + String.join(", ", absent)
-                            + ". Run recover again to add the missing members.");
+                            + ". Remove the cause, then run recover again.");
         }
-        journal.end(isAbort ? Status.ABORTED : Status.FINISHED);
     }
 
-    private static List<String> absentMembers(Observation now) {
-        List<String> absent = new ArrayList<>();
-        for (String etcd : now.etcdNames()) {
-            List<String> voters = now.voters(etcd);
-            for (MemberDisk disk : now.disks(etcd)) {
-                if (disk.volume().flatMap(Volume::attachedTo).filter(voters::contains).isEmpty()) {
-                    absent.add(etcd + "/" + disk.member());
-                }
-            }
-        }
-        return absent;
+    private List<MemberDisk> absentMembers(String etcd) {
+        List<String> up = new ArrayList<>(seen.now().voters(etcd));
+        up.removeIf(node -> actions.isGivenUp(etcd, node));
+        return seen.now().disks(etcd).stream()
+                .filter(
+                        disk ->
+                                disk.volume()
+                                        .flatMap(Volume::attachedTo)
+                                        .filter(up::contains)
+                                        .isEmpty())
+                .toList();
     }
 }

@@ -78,7 +78,16 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
 
     /** Repeats the checks that need no further call. */
     static void checkBeforeStep(Observation now) throws Halt {
-        for (Check check : List.of(access(now), etcdctl(now), stateStore(now))) {
+        haltIfFailed(List.of(access(now), etcdctl(now), stateStore(now)));
+    }
+
+    /** Throws if etcd-manager may discard the data that serves now. */
+    static void checkStateStore(Observation now) throws Halt {
+        haltIfFailed(List.of(stateStore(now)));
+    }
+
+    private static void haltIfFailed(List<Check> checks) throws Halt {
+        for (Check check : checks) {
             if (!check.failures().isEmpty()) {
                 throw new Halt(ProblemCode.CHECK_FAILED, check.failures().get(0));
             }

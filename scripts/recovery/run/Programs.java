@@ -7,10 +7,11 @@ import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** Stops and starts etcd and the API servers. Every stop is recorded before it happens. */
-record Programs(Watch seen, NodeActions nodes, Journal journal) {
+record Programs(Watch seen, NodeActions nodes, Journal journal, MemberWaits waits) {
     /** Also those without a process: the kubelet restarts them as soon as etcd is back. */
     void stopApiServers() throws Halt {
         List<String> all = seen.now().nodeIds();
@@ -23,7 +24,35 @@ record Programs(Watch seen, NodeActions nodes, Journal journal) {
     /** The volumes stay mounted. */
     void pause(String etcd, List<String> ids) throws Halt {
         stopping(ids, List.of(etcd));
-        nodes.pauseEtcd(etcd, ids);
+        List<String> startable = startable(etcd, ids);
+        if (!startable.isEmpty()) {
+            nodes.pauseEtcd(etcd, startable);
+        }
+    }
+
+    /** A failure on some nodes is no reason to stop, if a quorum has its etcd-manager. */
+    void startQuorum(String etcd, List<String> ids) throws Halt {
+        List<String> startable = startable(etcd, ids);
+        try {
+            if (!startable.isEmpty()) {
+                nodes.startEtcd(etcd, startable);
+            }
+        } catch (Halt failed) {
+            Observation now = seen.look();
+            if (now.reachable().size() - now.withoutManager(etcd).size()
+                    < now.etcd(etcd).quorum()) {
+                throw failed;
+            }
+        }
+    }
+
+    private List<String> startable(String etcd, List<String> ids) {
+        List<String> startable = new ArrayList<>(ids);
+        seen.now().nodes().stream()
+                .filter(node -> node.cannotStart(etcd))
+                .map(Node::id)
+                .forEach(startable::remove);
+        return startable;
     }
 
     void stopAndDetach(String etcd) throws Halt {
@@ -41,14 +70,14 @@ record Programs(Watch seen, NodeActions nodes, Journal journal) {
 
     /** It waits for a leader only if the volumes can have one. */
     void startStopped(String etcd, List<String> ids) throws Halt {
-        nodes.startEtcd(etcd, ids);
+        startQuorum(etcd, ids);
         List<String> voters =
                 seen.now().disks(etcd).stream()
                         .filter(disk -> disk.is(Kind.MEMBER))
                         .map(MemberDisk::nodeId)
                         .toList();
         if (voters.size() >= seen.now().etcd(etcd).quorum()) {
-            nodes.awaitLeader(etcd, voters);
+            waits.awaitLeader(etcd, voters);
         }
         seen.record().of(etcd).stopped(false);
     }

@@ -51,9 +51,9 @@ public final class Progress {
         run("Step " + number + "/" + (number + later), step, work);
     }
 
-    /** A step that restarts what a failed run has stopped. */
-    void undo(PlannedStep step, Work work) throws Halt {
-        run("Undo", step, work);
+    /** A step after a failure. */
+    void unplanned(String label, PlannedStep step, Work work) throws Halt {
+        run(label, step, work);
     }
 
     private void run(String label, PlannedStep step, Work work) throws Halt {

@@ -25,8 +25,6 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.RecoveryRecord.Status;
 
-import store.BackupStore;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,11 +79,7 @@ public final class RecoveryRun {
                         .find(tools.subject(), operator, clock.instant());
         RecoveryRecord record = found.now().record();
         stored = found.stored();
-        seen =
-                new Watch(
-                        tools.observer(),
-                        planId.map(id -> planner.forPlanId(id, found.now())).orElse(planner),
-                        found.now());
+        seen = new Watch(tools.observer(), planner.forRun(planId, found.now()), found.now());
         evidence = new Evidence(stored.folderOf(record).orElse(tools.folders().newFolder(record)));
         progress = new Progress(tools.stderr().andThen(evidence::log), tools.stop());
         locks = new NodeLocks(tools.shell(), operator, clock.instant());
@@ -93,13 +87,17 @@ public final class RecoveryRun {
                 new NodeActions(tools.shell(), evidence.folder(), locks.run(), progress::detail);
         journal = new Journal(seen, nodes, evidence, clock);
         volumes = new VolumeActions(tools, seen, journal, evidence, progress);
-        Programs programs = new Programs(seen, nodes, journal);
+        Programs programs =
+                new Programs(seen, nodes, journal, new MemberWaits(seen, nodes, progress));
         actions = new StepActions(programs, volumes, hungNodes(), tools.databases(), progress);
     }
 
     public Result run(Answer answer) throws Halt, IOException {
         if (plan().refusal().isPresent()) {
             throw plan().refusal().get();
+        }
+        if (!plan().hasWork() || plan().onlyCloses()) {
+            plan().strategy().haltOnDoubt();
         }
         checkStopNodes();
         try (ClusterLock lock =
@@ -238,9 +236,7 @@ public final class RecoveryRun {
         record().confirm(consent.accepted(progress.clock().instant()));
         for (String etcd : now().etcdNames()) {
             now().revision(etcd).ifPresent(record().of(etcd)::sawRevision);
-            now().store(etcd)
-                    .flatMap(BackupStore::newestAt)
-                    .ifPresent(record().of(etcd)::sawBackup);
+            now().store(etcd).flatMap(plan()::newestBackup).ifPresent(record().of(etcd)::sawBackup);
         }
     }
 

@@ -50,6 +50,7 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
         } else if (obstacle.isPresent()) {
             throw new Halt(ProblemCode.CHECK_FAILED, obstacle.get());
         } else if (!unfit.isEmpty() || needsRemoval(joining)) {
+            programs.pause(etcd, MemberDisk.nodeIds(joining));
             empty(joining);
             remove(joining, serving.get(0));
             nodes.startEtcd(etcd, MemberDisk.nodeIds(joining));
@@ -69,6 +70,9 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
     /** Before a rejoin, which keeps the ids. */
     void setAside() throws Halt {
         List<MemberDisk> unfit = toSetAside();
+        programs.pause(etcd, MemberDisk.nodeIds(unfit));
+        new LateWrites(seen, seen.plan().strategy().rebuild(etcd).orElseThrow())
+                .checkDiscardedMembers();
         empty(unfit);
         nodes.startEtcd(etcd, MemberDisk.nodeIds(unfit));
     }
@@ -81,9 +85,8 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
                 .orElse(List.of());
     }
 
-    /** Moves the data out of etcd-manager's sight. */
+    /** Moves the data of stopped members out of etcd-manager's sight. */
     private void empty(List<MemberDisk> disks) throws Halt {
-        programs.pause(etcd, MemberDisk.nodeIds(disks));
         for (MemberDisk disk : disks) {
             nodes.setAside(etcd, disk);
         }

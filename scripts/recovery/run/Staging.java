@@ -7,6 +7,7 @@ import image.Flaw;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.observe.Databases;
+import scripts.recovery.observe.ReadFailures;
 import scripts.recovery.observe.Salvaging;
 import scripts.recovery.plan.RebuildChecks;
 import scripts.recovery.state.EtcdRecord;
@@ -19,8 +20,10 @@ import scripts.recovery.state.MemberUrls;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestoreSupport;
-import scripts.recovery.state.Salvage;
 import scripts.recovery.state.StagedData;
+import scripts.recovery.state.Switchover;
+import scripts.recovery.state.UnusableCopy;
+import scripts.recovery.state.WalEnd;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,13 +34,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * Restores one database on every member that has a node, next to its old data and under a new
- * token.
+ * Restores one database on every member that has an etcd-manager, next to its old data and under a
+ * new token.
  */
 record Staging(
         Watch seen,
@@ -48,6 +50,9 @@ record Staging(
         Rebuild rebuild) {
     /** More than a cluster writes between staging and stopping. */
     private static final long MARGIN = 1_000_000;
+
+    /** Where and how the data is staged. It is decided while the nodes' programs can be seen. */
+    private record Target(List<MemberDisk> members, String version, boolean bumps) {}
 
     /**
      * A revision above any that clients have seen. The old cluster may be gone, and may have been
@@ -62,19 +67,55 @@ record Staging(
     void stageBackup() throws Halt {
         startManagers();
         checkNoUnexpectedData();
-        stage(database());
+        List<MemberDisk> members = managed();
+        try {
+            Target target = target(members);
+            if (rebuild.liveSource(seen.now()).isPresent()) {
+                for (MemberDisk member : members) {
+                    nodes.keepReplayPrograms(rebuild.etcd(), member, target.version());
+                }
+            }
+            stageSource(target);
+        } catch (UnusableCopy unusable) {
+            throw unusable.toHalt();
+        }
+    }
+
+    /** With the source's final files, while all members stay stopped. */
+    void stageAgain() throws Halt {
+        Switchover before = Switchover.of(rebuild.etcd(), seen.now()).orElseThrow();
+        MemberDisk source = rebuild.liveSource(seen.now()).orElseThrow();
+        progress.detail(
+                "Member " + source.member() + " has run since it was copied. Copying it again");
+        seen.readings().forgetFiles(source);
+        seen.record().of(rebuild.etcd()).forgetStaged();
+        programs.journal().save();
+        try {
+            stageSource(new Target(before.disks(), before.data().version(), before.data().bumps()));
+        } catch (UnusableCopy unusable) {
+            throw rejected(unusable.getMessage());
+        }
+    }
+
+    private void stageSource(Target target) throws Halt, UnusableCopy {
+        Path database = database(target);
+        WalEnd end =
+                rebuild.salvage().isEmpty()
+                        ? null
+                        : WalEnd.of(seen.sources().salvage(rebuild, seen.now()).position());
+        stage(database, target, end);
     }
 
     /** The data is intact, so a bump that cannot be staged is skipped and keeps no API down. */
     void copyAndStop() throws Halt {
         String etcd = rebuild.etcd();
         programs.stopApiServers();
-        nodes.awaitMembers(etcd, seen.now().voters(etcd));
+        programs.waits().awaitQuorum(etcd, seen.now().voters(etcd));
         seen.recheck();
         seen.record().of(etcd).begin(rebuild);
         try {
             stageOwnDataAndStop();
-        } catch (Halt failed) {
+        } catch (Halt | UnusableCopy failed) {
             progress.haltIfInterrupted();
             seen.record().abandon(rebuild);
             seen.record().of(etcd).bump(EtcdRecord.Bump.SKIPPED);
@@ -88,10 +129,14 @@ record Staging(
      * Stages the running cluster's own data, and stops it. Any client can write until the quorum is
      * gone, so the leader is stopped last, and is copied again if it has moved on.
      */
-    private void stageOwnDataAndStop() throws Halt {
+    private void stageOwnDataAndStop() throws Halt, UnusableCopy {
         String etcd = rebuild.etcd();
         RebuildChecks.checkSpace(etcd, 2 * seen.now().databaseBytes(etcd), seen.now());
-        long copied = stageCopyOf(leader());
+        Target target = target(managed());
+        if (!target.bumps()) {
+            throw new Halt(ProblemCode.STEP_FAILED, "The nodes have no program that can do it.");
+        }
+        long copied = stageCopyOf(leader(), target);
         seen.recheck();
         MemberDisk leader = leader();
         List<String> others = new ArrayList<>(seen.now().nodeIds());
@@ -102,22 +147,23 @@ record Staging(
         }
         if (revisionOf(leader) != copied) {
             progress.detail("A client has written to " + etcd + ". Copying it again");
-            copied = stageCopyOf(leader);
+            copied = stageCopyOf(leader, target);
         }
         programs.pause(etcd, List.of(leader.nodeId()));
         seen.recheck();
         for (MemberDisk disk : seen.disks(rebuild)) {
-            if (disk.is(Kind.MEMBER) && disk.starts(leader.state().token())) {
+            boolean hasProgram = MemberDisk.names(target.members()).contains(disk.member());
+            if (hasProgram && disk.is(Kind.MEMBER) && disk.starts(leader.state().token())) {
                 nodes.checkEndedAt(etcd, disk, copied);
             }
         }
     }
 
-    /** During an election, any member that serves. */
+    /** During an election, or if the leader's data is wrong, any other member that serves. */
     private MemberDisk leader() throws Halt {
         String etcd = rebuild.etcd();
         return seen.disks(rebuild).stream()
-                .filter(disk -> disk.node().isPresent() && disk.node().get().serves(etcd))
+                .filter(disk -> disk.serves(etcd) && !disk.differs(etcd))
                 .max(Comparator.comparing(disk -> disk.node().get().state(etcd)))
                 .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, etcd + " has no leader."));
     }
@@ -132,35 +178,38 @@ record Staging(
     }
 
     /** Returns a revision that the copy certainly includes. */
-    private long stageCopyOf(MemberDisk member) throws Halt {
+    private long stageCopyOf(MemberDisk member, Target target) throws Halt {
         long revision = revisionOf(member);
         Path file = newFile();
         nodes.fetchDatabase(rebuild.etcd(), member.nodeId(), file);
-        stage(file);
+        stage(file, target, null);
         return revision;
     }
 
-    private void stage(Path database) throws Halt {
+    private Target target(List<MemberDisk> members) throws Halt, UnusableCopy {
+        String version = new RebuildChecks(seen.sources(), seen.now()).version(rebuild);
+        RestoreSupport support =
+                seen.readings().restoreSupport(rebuild.etcd(), version, seen.now());
+        return new Target(members, version, support == RestoreSupport.BUMP);
+    }
+
+    /**
+     * @param end of the WAL from which the database was made; null if it is from none
+     */
+    private void stage(Path database, Target target, WalEnd end) throws Halt {
         Observation now = seen.now();
-        String version = new RebuildChecks(seen.sources(), now).version(rebuild);
-        boolean bumps =
-                seen.sources().readings().restoreSupport(rebuild.etcd(), version, now)
-                        == RestoreSupport.BUMP;
-        if (!bumps && !rebuild.restoresBackup()) {
-            throw new Halt(ProblemCode.STEP_FAILED, "The nodes have no program that can do it.");
-        }
         long known =
                 Math.max(
                         now.revision(rebuild.etcd()).orElse(0),
                         seen.record().of(rebuild.etcd()).revisionBefore().orElse(0L));
-        long revision = bumps ? bumpedRevision(progress.clock().instant(), known) : 0;
+        long revision = target.bumps() ? bumpedRevision(progress.clock().instant(), known) : 0;
         String token = seen.record().id() + "-" + UUID.randomUUID().toString().substring(0, 8);
         List<MemberUrls> urls = MemberUrls.of(seen.etcd(rebuild), now);
         List<NodeActions.Recipient> members = new ArrayList<>();
         List<String> absent = new ArrayList<>();
         List<MemberDisk> disks = seen.disks(rebuild);
         for (MemberDisk disk : disks) {
-            if (disk.node().isPresent()) {
+            if (MemberDisk.names(target.members()).contains(disk.member())) {
                 members.add(new NodeActions.Recipient(disk, urls.get(disks.indexOf(disk))));
             } else {
                 absent.add(disk.member());
@@ -169,13 +218,15 @@ record Staging(
         nodes.stage(
                 rebuild.etcd(),
                 database,
-                new ManagerState(token, version),
+                new ManagerState(token, target.version()),
                 revision,
                 members,
                 urls);
         seen.record()
                 .of(rebuild.etcd())
-                .staged(new StagedData(token, version, bumps, false, absent));
+                .staged(
+                        new StagedData(
+                                token, target.version(), target.bumps(), false, absent, end));
     }
 
     /** The programs that restore a database are in the container of etcd-manager. */
@@ -189,9 +240,18 @@ record Staging(
                 MemberDisk.nodeIds(
                         mounted().stream().filter(disk -> disk.isStopped(rebuild.etcd())).toList());
         if (!stopped.isEmpty()) {
-            nodes.startEtcd(rebuild.etcd(), stopped);
+            programs.startQuorum(rebuild.etcd(), stopped);
             seen.recheck();
         }
+        if (managed().size() < seen.etcd(rebuild).quorum()) {
+            throw new Halt(
+                    ProblemCode.STEP_FAILED,
+                    "Fewer etcd-managers of " + rebuild.etcd() + " than a quorum are running.");
+        }
+    }
+
+    private List<MemberDisk> managed() {
+        return mounted().stream().filter(disk -> !disk.isStopped(rebuild.etcd())).toList();
     }
 
     /** The plan may have taken an unmounted volume for empty. */
@@ -215,32 +275,27 @@ record Staging(
     }
 
     /** A compressed etcd snapshot on this machine. */
-    private Path database() throws Halt {
-        RebuildChecks checks = new RebuildChecks(seen.sources(), seen.now());
-        LocalCopy data = checks.checkBackup(rebuild);
+    private Path database(Target target) throws Halt, UnusableCopy {
+        LocalCopy data = new RebuildChecks(seen.sources(), seen.now()).checkBackup(rebuild);
         if (!Files.isDirectory(data.path())) {
             return data.path();
         }
         Path file = newFile();
-        Optional<String> crash =
-                nodes.replay(
-                        rebuild.etcd(),
-                        mounted().get(0),
-                        checks.version(rebuild),
-                        data.path(),
-                        file);
-        if (crash.isPresent()) {
-            throw rejected(crash.get());
-        }
         try {
-            RebuildChecks.checkNoCorruption(
-                    Salvaging.verify(file, rebuild.salvage().map(Salvage::index).orElse(0L)),
-                    rebuild);
+            nodes.replay(
+                    rebuild.etcd(), target.members().get(0), target.version(), data.path(), file);
+            long index =
+                    rebuild.salvage().isEmpty()
+                            ? 0
+                            : seen.sources().salvage(rebuild, seen.now()).position().index();
+            RebuildChecks.checkNoCorruption(Salvaging.verify(file, index), rebuild);
             return file;
-        } catch (Flaw | Halt damaged) {
+        } catch (UnusableCopy unusable) {
+            throw rejected(unusable.getMessage());
+        } catch (Flaw damaged) {
             throw rejected("The replayed data failed its check: " + damaged.getMessage());
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw ReadFailures.ofThisMachine("the replayed data", e);
         }
     }
 

@@ -1,10 +1,16 @@
 package scripts.recovery.run;
 
+import cluster.EtcdCluster;
+import cluster.ProblemCode;
+
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.observe.Databases;
+import scripts.recovery.plan.Action;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.SafetyCopy;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 
 import steps.CommandStep;
@@ -27,6 +33,7 @@ final class StepActions {
     private final Progress progress;
     private final Programs programs;
     private final Switches switches;
+    private final MemberWaits waits;
     private final Closing closing;
     private final Databases databases;
     private final Journal journal;
@@ -46,7 +53,8 @@ final class StepActions {
         this.databases = databases;
         this.progress = progress;
         this.switches = new Switches(seen, nodes, programs, volumes, journal);
-        this.closing = new Closing(seen, nodes, volumes, progress);
+        this.waits = programs.waits();
+        this.closing = new Closing(seen, nodes, volumes, waits, progress);
     }
 
     Optional<String> newSet() {
@@ -57,7 +65,36 @@ final class StepActions {
         nodes.awaitBoot();
     }
 
+    boolean isGivenUp(String etcd, String node) {
+        return waits.isGivenUp(etcd, node, seen.now());
+    }
+
     Progress.Work of(PlannedStep step) {
+        return () -> {
+            if (step.action().has(Action.Effect.MAY_ADD_MEMBERS)) {
+                compareUnlessKnown();
+            }
+            work(step).run();
+        };
+    }
+
+    /**
+     * A new member copies the leader, so it must first be known that the others agree with that.
+     */
+    private void compareUnlessKnown() throws Halt {
+        Observation now = seen.now();
+        for (EtcdCluster etcd : now.etcds()) {
+            List<String> serving = now.serving(etcd);
+            boolean isDue = now.lacksComparison(etcd.etcd()) && !now.hasAllMembers(etcd.etcd());
+            if (isDue && !waits.awaitAll(etcd.etcd(), serving).equals(serving)) {
+                throw new Halt(
+                        ProblemCode.PLAN_DIFFERS,
+                        "A member of " + etcd.etcd() + " has failed. Review the plan again.");
+            }
+        }
+    }
+
+    private Progress.Work work(PlannedStep step) {
         return switch (step.action()) {
             case STOP_NODES -> () -> stopNodes(step.nodes());
             case KEEP_COPIES -> () -> forEach(step, this::keepCopies);
@@ -67,17 +104,21 @@ final class StepActions {
             case STAGE -> () -> staging(rebuild(step)).stageBackup();
             case CHECK_SURVIVORS -> () -> forEach(step, etcd -> rejoin(etcd).checkSurvivors());
             case STOP -> () -> switches.stop(step.etcds());
-            case SAVE_REPLACED_DATA -> () -> switches.saveReplacedData(step.etcds());
+            case SAVE_REPLACED_DATA -> () -> saveReplacedData(step);
             case COPY_AND_STOP -> () -> staging(Rebuild.bumping(step.etcd())).copyAndStop();
             case SWITCH -> () -> switches.switchMembers(rebuild(step));
-            case START_SWITCHED -> () -> startTogether(step, switches::start);
+            case START_SWITCHED -> () -> startTogether(step, switches::start, waits::awaitQuorum);
             case STOP_SWITCHED -> () -> programs.pause(step.etcd(), step.nodes());
             case SWITCH_BACK -> () -> switches.switchBack(step.etcd());
             case START_STOPPED -> () -> programs.startStopped(step.etcd(), step.nodes());
             case SET_ASIDE -> () -> replacement(step.etcd()).setAside();
-            case FORM_QUORUM -> () -> startTogether(step, etcd -> rejoin(etcd).startQuorum());
+            case FORM_QUORUM ->
+                    () ->
+                            startTogether(
+                                    step, etcd -> rejoin(etcd).startQuorum(), waits::awaitQuorum);
             case RESUME_API -> closing::resumeApi;
-            case ADD_MEMBERS -> () -> startTogether(step, etcd -> replacement(etcd).begin());
+            case ADD_MEMBERS ->
+                    () -> startTogether(step, etcd -> replacement(etcd).begin(), waits::awaitAll);
             case COMPACT -> () -> compaction(step).compact();
             case DEFRAGMENT -> () -> compaction(step).defragment();
             case DISARM -> () -> compaction(step).disarm();
@@ -137,14 +178,33 @@ final class StepActions {
         List<String> run(String etcd) throws Halt;
     }
 
+    private interface Wait {
+        List<String> run(String etcd, List<String> members) throws Halt;
+    }
+
     /** Only the waits overlap, because two starts on one node would both restart its kubelet. */
-    private void startTogether(PlannedStep step, Start start) throws Halt {
+    private void startTogether(PlannedStep step, Start start, Wait wait) throws Halt {
         Map<String, List<String>> members = new HashMap<>();
         forEach(step, etcd -> members.put(etcd, start.run(etcd)));
         for (String etcd : step.etcds()) {
-            nodes.awaitMembers(etcd, members.get(etcd));
+            wait.run(etcd, members.get(etcd));
             seen.plan().strategy().rebuild(etcd).ifPresent(seen.record()::finish);
         }
+    }
+
+    /**
+     * The old data no longer changes, so only now is it certain that the staged copy has all of it.
+     */
+    private void saveReplacedData(PlannedStep step) throws Halt {
+        for (String etcd : step.etcds()) {
+            Rebuild rebuild = seen.plan().strategy().rebuild(etcd).orElseThrow();
+            LateWrites late = new LateWrites(seen, rebuild);
+            late.checkDiscardedMembers();
+            if (late.hasSourceMovedOn()) {
+                staging(rebuild).stageAgain();
+            }
+        }
+        switches.saveReplacedData(step.etcds());
     }
 
     private void stopNodes(List<String> ids) throws Halt {
@@ -180,7 +240,7 @@ final class StepActions {
     }
 
     private void awaitLeader(String etcd) throws Halt {
-        nodes.awaitLeader(etcd, seen.now().voters(etcd));
+        waits.awaitLeader(etcd, seen.now().voters(etcd));
         seen.plan()
                 .strategy()
                 .rebuild(etcd)
@@ -205,7 +265,32 @@ final class StepActions {
         if (onNodes.has(NodeStep.Effect.STOPS)) {
             programs.stopping(onNodes.targets(), onNodes.etcds());
         }
-        nodes.execute(onNodes, !bumps.isEmpty() || !seen.plan().strategy().onNodes().isEmpty());
+        // Only a main that serves shows whether its data is the cluster's own.
+        boolean holdsApiServers =
+                !bumps.isEmpty()
+                        || !seen.plan().strategy().onNodes().isEmpty()
+                        || !seen.now().serves("main");
+        if (!nodes.execute(onNodes, holdsApiServers)) {
+            awaitStarted(onNodes);
+        }
         seen.record().forgetRetags(onNodes.targets(), onNodes.etcds());
+    }
+
+    private void awaitStarted(NodeStep step) throws Halt {
+        List<String> started =
+                seen.now().nodes().stream()
+                        .filter(
+                                node ->
+                                        step.targets().contains(node.id())
+                                                || step.targets().contains(node.instance().zone()))
+                        .map(Node::id)
+                        .toList();
+        for (String etcd : step.etcds()) {
+            if (step.has(NodeStep.Effect.COMPARES)) {
+                waits.awaitAll(etcd, started);
+            } else {
+                waits.awaitLeader(etcd, started);
+            }
+        }
     }
 }

@@ -109,7 +109,7 @@ record Switches(
      * replaced.
      */
     List<String> start(String etcd) throws Halt {
-        nodes.startEtcd(etcd, seen.now().holders(seen.now().etcd(etcd)));
+        programs.startQuorum(etcd, seen.now().holders(seen.now().etcd(etcd)));
         return MemberDisk.nodeIds(Switchover.of(etcd, seen.now()).orElseThrow().switched());
     }
 

@@ -3,6 +3,7 @@ package scripts.recovery.run;
 import cluster.EtcdCluster;
 import cluster.PlannedChange;
 
+import scripts.recovery.observe.CachedReadings;
 import scripts.recovery.observe.Observer;
 import scripts.recovery.plan.History;
 import scripts.recovery.plan.PlannedStep;
@@ -92,6 +93,25 @@ public final class Watch {
         Observation now = observer.observe(record(), now().damagedRecords());
         stopped.observe(now);
         plan = planner.plan(now, history);
+    }
+
+    /**
+     * The present state, for a step that waits. The plan stays as it is until the step has ended.
+     */
+    Observation look() {
+        return observer.observe(record(), now().damagedRecords());
+    }
+
+    void forgetComparison(String etcd) {
+        observer.forgetComparison(etcd);
+    }
+
+    CachedReadings readings() {
+        return observer.readings();
+    }
+
+    List<PlannedStep> restarts() {
+        return planner.restarts(now(), history);
     }
 
     /** Reads the state again, and throws if it is not safe to act on. */

@@ -1,3 +1,4 @@
+//SOURCES AfterFailure.java
 //SOURCES Closing.java
 //SOURCES ClusterLock.java
 //SOURCES Compaction.java
@@ -5,8 +6,10 @@
 //SOURCES Evidence.java
 //SOURCES HungNodes.java
 //SOURCES Journal.java
+//SOURCES LateWrites.java
 //SOURCES Launches.java
 //SOURCES MachineLock.java
+//SOURCES MemberWaits.java
 //SOURCES Preflight.java
 //SOURCES Programs.java
 //SOURCES Progress.java

@@ -2,6 +2,7 @@ package scripts.recovery.state;
 
 import cluster.ProblemCode;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -175,6 +176,16 @@ public enum Cause {
 
     public String heading() {
         return runbook.substring(runbook.indexOf(',') + 2);
+    }
+
+    /** Whether it also occurs for a moment while members start, or wait for each other. */
+    public boolean mayPass() {
+        return List.of(POD_NOT_RUNNING, PEERS_UNREACHABLE, DATABASE_LOCKED, UNKNOWN).contains(this);
+    }
+
+    /** Whether the member cannot be part of a quorum until somebody acts. */
+    public boolean keepsMemberOut() {
+        return !mayPass() && this != QUOTA_EXCEEDED;
     }
 
     /** The latest line that shows this cause. */

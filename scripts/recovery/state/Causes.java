@@ -32,18 +32,21 @@ public final class Causes {
             }
         }
         if (isRecovering) {
-            findings.removeIf(found -> !concernsData(found.cause()));
+            findings.removeIf(found -> isPartOfRecovery(found, now));
         }
-        findings.sort(Comparator.comparing(Finding::cause));
+        findings.sort(
+                Comparator.comparing((Finding found) -> isRecovering && found.cause().mayPass())
+                        .thenComparing(Finding::cause));
     }
 
-    private static boolean concernsData(Cause cause) {
-        return !List.of(
-                        Cause.POD_NOT_RUNNING,
-                        Cause.PEERS_UNREACHABLE,
-                        Cause.DATABASE_LOCKED,
-                        Cause.UNKNOWN)
-                .contains(cause);
+    /** Whether it may only follow from the lost quorum, or from what the recovery has stopped. */
+    private static boolean isPartOfRecovery(Finding found, Observation now) {
+        String etcd = found.etcd();
+        boolean isOwnFault =
+                now.serves(etcd)
+                        || found.cause() == Cause.POD_NOT_RUNNING
+                        || now.node(found.node()).orElseThrow().hasExited(etcd);
+        return found.cause().mayPass() && (!isOwnFault || now.record().of(etcd).isStopped());
     }
 
     private static List<MemberHealth> members(EtcdCluster etcd, Observation now) {
@@ -73,7 +76,7 @@ public final class Causes {
             if (fault.isPresent()) {
                 findings.add(fault.get());
             } else if (unfit.contains(member.member())) {
-                findings.add(member.foreign(now.quorumToken(etcd.etcd()).orElse("")));
+                findings.add(member.unfit(now.quorumToken(etcd.etcd()).orElse("")));
             } else if (!node.runs(etcd.etcd()) && !node.hasMountedEmpty(member.volume())) {
                 findings.add(member.unknown());
             } else if (node.runs(etcd.etcd()) && !node.serves(etcd.etcd())) {
@@ -92,8 +95,12 @@ public final class Causes {
         return findings;
     }
 
+    public List<Finding> of(String etcd) {
+        return findings.stream().filter(found -> found.etcd().equals(etcd)).toList();
+    }
+
     public boolean concern(EtcdCluster etcd) {
-        return findings.stream().anyMatch(found -> found.etcd().equals(etcd.etcd()));
+        return !of(etcd.etcd()).isEmpty();
     }
 
     public boolean isEmpty() {

@@ -31,6 +31,8 @@ public record DataCopy(
         ABSENT_MEMBER,
         SNAPSHOT,
         S3_BACKUP,
+        /** A member's files from before etcd-manager replaced the etcd cluster. */
+        TRASHCAN,
         /** A damaged member's WAL, applied to the database of a backup or snapshot. */
         ROLLED_FORWARD,
         /** A damaged member's database, with as much of its WAL as can be read. */
@@ -86,7 +88,7 @@ public record DataCopy(
         return switch (kind) {
             case SNAPSHOT, ABSENT_MEMBER -> Rebuild.Origin.SNAPSHOT_SET;
             case S3_BACKUP -> Rebuild.Origin.S3_BACKUP;
-            case MEMBER, ROLLED_FORWARD, MEMBER_DATABASE, DAMAGED_MEMBER ->
+            case MEMBER, TRASHCAN, ROLLED_FORWARD, MEMBER_DATABASE, DAMAGED_MEMBER ->
                     Rebuild.Origin.MEMBER_FILES;
         };
     }
@@ -106,6 +108,7 @@ public record DataCopy(
                             + (data.name().equals(name()) ? ", " : " in ")
                             + data.name();
             case S3_BACKUP -> "S3 backup " + data.name();
+            case TRASHCAN -> "old data of " + member;
             case ROLLED_FORWARD -> "backup plus the WAL of " + member;
             case MEMBER_DATABASE -> "database of the damaged member " + member;
             case DAMAGED_MEMBER -> "damaged member " + member;

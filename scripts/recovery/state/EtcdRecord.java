@@ -42,6 +42,7 @@ public final class EtcdRecord {
 
     private final List<Rebuild> repairs = new ArrayList<>();
     private final Map<String, String> rejected = new TreeMap<>();
+    private Map<String, WalEnd> walEnds = Map.of();
     private Bump bump = Bump.NOT_DONE;
     private BackupLead backupLead = BackupLead.NOT_COMPARED;
     private boolean isReplacedDataSaved;
@@ -73,6 +74,10 @@ public final class EtcdRecord {
         return restored != null || rebuilt != null;
     }
 
+    public boolean hasChanged() {
+        return hasNewData() || !repairs.isEmpty();
+    }
+
     /** The snapshots from which volumes were restored. */
     public Optional<RestorePoint> restored() {
         return Optional.ofNullable(restored);
@@ -98,8 +103,21 @@ public final class EtcdRecord {
             if (!rebuild.keepsData() && bump == Bump.DONE) {
                 bump = Bump.NOT_DONE;
             }
+            if (rebuild.isGoBack() && rebuilt != null && rebuilt.replacesDatabase()) {
+                // The earlier restore must not count as the commit of this one.
+                rebuilt = null;
+            }
         }
         begun = rebuild;
+    }
+
+    /** By member, where its WAL ended when the begun rebuild was chosen. */
+    public Map<String, WalEnd> walEnds() {
+        return walEnds;
+    }
+
+    public void sawWalEnds(Map<String, WalEnd> ends) {
+        walEnds = ends;
     }
 
     void finish(Rebuild rebuild) {
@@ -119,6 +137,7 @@ public final class EtcdRecord {
     void forgetRebuild() {
         begun = null;
         staged = null;
+        walEnds = Map.of();
         outdateReplacedData();
     }
 
@@ -137,6 +156,10 @@ public final class EtcdRecord {
 
     public void staged(StagedData data) {
         staged = data;
+    }
+
+    public void forgetStaged() {
+        staged = null;
     }
 
     /** Whether the data that the rebuild replaces was snapshotted since it last ran. */

@@ -1,7 +1,5 @@
 package scripts.recovery.state;
 
-import cluster.ProblemCode;
-
 import image.EtcdVersion;
 
 import java.util.Comparator;
@@ -35,12 +33,11 @@ public record EtcdVersions(Observation now, String etcd) {
      * For any other difference, it moves the data to its trashcan (v3.0.20260707,
      * pkg/etcdversions/mappings.go and pkg/controller/upgrade.go).
      */
-    public String forData(String written, String description) throws Halt {
+    public String forData(String written, String description) throws UnusableCopy {
         EtcdVersion data = new EtcdVersion(written);
         EtcdVersion wanted = new EtcdVersion(specified());
         if (!data.upgradesInPlaceTo(wanted)) {
-            throw new Halt(
-                    ProblemCode.CHECK_FAILED,
+            throw new UnusableCopy(
                     "The %s is from etcd %s, but %s is configured for etcd %s."
                             .formatted(description, known(written), etcd, known(specified())));
         }
@@ -84,7 +81,11 @@ public record EtcdVersions(Observation now, String etcd) {
     }
 
     private boolean isUpgrading() {
-        return isOnAllNodes(specified()) && !ofMembers().stream().allMatch(specified()::equals);
+        // etcd-manager upgrades only while every member is healthy (upgrade.go, prepareForUpgrade).
+        boolean isComplete = now.voters(etcd).size() == now.etcd(etcd).members().size();
+        return isComplete
+                && isOnAllNodes(specified())
+                && !ofMembers().stream().allMatch(specified()::equals);
     }
 
     /**

@@ -1,10 +1,12 @@
 package scripts.recovery.state;
 
+import image.Log;
 import image.Member;
 
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -25,6 +27,16 @@ public record Identity(Set<String> ids, String token, Set<String> otherTokens) {
         all.addAll(more);
         all.removeAll(Set.of("", "0"));
         return new Identity(all, token, otherTokens);
+    }
+
+    public Identity withIdsOf(Optional<Log> wal) {
+        return wal.map(
+                        log ->
+                                with(
+                                        List.of(
+                                                Long.toHexString(log.member()),
+                                                Long.toHexString(log.cluster()))))
+                .orElse(this);
     }
 
     public Identity withPeers(List<Member.Peer> peers) {

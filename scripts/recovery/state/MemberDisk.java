@@ -122,6 +122,16 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return node.filter(holder -> holder.tokens(volume.get()).contains(token)).isPresent();
     }
 
+    public List<Trashed> trashed() {
+        return node.map(holder -> holder.trashed(volume.get())).orElse(List.of());
+    }
+
+    /** The volume, and the directory of this token. */
+    public String locationOf(String token) {
+        boolean isTrashed = trashed().stream().anyMatch(data -> data.token().equals(token));
+        return volumeId() + (isTrashed ? ":data-trashcan/" : ":data/") + token;
+    }
+
     public boolean starts(String token) {
         return state().token().equals(token);
     }
@@ -176,7 +186,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return node.filter(holder -> holder.serves(etcd)).isPresent();
     }
 
-    boolean differs(String etcd) {
+    public boolean differs(String etcd) {
         return node.flatMap(holder -> holder.difference(etcd)).isPresent();
     }
 

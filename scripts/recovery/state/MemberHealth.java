@@ -77,7 +77,11 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
                 .orElse(found);
     }
 
-    Finding foreign(String quorumToken) {
+    /** For a member that must be replaced, and shows no fault of its own. */
+    Finding unfit(String quorumToken) {
+        if (node.managerState(volume).token().equals(quorumToken)) {
+            return finding(Cause.DAMAGED, unknown().evidence());
+        }
         return finding(
                 Cause.FOREIGN,
                 "Its state file has the token \"%s\", and the quorum's have \"%s\"."
@@ -107,7 +111,7 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
     }
 
     private Optional<Finding> damage() {
-        boolean isFailing = node.hasMounted(volume) && node.startLog(etcd).hasExited();
+        boolean isFailing = node.hasMounted(volume) && node.hasExited(etcd);
         return inLog(Cause.REMOVED).or(() -> inLog(Cause.DAMAGED)).filter(any -> isFailing);
     }
 

@@ -7,8 +7,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import image.KubeSystem;
+
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -174,6 +177,55 @@ public record Node(
                 .map(ManagerState::parse);
     }
 
+    /** Without the etcd clusters that never held a Kubernetes object. */
+    List<Trashed> trashed(Volume volume) {
+        String prefix = volume.id() + ".trashed.";
+        List<Trashed> all = new ArrayList<>();
+        values.forEach(
+                (name, times) -> {
+                    if (name.startsWith(prefix) && times.matches("\\d{1,12} \\d{1,12}")) {
+                        List<Instant> both =
+                                Stream.of(times.split(" "))
+                                        .map(Long::valueOf)
+                                        .map(Instant::ofEpochSecond)
+                                        .toList();
+                        all.add(
+                                new Trashed(
+                                        name.substring(prefix.length()), both.get(0), both.get(1)));
+                    }
+                });
+        return all;
+    }
+
+    /** Whether the member of main has answered the read of the namespace kube-system. */
+    public boolean hasLookedUpKubeSystem() {
+        return json("main.kube_system").has("header");
+    }
+
+    /** Empty if main does not have the namespace. */
+    public Optional<KubeSystem> kubeSystem() {
+        return Optional.ofNullable(json("main.kube_system").at("/kvs/0/value").textValue())
+                .map(Base64.getDecoder()::decode)
+                .map(KubeSystem::parse);
+    }
+
+    /** When the running member's data directory was created. Empty if the node cannot tell. */
+    Optional<Instant> joinedAt(String etcd) {
+        return Optional.of(number(etcd + ".created"))
+                .filter(seconds -> seconds > 0)
+                .map(Instant::ofEpochSecond);
+    }
+
+    /** Without one, the member has applied every write itself, and has received no database. */
+    boolean hasRaftSnapshot(String etcd) {
+        return value(etcd + ".raft_snapshot").isPresent();
+    }
+
+    /** Whether etcd-manager is off, and its manifest is not where our functions look for it. */
+    public boolean cannotStart(String etcd) {
+        return manager(etcd).isEmpty() && backupStore(etcd).isEmpty() && failure.isEmpty();
+    }
+
     /** The space that the next staging frees first. */
     long stagedBytes(Volume volume) {
         return number(volume.id() + ".staged_kib") * 1024;
@@ -223,6 +275,11 @@ public record Node(
     /** Empty while the member serves. */
     StartLog startLog(String etcd) {
         return logs.getOrDefault(etcd + ".log", new StartLog(List.of()));
+    }
+
+    /** Whether the latest start of a member that is not serving has failed. */
+    public boolean hasExited(String etcd) {
+        return startLog(etcd).hasExited();
     }
 
     StartLog kubeletLog(String etcd) {
@@ -330,6 +387,12 @@ public record Node(
         return status(etcd).at("/header/member_id").bigIntegerValue().toString(16);
     }
 
+    /** Changes whenever the member restarts, or gets other data. */
+    public String incarnation(String etcd) {
+        return String.join(
+                " ", id(), clusterId(etcd), memberId(etcd), value(etcd + ".process").orElse(""));
+    }
+
     String clusterId(String etcd) {
         return status(etcd).at("/header/cluster_id").bigIntegerValue().toString(16);
     }
@@ -339,7 +402,7 @@ public record Node(
         return value(etcd + ".differs");
     }
 
-    public Node differing(String etcd, String evidence) {
+    Node differing(String etcd, String evidence) {
         Map<String, String> all = new HashMap<>(values);
         all.put(etcd + ".differs", evidence);
         return new Node(instance, all, logs, failure);
@@ -351,8 +414,12 @@ public record Node(
     }
 
     private JsonNode status(String etcd) {
+        return json(etcd + ".status").at("/0/Status");
+    }
+
+    private JsonNode json(String name) {
         try {
-            return JSON.readTree(value(etcd + ".status").orElse("[]")).at("/0/Status");
+            return JSON.readTree(value(name).orElse("[]"));
         } catch (JsonProcessingException garbled) {
             return JSON.missingNode();
         }

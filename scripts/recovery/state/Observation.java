@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  *
  * @param generation the tag scheme that the operator named
  * @param apiNodes the nodes that run only an API server
+ * @param comparisons by etcd cluster, unless its serving members could not be compared
  * @param stateStore empty if neither the user nor a node names one
  * @param toStop the nodes after --stop-node. Everything else describes the state without them
  * @param record of the unfinished recovery, or a new one
@@ -42,6 +44,7 @@ public record Observation(
         List<EtcdCluster> etcds,
         List<Node> nodes,
         List<Node> apiNodes,
+        Map<String, Comparison> comparisons,
         Optional<String> stateStore,
         List<BackupStore> stores,
         List<Problem> problems,
@@ -60,6 +63,12 @@ public record Observation(
     /** In the order of the members. */
     public List<MemberDisk> disks(String etcd) {
         return MemberDisk.of(etcd(etcd), this);
+    }
+
+    public Optional<MemberDisk> mounted(String etcd, String volume) {
+        return disks(etcd).stream()
+                .filter(disk -> disk.node().isPresent() && disk.volumeId().equals(volume))
+                .findFirst();
     }
 
     public Optional<BackupStore> store(String etcd) {
@@ -231,18 +240,37 @@ public record Observation(
                     disk.is(MemberDisk.Kind.MEMBER, MemberDisk.Kind.LEFTOVERS)
                             && token.isPresent()
                             && !disk.starts(token.get());
-            if (isForeign || disk.is(MemberDisk.Kind.DAMAGED) || disk.differs(etcd)) {
+            if (isForeign
+                    || disk.is(MemberDisk.Kind.DAMAGED)
+                    || disk.differs(etcd)
+                    || failsOnSwitchedData(etcd, disk)) {
                 unfit.add(disk);
             }
         }
         return unfit;
     }
 
+    /**
+     * The quorum serves the same data, so whatever etcd logs, the fault is in this member's copy.
+     */
+    private boolean failsOnSwitchedData(String etcd, MemberDisk disk) {
+        if (!record.of(etcd).hasNewIds() || !serves(etcd) || !disk.is(MemberDisk.Kind.MEMBER)) {
+            return false;
+        }
+        Node node = disk.node().orElseThrow();
+        return node.hasExited(etcd)
+                && new MemberHealth(etcd, disk.member(), node, disk.volume().orElseThrow())
+                        .ownFault()
+                        .isEmpty();
+    }
+
     /** The holders of the members that have data, and no known reason not to serve it. */
     public List<String> voters(String etcd) {
         List<String> voters = new ArrayList<>(holders(etcd(etcd)));
-        for (MemberHealth.Finding found : new Causes(this, true).findings()) {
-            if (found.etcd().equals(etcd) && found.cause() != Cause.QUOTA_EXCEEDED) {
+        boolean expectsPods = serves(etcd) && !record.of(etcd).isStopped();
+        for (MemberHealth.Finding found : new Causes(this, false).of(etcd)) {
+            boolean isOff = found.cause() == Cause.POD_NOT_RUNNING && expectsPods;
+            if (isOff || found.cause().keepsMemberOut()) {
                 voters.remove(found.node());
             }
         }
@@ -250,6 +278,22 @@ public record Observation(
                 .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
                 .forEach(disk -> voters.remove(disk.nodeId()));
         return voters;
+    }
+
+    /** How the serving members differ, if no majority of independent copies settles it. */
+    public Optional<String> dispute(String etcd) {
+        return Optional.ofNullable(comparisons.get(etcd)).flatMap(found -> found.dispute(this));
+    }
+
+    /** Whether several members serve, and it is unknown whether they have the same data. */
+    public boolean lacksComparison(String etcd) {
+        List<Node> serving = nodes.stream().filter(node -> node.serves(etcd)).toList();
+        return serving.size() > 1
+                && !(comparisons.containsKey(etcd) && comparisons.get(etcd).covers(serving));
+    }
+
+    public Optional<Node> node(String id) {
+        return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
     }
 
     /** The nodes whose API server can work, because it uses only the members on its own node. */

@@ -165,8 +165,11 @@ public record Rebuild(
 
     Optional<Source> source() {
         return switch (origin) {
-            case SURVIVORS, MEMBER_FILES, RUNNING_CLUSTER, QUORUM, COMPACTION, STAGED ->
-                    Optional.empty();
+            case SURVIVORS, RUNNING_CLUSTER, QUORUM, COMPACTION, STAGED -> Optional.empty();
+            case MEMBER_FILES ->
+                    data.salvage().isFromTrashcan()
+                            ? source(Source.Kind.TRASHCAN)
+                            : Optional.empty();
             case LONE_SNAPSHOT -> source(Source.Kind.SNAPSHOT);
             case SNAPSHOT_SET ->
                     source(
@@ -185,9 +188,20 @@ public record Rebuild(
         return Optional.ofNullable(data.salvage());
     }
 
+    /** The volume from whose files it is rebuilt, if its member can still run on them. */
+    public Optional<MemberDisk> liveSource(Observation now) {
+        return sourceDisk(now).filter(disk -> disk.starts(token));
+    }
+
+    /** The mounted volume from whose files it is rebuilt. */
+    public Optional<MemberDisk> sourceDisk(Observation now) {
+        return salvage().flatMap(any -> now.mounted(etcd, data.name().split(":")[0]));
+    }
+
     public String description() {
         if (salvage().isPresent()) {
-            return "the data of member " + salvage().get().member();
+            String what = salvage().get().isFromTrashcan() ? "the old data" : "the data";
+            return what + " of member " + salvage().get().member();
         }
         String own = origin == Origin.STAGED ? "the staged data " + data.name() : "its own data";
         return source().map(Source::description).orElse(own);

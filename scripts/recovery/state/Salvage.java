@@ -14,17 +14,41 @@ import java.time.Instant;
  * @param index of the last entry that is saved
  * @param writes the write requests that the WAL adds to the database
  * @param isWhole whether the WAL was read to its end
+ * @param trashedAt when etcd-manager replaced the etcd cluster of these files, in milliseconds; 0
+ *     if it has not
  */
-public record Salvage(String member, Rebuild.Data base, long index, long writes, boolean isWhole) {
+public record Salvage(
+        String member,
+        Rebuild.Data base,
+        long index,
+        long writes,
+        boolean isWhole,
+        long trashedAt) {
+    public boolean isFromTrashcan() {
+        return trashedAt > 0;
+    }
+
     public boolean usesOwnDatabase() {
         return base.equals(Rebuild.Data.CURRENT);
     }
 
-    public Rebuild.Data asData(String volume) {
-        return new Rebuild.Data(volume, base.at(), volume + " " + base.location(), this);
+    public Rebuild.Data asData(String name) {
+        long at = isFromTrashcan() ? trashedAt : base.at();
+        return new Rebuild.Data(name, at, name + " " + base.location(), this);
     }
 
     String sentences() {
+        if (!isFromTrashcan()) {
+            return databaseAndWal();
+        }
+        String reset =
+                "Just before the reset at "
+                        + TimeText.minute(Instant.ofEpochMilli(trashedAt))
+                        + " UTC";
+        return isWhole ? reset : reset + ". " + databaseAndWal();
+    }
+
+    private String databaseAndWal() {
         String database =
                 usesOwnDatabase()
                         ? "The database of member " + member

@@ -21,16 +21,11 @@ public record Switchover(
 
     /** Empty if the record has no staged data for this etcd cluster. */
     public static Optional<Switchover> of(String etcd, Observation now) {
-        return now.record()
-                .of(etcd)
-                .staged()
-                .map(
-                        data ->
-                                new Switchover(
-                                        now.etcd(etcd),
-                                        data,
-                                        now.disks(etcd),
-                                        now.placement(etcd)));
+        return now.record().of(etcd).staged().map(data -> to(data, etcd, now));
+    }
+
+    public static Switchover to(StagedData data, String etcd, Observation now) {
+        return new Switchover(now.etcd(etcd), data, now.disks(etcd), now.placement(etcd));
     }
 
     /** A switch that the volumes show by themselves. */
@@ -42,7 +37,12 @@ public record Switchover(
                 .map(
                         state ->
                                 new StagedData(
-                                        state.token(), state.version(), false, true, List.of()));
+                                        state.token(),
+                                        state.version(),
+                                        false,
+                                        true,
+                                        List.of(),
+                                        null));
     }
 
     public List<MemberDisk> switched() {
@@ -88,12 +88,25 @@ public record Switchover(
         return switched().size() >= etcd.quorum() || mayHaveServed();
     }
 
-    /** Whether so many volumes are gone that the new data cannot have a quorum as it is. */
+    public boolean isServed() {
+        return switched().stream().filter(disk -> disk.serves(etcd.etcd())).count()
+                >= etcd.quorum();
+    }
+
+    /** A quorum is enough. A member that cannot start the new data is replaced like any other. */
+    public boolean isFinished() {
+        return isServed() && unswitched().isEmpty();
+    }
+
+    /**
+     * Whether so many members are gone or damaged that the new data cannot have a quorum as it is.
+     */
     public boolean isLost() {
         long left =
                 disks.stream()
                         .filter(d -> d.hasData(data.token()) || d.is(Kind.UNMOUNTED))
                         .filter(d -> !placement.leftOut().contains(d))
+                        .filter(d -> !(d.is(Kind.DAMAGED) && d.starts(data.token())))
                         .count();
         return mayHaveServed() && left < etcd.quorum();
     }

@@ -2,6 +2,7 @@
 //SOURCES Causes.java
 //SOURCES Certificate.java
 //SOURCES Check.java
+//SOURCES Comparison.java
 //SOURCES Confirmation.java
 //SOURCES DataCopy.java
 //SOURCES EtcdRecord.java
@@ -31,6 +32,9 @@
 //SOURCES StagedData.java
 //SOURCES StartLog.java
 //SOURCES Switchover.java
+//SOURCES Trashed.java
+//SOURCES UnusableCopy.java
+//SOURCES WalEnd.java
 //DEPS com.google.protobuf:protobuf-java:4.36.2
 
 /**

@@ -26,6 +26,7 @@ import scripts.recovery.state.Causes;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 
 import sets.RecoveryPoint;
 
@@ -81,12 +82,23 @@ public record Advice(
         run.plan().backupAhead().ifPresent(name -> report.next(recover("--to", name)));
         report.next(confirmation());
         offerAbort();
+        if (hasDoubt(ProblemCode.CLUSTER_RESET)) {
+            report.next(read(DoubtView.RESET_RUNBOOK, "Keep the new cluster (as an alternative)"));
+            return Outcome.LOST;
+        }
+        if (!run.plan().strategy().doubts().isEmpty()) {
+            return Outcome.DEGRADED;
+        }
         if (!run.plan().isRepair()) {
             return Outcome.PLANNED;
         }
         // Monitoring must not see exit 0 for this state just because a repair can be planned.
         report.add(Problem.error(ProblemCode.ETCD_SILENT, "", run.now().silence()));
         return run.now().hasLeaders() ? Outcome.DEGRADED : Outcome.LOST;
+    }
+
+    private boolean hasDoubt(ProblemCode code) {
+        return run.plan().strategy().doubts().stream().anyMatch(doubt -> doubt.code() == code);
     }
 
     private void offerAbort() {
@@ -158,11 +170,11 @@ public record Advice(
 
     /** On a terminal, an error about the symptom would come before the cause. */
     public boolean isExplainedOnScreen(Halt halt) {
+        boolean hasCause = halt.code() == ProblemCode.ETCD_SILENT && !run.plan().causes().isEmpty();
         return console.outIsTerminal()
                 && console.errIsTerminal()
                 && !run.isApplying()
-                && halt.code() == ProblemCode.ETCD_SILENT
-                && !run.plan().causes().isEmpty();
+                && (hasCause || hasDoubt(halt.code()));
     }
 
     /** AWS cannot be read any more, for example because the credentials expired. */
@@ -185,12 +197,22 @@ public record Advice(
             outcome = run.isApplying() ? outcome : ofEtcd;
             readLogs();
         }
+        if (halt.code() == ProblemCode.CLUSTER_RESET && !run.isApplying()) {
+            outcome = Outcome.LOST;
+        }
+        if (halt.code() == ProblemCode.MEMBERS_DISAGREE && !run.isApplying()) {
+            // Programs know this state by the older code and outcome.
+            report.add(Problem.error(ProblemCode.ETCD_SILENT, "", halt.getMessage()));
+            outcome = Outcome.DEGRADED;
+        }
         if (run.isApplying() || halt.code() == ProblemCode.LOSS_NOT_CONFIRMED) {
             offerAbort();
         }
+        List<Problem> known = new ArrayList<>();
+        run.checks().forEach(check -> known.addAll(check.problems()));
+        run.plan().strategy().doubts().forEach(doubt -> known.add(doubt.problem()));
         Problem problem =
-                run.checks().stream()
-                        .flatMap(check -> check.problems().stream())
+                known.stream()
                         .filter(failed -> failed.summary().equals(halt.getMessage()))
                         .findFirst()
                         .orElse(Problem.error(halt.code(), "", halt.getMessage()));
@@ -206,6 +228,12 @@ public record Advice(
             case QUOTA_TOO_SMALL -> report.next(read("quota-exceeded.md", "Raise the quota"));
             case ETCD_SILENT, CHECK_FAILED -> report.next(afterDiagnosis());
             case HISTORIES_DIFFER -> suggestCopies();
+            case MEMBERS_DISAGREE -> suggestMembers();
+            case CLUSTER_RESET -> report.next(read(DoubtView.RESET_RUNBOOK, "Procedure"));
+            case COPY_UNREAD -> {
+                report.next(commands.same(List.of()));
+                report.next(read("restore-troubleshooting.md", "A copy was not read"));
+            }
             case MEMBER_ABSENT -> {
                 report.next("kubectl get --raw /readyz");
                 report.next(recover());
@@ -232,6 +260,19 @@ public record Advice(
                                 + " of "
                                 + selection.ranking().etcd());
                 report.next(recover("--to", copy.name()));
+            }
+        }
+    }
+
+    /** Each command only shows its plan. */
+    private void suggestMembers() {
+        report.next(read("restore-troubleshooting.md", "Members disagree"));
+        for (String etcd : run.now().etcdNames()) {
+            for (MemberDisk disk : run.now().disks(etcd)) {
+                if (run.now().dispute(etcd).isPresent() && disk.serves(etcd)) {
+                    report.next("# To plan with the data of " + etcd + "/" + disk.member());
+                    report.next(recover("--to", disk.volumeId()));
+                }
             }
         }
     }

@@ -12,6 +12,7 @@ import report.Report;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.observe.Workers;
+import scripts.recovery.plan.Doubt;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Strategy;
@@ -50,7 +51,7 @@ public record RecoverReport(RecoveryRun run) {
         for (BackupStore backups : now.stores()) {
             EtcdRecord record = now.record().of(backups.etcd());
             Optional<Instant> newest =
-                    record.hasNewData() ? record.backupBefore() : backups.newestAt();
+                    record.hasNewData() ? record.backupBefore() : plan.newestBackup(backups);
             report.backups(now.cluster(), backups.etcd(), newest);
         }
         report.backupsCompared(comparedBackups());
@@ -64,6 +65,10 @@ public record RecoverReport(RecoveryRun run) {
         }
         if (!run.isApplying()) {
             new Unfinished(now).warning().ifPresent(report::add);
+        }
+        for (Doubt doubt : strategy.doubts()) {
+            report.add(doubt.problem());
+            doubt.notes().forEach(report::add);
         }
         plan.causes().problems().forEach(report::add);
         run.checks().forEach(check -> check.problems().forEach(report::add));

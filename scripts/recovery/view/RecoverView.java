@@ -43,7 +43,9 @@ public record RecoverView(RecoveryRun run, Console console) {
         next.removeAll(report.undo());
         List<Row> undo = report.undo().stream().map(Row::line).toList();
         RowText text = new RowText(out, console.hasColour(), console.width());
-        if (!run.plan().hasWork() && !run.plan().causes().isEmpty() && !run.plan().isAbort()) {
+        boolean hasCause =
+                !run.plan().causes().isEmpty() && run.plan().strategy().doubts().isEmpty();
+        if (!run.plan().hasWork() && hasCause && !run.plan().isAbort()) {
             next.removeIf(line -> line.startsWith("# Read ")); // It is shown with the cause.
         }
         if (!next.isEmpty()) {
@@ -60,12 +62,15 @@ public record RecoverView(RecoveryRun run, Console console) {
         ReportView common = new ReportView(report, false);
         Causes causes = plan.causes();
         CauseView causeView = new CauseView(causes);
-        String next = hasWork || report.next().isEmpty() ? "" : report.next().get(0);
+        boolean hasOtherNext = hasWork || !plan.strategy().doubts().isEmpty();
+        String next = hasOtherNext || report.next().isEmpty() ? "" : report.next().get(0);
         boolean isRefused = run.checks().stream().anyMatch(Check::preventsRecovery);
         List<Rows> blocks = new ArrayList<>();
         if (run.record().isOpen() && !run.isApplying()) {
             blocks.add(labelled("Unfinished", new Unfinished(run.now()).sentences()));
         }
+        DoubtView doubtView = new DoubtView(plan);
+        blocks.addAll(doubtView.blocks(!isRefused));
         blocks.addAll(causeView.blocks(plan.strategy().hasRebuilds() && !isRefused, next));
         blocks.addAll(common.first());
         if (common.first().isEmpty() && hasWork) {
@@ -91,7 +96,10 @@ public record RecoverView(RecoveryRun run, Console console) {
             blocks.addAll(logLines());
         }
         Predicate<Problem> isShown =
-                problem -> causeView.shows(problem) || problem.is(ProblemCode.RECOVERY_UNFINISHED);
+                problem ->
+                        causeView.shows(problem)
+                                || doubtView.shows(problem)
+                                || problem.is(ProblemCode.RECOVERY_UNFINISHED);
         for (Rows problems : common.problemsExcept(isShown)) {
             blocks.add(run.record().hasEnded() ? new Rows("Follow-up", problems.rows()) : problems);
         }

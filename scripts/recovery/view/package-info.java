@@ -1,6 +1,7 @@
 //SOURCES Advice.java
 //SOURCES CauseView.java
 //SOURCES CopiesView.java
+//SOURCES DoubtView.java
 //SOURCES RecoverReport.java
 //SOURCES RecoverView.java
 //SOURCES Unfinished.java

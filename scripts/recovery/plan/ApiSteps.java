@@ -1,0 +1,94 @@
+package scripts.recovery.plan;
+
+import cluster.EtcdCluster;
+import cluster.ProblemCode;
+
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Switchover;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A quorum is enough: the API servers run whenever every etcd cluster has one, and no question
+ * about the data is open. They do not wait for the other members, also after a failure.
+ */
+public final class ApiSteps {
+    private static final Set<Action> OF_BUMP =
+            Set.of(
+                    Action.COPY_AND_STOP,
+                    Action.SWITCH,
+                    Action.START_SWITCHED,
+                    Action.START_STOPPED);
+
+    private ApiSteps() {}
+
+    public static PlannedStep resume() {
+        return Action.RESUME_API.of("start the API servers of the quorum");
+    }
+
+    /**
+     * Whether they are started before the remaining members are up.
+     *
+     * @param restarted the etcd clusters whose members the earlier steps start
+     * @param addsMembers whether later steps add members
+     */
+    static boolean comeFirst(Observation now, List<String> restarted, boolean addsMembers) {
+        boolean areOff =
+                !restarted.isEmpty()
+                        || now.servingEverything().stream().noneMatch(Node::isApiServerReady);
+        boolean isOneSilent =
+                now.silent().stream()
+                        .map(EtcdCluster::etcd)
+                        .anyMatch(etcd -> now.serves(etcd) && !restarted.contains(etcd));
+        return areOff && (addsMembers || isOneSilent || !now.emptyMembers().isEmpty());
+    }
+
+    /** Whether one is off although its node serves every etcd cluster. */
+    static boolean isOneMissing(Observation now) {
+        List<Node> able = now.silent().isEmpty() ? now.allNodes() : now.servingEverything();
+        return !now.hasAlarm() && !able.stream().allMatch(Node::runsApiServer);
+    }
+
+    /** Whether a run that has failed must still start them. */
+    public static boolean areOwed(RecoveryPlan plan) {
+        Observation now = plan.now();
+        List<Node> able = now.servingEverything();
+        return !able.isEmpty()
+                && able.stream().noneMatch(Node::runsApiServer)
+                && !hasOpenQuestion(plan);
+    }
+
+    private static boolean hasOpenQuestion(RecoveryPlan plan) {
+        Observation now = plan.now();
+        Strategy strategy = plan.strategy();
+        boolean mayBeReset =
+                now.problems().stream()
+                        .anyMatch(
+                                problem ->
+                                        problem.is(
+                                                ProblemCode.MARKER_MISSING,
+                                                ProblemCode.COMMAND_WAITING));
+        boolean isSwitching =
+                now.etcdNames().stream()
+                        .flatMap(etcd -> Switchover.of(etcd, now).stream())
+                        .anyMatch(each -> each.isUnderWay() && !each.isServed());
+        boolean mayBeOutdated =
+                new Consent(plan).unacceptedRisk().isPresent()
+                        || now.etcdNames().stream().anyMatch(strategy::restoresQuorum);
+        boolean asks = !strategy.doubts().isEmpty() || strategy.endsWithQuestion();
+        return mayBeReset || isSwitching || mayBeOutdated || asks;
+    }
+
+    /** The steps of a bump, which is made on the quorum alone if the other members have failed. */
+    public static List<PlannedStep> ofBump(RecoveryPlan plan) {
+        boolean isSafe =
+                plan.now().isEveryMemberKnown()
+                        && plan.rebuilds().stream().noneMatch(Rebuild::replacesDatabase);
+        return plan.steps().stream()
+                .filter(step -> isSafe && OF_BUMP.contains(step.action()))
+                .toList();
+    }
+}

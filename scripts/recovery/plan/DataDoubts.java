@@ -1,0 +1,125 @@
+package scripts.recovery.plan;
+
+import cluster.Plural;
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import report.TimeText;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Trashed;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Serving is not healthy: the data must also be the cluster's own, and the members must agree on
+ * it. No run succeeds while one of these doubts is open.
+ */
+record DataDoubts(RebuildSources sources, Observation now) {
+    /** A higher revision was bumped, and does not count writes. */
+    private static final long MOST_WRITES = 1_000_000_000_000L;
+
+    /**
+     * What a doubt calls for, in place of the usual steps. Empty if there is none, or if the
+     * volumes need steps first.
+     *
+     * @param canRebuild whether the members and their volumes are known
+     * @param hasTarget whether --to has chosen data for another etcd cluster, which must not wait
+     */
+    Optional<Choice> choice(String etcd, boolean canRebuild, boolean hasTarget) throws Halt {
+        Optional<Reset> reset = reset(etcd);
+        if (reset.isPresent() && canRebuild) {
+            return Optional.of(reset.get().own().choice());
+        }
+        Choice asItIs = Choice.onNodes(etcd);
+        return disagreement(etcd).map(doubt -> hasTarget ? asItIs : asItIs.refused(doubt.toHalt()));
+    }
+
+    /** If no member, snapshot or backup of the present etcd cluster can be read. */
+    Optional<Choice> lastResort(String etcd) throws Halt {
+        List<Trashed> trashed = etcd.equals(Reset.ETCD) ? Trashed.of(etcd, now) : List.of();
+        Optional<Reset> reset = Reset.afterLastOwn(trashed, sources, now);
+        if (reset.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(reset.get().own().choice())
+                .filter(choice -> choice.rebuild().isPresent());
+    }
+
+    List<Doubt> all() {
+        List<Doubt> doubts = new ArrayList<>();
+        for (String etcd : now.etcdNames()) {
+            try {
+                Optional<Reset> reset = reset(etcd);
+                if (reset.isPresent()) {
+                    doubts.add(describe(reset.get()));
+                }
+            } catch (Halt unread) {
+                String sentence = "It is unknown whether etcd-manager has reset " + etcd;
+                doubts.add(new Doubt(unread.code(), etcd, sentence, unread.getMessage()));
+            }
+            disagreement(etcd).ifPresent(doubts::add);
+        }
+        return doubts;
+    }
+
+    private Optional<Reset> reset(String etcd) throws Halt {
+        return etcd.equals(Reset.ETCD) ? Reset.find(sources, now) : Optional.empty();
+    }
+
+    private Optional<Doubt> disagreement(String etcd) {
+        String sentence =
+                "The members of "
+                        + etcd
+                        + " serve different data, and no majority of independent copies agrees";
+        return now.dispute(etcd)
+                .map(evidence -> new Doubt(ProblemCode.MEMBERS_DISAGREE, etcd, sentence, evidence));
+    }
+
+    private Doubt describe(Reset reset) throws Halt {
+        Instant at = reset.own().trashed().movedAt();
+        List<Problem> notes = new ArrayList<>();
+        for (FormerCluster later : reset.later()) {
+            later.ranking().best().ifPresent(copy -> notes.add(alsoReset(later.trashed(), copy)));
+        }
+        now.store(Reset.ETCD)
+                .ifPresent(
+                        store ->
+                                notes.addAll(
+                                        sources.readings().lifecycleDangers(store, now.time())));
+        String evidence =
+                "It moved the cluster's own data to data-trashcan at %s. %s"
+                        .formatted(TimeText.withAge(at, now.time()), laterWrites());
+        return new Doubt(
+                ProblemCode.CLUSTER_RESET,
+                Reset.ETCD,
+                "etcd-manager has replaced main with an empty cluster",
+                evidence,
+                Optional.of(at),
+                notes);
+    }
+
+    private String laterWrites() {
+        long writes = now.revision(Reset.ETCD).orElse(1) - 1;
+        if (writes == 0) {
+            return "Nothing was written since.";
+        }
+        String what = writes < MOST_WRITES ? Plural.of(writes, "write") : "writes";
+        return "The new cluster has accepted " + what + " since, which a restore discards.";
+    }
+
+    private static Problem alsoReset(Trashed data, DataCopy copy) {
+        return Problem.warning(
+                ProblemCode.CLUSTER_RESET,
+                copy.name(),
+                "A later cluster was replaced too, at "
+                        + TimeText.minute(data.movedAt())
+                        + " UTC. The plan does not keep its writes.",
+                "To restore it instead, add --to " + copy.name());
+    }
+}

@@ -1,0 +1,40 @@
+package scripts.recovery.plan;
+
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import scripts.recovery.state.Halt;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Why the data of an etcd cluster is not accepted, although its members may serve it.
+ *
+ * @param resetAt when etcd-manager replaced the data; empty for other doubts
+ * @param notes what else the plan must say
+ */
+public record Doubt(
+        ProblemCode code,
+        String etcd,
+        String sentence,
+        String evidence,
+        Optional<Instant> resetAt,
+        List<Problem> notes) {
+    Doubt(ProblemCode code, String etcd, String sentence, String evidence) {
+        this(code, etcd, sentence, evidence, Optional.empty(), List.of());
+    }
+
+    public String summary() {
+        return sentence + ". " + evidence;
+    }
+
+    public Problem problem() {
+        return Problem.error(code, etcd, summary());
+    }
+
+    public Halt toHalt() {
+        return new Halt(code, summary());
+    }
+}

@@ -1,0 +1,132 @@
+package scripts.recovery.plan;
+
+import image.Log;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Position;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Trashed;
+import scripts.recovery.state.UnusableCopy;
+
+import sets.RecoveryPoint.DataLoss;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The copies of an etcd cluster that etcd-manager has replaced: the members' trashcans, and the
+ * snapshots and S3 backups from before. Only the best trashcan is copied to this machine.
+ */
+record FormerCluster(RebuildSources sources, Observation now, String etcd, Trashed trashed) {
+    Ranking ranking() throws Halt {
+        return ranking(Map.of());
+    }
+
+    /**
+     * @param refused by the name of a copy, why it cannot be restored
+     */
+    private Ranking ranking(Map<String, String> refused) throws Halt {
+
+        Map<DataCopy, MemberDisk> unopened = new LinkedHashMap<>();
+        for (MemberDisk disk : now.disks(etcd)) {
+            if (trashed.isOn(disk)) {
+                unopened.put(fromWal(disk), disk);
+            }
+        }
+        List<DataCopy> copies = new ArrayList<>(unopened.keySet());
+        copies.addAll(stored());
+        unopened.keySet().removeIf(copy -> refused.containsKey(copy.name()));
+        copies.replaceAll(copy -> copy.withFlaw(refused.getOrDefault(copy.name(), copy.flaw())));
+        while (true) {
+            Ranking ranking = new Ranking(etcd, now.etcd(etcd).quorum(), List.copyOf(copies));
+            // Only its database can rank a copy whose WAL is damaged.
+            Optional<DataCopy> next =
+                    unopened.keySet().stream()
+                            .filter(copy -> !copy.isRead())
+                            .findFirst()
+                            .or(() -> ranking.best().filter(unopened::containsKey));
+            if (next.isEmpty()) {
+                return ranking;
+            }
+            copies.set(copies.indexOf(next.get()), opened(next.get(), unopened.remove(next.get())));
+        }
+    }
+
+    private List<DataCopy> stored() throws Halt {
+        return new CopySearch(sources, now, etcd).stored(List.of(), trashed.movedAt());
+    }
+
+    private DataCopy fromWal(MemberDisk disk) throws Halt {
+        Optional<Log> wal = sources.readings().wal(etcd, disk, trashed.token());
+        String name = trashed.nameOn(disk);
+        return new DataCopy(
+                DataCopy.Kind.TRASHCAN,
+                disk.member(),
+                new Rebuild.Data(name, 0, name),
+                disk.volume(),
+                trashed.identity().withIdsOf(wal),
+                wal.map(log -> Position.of(log, OptionalLong.empty())),
+                "");
+    }
+
+    private DataCopy opened(DataCopy wal, MemberDisk disk) throws Halt {
+        try {
+            return salvage(disk);
+        } catch (UnusableCopy damaged) {
+            return wal.withFlaw(damaged.getMessage());
+        }
+    }
+
+    /** One member's copy. A backup replaces its database only if that is damaged. */
+    DataCopy salvage(MemberDisk disk) throws Halt, UnusableCopy {
+        Salvages salvages = new Salvages(sources, now, etcd, Optional.of(trashed));
+        try {
+            return salvages.join(disk, Rebuild.Data.CURRENT);
+        } catch (UnusableCopy damaged) {
+            return salvages.best(disk, stored());
+        }
+    }
+
+    /** Replaces the data of every member with this copy. */
+    Rebuild restoring(DataCopy copy) {
+        List<MemberDisk> used =
+                now.disks(etcd).stream()
+                        .filter(disk -> !disk.is(MemberDisk.Kind.MISSING, MemberDisk.Kind.EMPTY))
+                        .toList();
+        return new Rebuild(
+                etcd,
+                copy.origin(),
+                copy.data(),
+                List.of(),
+                MemberDisk.names(used),
+                DataLoss.ALL_SINCE_SNAPSHOT,
+                trashed.token(),
+                false);
+    }
+
+    /** Plans the newest copy that the nodes can restore. */
+    Choice choice() throws Halt {
+        Map<String, String> refused = new HashMap<>();
+        while (true) {
+            Ranking ranking = ranking(refused);
+            if (ranking.best().isEmpty()) {
+                return QuorumChoice.withoutCopy(ranking);
+            }
+            Rebuild restore = restoring(ranking.best().get());
+            try {
+                new RebuildChecks(sources, now).checkBackup(restore);
+                return Choice.of(restore).after(new Selection(ranking, ranking.best()));
+            } catch (UnusableCopy unusable) {
+                refused.put(ranking.best().get().name(), unusable.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package scripts.recovery.plan;
+
+import cluster.EtcdCluster;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.SnapshotRecord;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Rebuild.Origin;
+import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.Switchover;
+import scripts.recovery.state.Trashed;
+import scripts.recovery.state.UnusableCopy;
+
+import sets.RecoveryPoint.DataLoss;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the data that --to names, and decides whether that is a new go-back or an earlier one. */
+record GoBacks(RebuildSources sources, Observation now, Request request, History history) {
+    /**
+     * Whether the same --to only finishes the recorded go-back. Once an API server may have used
+     * its data, only the id of the confirmed plan says so.
+     */
+    static boolean isRetry(Optional<String> planId, Observation now) {
+        RecoveryRecord record = now.record();
+        boolean isApiStillOff =
+                record.hasStoppedApi() && now.allNodes().stream().noneMatch(Node::runsApiServer);
+        boolean hasFailedSince =
+                now.etcdNames().stream()
+                        .anyMatch(
+                                etcd -> record.of(etcd).rebuilt().isPresent() && !now.serves(etcd));
+        return planId.filter(record.confirmation().plans()::contains).isPresent()
+                || isApiStillOff && !hasFailedSince;
+    }
+
+    /** The go-back that --to asks for, unless it has begun or finished. */
+    Optional<Rebuild> named(EtcdCluster etcd, Optional<Rebuild> continued) throws Halt {
+        String name = etcd.etcd();
+        if (request.target().isEmpty()
+                || isBegunOrDone(name, continued.filter(rebuild -> !rebuild.keepsData()))) {
+            return Optional.empty();
+        }
+        if (Switchover.of(name, now).filter(Switchover::isUnderWay).isPresent()) {
+            throw new Halt(
+                    ProblemCode.RECOVERY_UNFINISHED,
+                    "An unfinished recovery has switched members of "
+                            + name
+                            + ". Finish or abort it first.");
+        }
+        Optional<Rebuild> goBack = find(name, request.target().get());
+        Optional<String> doubt = MemberDisk.doubt(etcd);
+        if (goBack.isPresent() && doubt.isPresent()) {
+            throw new Halt(
+                    ProblemCode.CHECK_FAILED, doubt.get() + " Run recover without --to first.");
+        }
+        return goBack.map(Rebuild::asGoBack);
+    }
+
+    private boolean isBegunOrDone(String etcd, Optional<Rebuild> continued) {
+        if (continued.isEmpty()) {
+            return wasRestored(etcd) && (request.isRetry() || hasJustFinished(etcd));
+        }
+        boolean wasInUse =
+                history.steps().isEmpty()
+                        && Switchover.of(etcd, now).filter(Switchover::isServed).isPresent();
+        return continued.get().isTo(request.target()) && (request.isRetry() || !wasInUse);
+    }
+
+    private boolean wasRestored(String etcd) {
+        return now.record()
+                .of(etcd)
+                .rebuilt()
+                .filter(done -> done.isTo(request.target()))
+                .isPresent();
+    }
+
+    boolean hasJustFinished(String etcd) {
+        return history.has(Action.START_SWITCHED, etcd)
+                && now.record().of(etcd).rebuilt().filter(Rebuild::isGoBack).isPresent();
+    }
+
+    /** Says which of its two meanings a repeated --to has. */
+    List<Problem> notes() {
+        List<String> etcds =
+                now.etcdNames().stream()
+                        .filter(etcd -> wasRestored(etcd) && !hasJustFinished(etcd))
+                        .toList();
+        if (etcds.isEmpty()) {
+            return List.of();
+        }
+        String fact =
+                "An earlier run has restored %s from %s, and that data has served since. "
+                        .formatted(String.join(" and ", etcds), request.target().orElseThrow());
+        String effect =
+                request.isRetry()
+                        ? "This run only finishes that recovery."
+                        : "This plan restores it again.";
+        return List.of(Problem.warning(ProblemCode.ALREADY_RESTORED, "", fact + effect));
+    }
+
+    private Optional<Rebuild> find(String etcd, String name) throws Halt {
+        List<MemberDisk> used =
+                now.disks(etcd).stream()
+                        .filter(disk -> !disk.is(Kind.MISSING, Kind.EMPTY))
+                        .toList();
+        Optional<MemberDisk> member = now.mounted(etcd, name.replaceFirst(":.*", ""));
+        if (member.isPresent()) {
+            try {
+                return name.contains(":")
+                        ? fromTrashcan(etcd, member.get(), name)
+                        : Optional.of(
+                                QuorumChoice.restoring(
+                                        etcd,
+                                        filesOf(etcd, member.get()),
+                                        used,
+                                        DataLoss.POSSIBLE));
+            } catch (UnusableCopy unusable) {
+                throw unusable.toHalt();
+            }
+        }
+        // A snapshot of another tool names all snapshots of that tool's run. One of ours names only
+        // itself.
+        boolean isOurs =
+                Optional.ofNullable(now.facts().snapshots().get(name))
+                        .flatMap(each -> SnapshotRecord.of(each).set())
+                        .isPresent();
+        Optional<Rebuild.Data> snapshot =
+                isOurs
+                        ? RebuildSources.snapshot(name, now.etcd(etcd), now)
+                        : sources.inSet(name, etcd, now);
+        Origin origin = snapshot.isPresent() ? Origin.SNAPSHOT_SET : Origin.S3_BACKUP;
+        return snapshot.or(
+                        () -> now.store(etcd).flatMap(store -> RebuildSources.backup(store, name)))
+                .map(data -> QuorumChoice.restoring(etcd, origin, data, used));
+    }
+
+    private DataCopy filesOf(String etcd, MemberDisk member) throws Halt, UnusableCopy {
+        List<DataCopy> bases =
+                member.is(Kind.DAMAGED)
+                        ? new CopySearch(sources, now, etcd).stored(List.of())
+                        : List.of();
+        return new Salvages(sources, now, etcd).best(member, bases);
+    }
+
+    private Optional<Rebuild> fromTrashcan(String etcd, MemberDisk member, String name)
+            throws Halt, UnusableCopy {
+        for (Trashed trashed : Trashed.of(etcd, now)) {
+            if (trashed.isOn(member) && trashed.nameOn(member).equals(name)) {
+                FormerCluster former = new FormerCluster(sources, now, etcd, trashed);
+                return Optional.of(former.restoring(former.salvage(member)));
+            }
+        }
+        return Optional.empty();
+    }
+}

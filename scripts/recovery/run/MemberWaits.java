@@ -1,0 +1,176 @@
+package scripts.recovery.run;
+
+import cluster.ProblemCode;
+
+import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.state.Cause;
+import scripts.recovery.state.Causes;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberHealth.Finding;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Waits for members, but not in vain. It looks at the nodes between the parts of a wait, and gives
+ * up on each member whose node shows that it will not come.
+ */
+final class MemberWaits {
+    /** As in wait_until of {@code runbooks/commands.sh}, which also ends the wait at its limit. */
+    private static final Duration PART = Duration.ofSeconds(20);
+
+    /** A log or a certificate can be that of the start before. */
+    private static final int LOOKS_AT_FAULT = 2;
+
+    /** A new member exits until it reaches its peers, and a pod takes time to start. */
+    private static final int LOOKS_AT_FAILED_START = 5;
+
+    /** A restart of etcd-manager gives the member a new chance. */
+    private record Member(String etcd, String node, Optional<String> manager) {
+        static Member of(String etcd, String node, Observation now) {
+            return new Member(etcd, node, now.node(node).flatMap(each -> each.manager(etcd)));
+        }
+    }
+
+    private interface Part {
+        boolean hasSucceeded(String etcd, List<String> nodes, Duration waited) throws Halt;
+    }
+
+    private final Watch seen;
+    private final NodeActions nodes;
+    private final Progress progress;
+    private final Map<Member, Integer> badLooks = new HashMap<>();
+    private final Set<Member> givenUp = new HashSet<>();
+
+    /** They were silent next to a serving quorum before this run, which does nothing for them. */
+    private final Set<Member> outBefore = new HashSet<>();
+
+    MemberWaits(Watch seen, NodeActions nodes, Progress progress) {
+        this.seen = seen;
+        this.nodes = nodes;
+        this.progress = progress;
+        Observation first = seen.now();
+
+        for (Finding found : new Causes(first, false).findings()) {
+            if (first.serves(found.etcd()) && found.cause().mayPass()) {
+                outBefore.add(Member.of(found.etcd(), found.node(), first));
+            }
+        }
+    }
+
+    void awaitLeader(String etcd, List<String> members) throws Halt {
+        await(etcd, members, nodes::awaitLeader, false);
+    }
+
+    /** Returns the nodes whose members serve the same data. They are at least a quorum. */
+    List<String> awaitQuorum(String etcd, List<String> members) throws Halt {
+        return await(etcd, members, nodes::awaitMembers, true);
+    }
+
+    /** The same, for all that can still come. It replaces members whose volume is empty. */
+    List<String> awaitAll(String etcd, List<String> members) throws Halt {
+        List<String> awaited =
+                members.stream().filter(node -> !isGivenUp(etcd, node, seen.now())).toList();
+        return await(
+                etcd,
+                awaited.size() < seen.now().etcd(etcd).quorum() ? members : awaited,
+                nodes::awaitMembers,
+                false);
+    }
+
+    boolean isGivenUp(String etcd, String node, Observation now) {
+        return givenUp.contains(Member.of(etcd, node, now))
+                && !now.serving(now.etcd(etcd)).contains(node);
+    }
+
+    private List<String> await(String etcd, List<String> members, Part part, boolean isQuorumEnough)
+            throws Halt {
+        Instant begun = progress.clock().instant();
+        Duration waited = Duration.ZERO;
+        List<String> awaited = members;
+        while (!awaited.isEmpty() && !part.hasSucceeded(etcd, awaited, waited)) {
+            progress.haltIfInterrupted();
+            Observation now = seen.look();
+            awaited = stillAwaited(etcd, awaited, now);
+            List<String> serving =
+                    awaited.stream().filter(now.serving(now.etcd(etcd))::contains).toList();
+            if (serving.equals(awaited)) {
+                seen.forgetComparison(etcd);
+            }
+            if (isQuorumEnough && serving.size() >= now.etcd(etcd).quorum()) {
+                awaited = serving;
+            }
+            waited =
+                    Collections.max(
+                            List.of(
+                                    waited.plus(PART),
+                                    Duration.between(begun, progress.clock().instant())));
+        }
+        return awaited;
+    }
+
+    /** Throws if the members disagree, or if too few are left for a quorum. */
+    private List<String> stillAwaited(String etcd, List<String> awaited, Observation now)
+            throws Halt {
+        Optional<String> dispute = now.dispute(etcd);
+        if (dispute.isPresent()) {
+            throw new Halt(ProblemCode.MEMBERS_DISAGREE, dispute.get());
+        }
+        List<Finding> findings = new Causes(now, false).of(etcd);
+        List<String> left = new ArrayList<>(now.nodeIds());
+        List<String> reasons = new ArrayList<>();
+        for (String node : awaited) {
+            Optional<String> reason = whyInVain(etcd, node, findings, now);
+            if (reason.isPresent()) {
+                givenUp.add(Member.of(etcd, node, now));
+                left.remove(node);
+                reasons.add(node + ": " + reason.get() + ".");
+            }
+        }
+        left.removeIf(node -> !awaited.contains(node) && isGivenUp(etcd, node, now));
+        if (!reasons.isEmpty() && left.size() < now.etcd(etcd).quorum()) {
+            throw new Halt(
+                    ProblemCode.STEP_FAILED,
+                    "Too few members of " + etcd + " can start. " + String.join(" ", reasons));
+        }
+        reasons.forEach(reason -> progress.detail("Not waiting for " + etcd + " on " + reason));
+        return awaited.stream().filter(left::contains).toList();
+    }
+
+    private Optional<String> whyInVain(
+            String etcd, String id, List<Finding> findings, Observation now) {
+        Optional<Node> node = now.node(id);
+        if (node.isEmpty()) {
+            return Optional.of("The node is no longer running");
+        }
+        Optional<Cause> cause =
+                findings.stream()
+                        .filter(found -> found.node().equals(id))
+                        .map(Finding::cause)
+                        .findFirst();
+        boolean isFault = cause.filter(Cause::keepsMemberOut).isPresent();
+        // A node that cannot be asked shows no etcd-manager either.
+        boolean failsToStart = node.get().manager(etcd).isEmpty() || node.get().hasExited(etcd);
+        Member member = Member.of(etcd, id, now);
+        boolean staysOut = outBefore.contains(member) && cause.isPresent();
+        if (!isFault && !failsToStart && !staysOut) {
+            badLooks.remove(member);
+            return Optional.empty();
+        }
+        boolean isLasting =
+                badLooks.merge(member, 1, Integer::sum)
+                        >= (isFault ? LOOKS_AT_FAULT : LOOKS_AT_FAILED_START);
+        return Optional.of(cause.map(Cause::sentence).orElse("The node does not answer"))
+                .filter(any -> isLasting);
+    }
+}

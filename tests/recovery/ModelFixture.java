@@ -1,0 +1,62 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+import support.Harness;
+import support.RestoreFixture;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** One outage in the model, with an operator who confirms the plan. */
+abstract class ModelFixture {
+    @TempDir Path home;
+    ModelOutage outage;
+
+    void start(String members, String set, String backup) {
+        outage =
+                new ModelOutage(
+                        Combination.parse(
+                                "%s set=%s backup=%s damage=DATABASE"
+                                        .formatted(members, set, backup)),
+                        home);
+    }
+
+    @AfterEach
+    void close() {
+        if (outage != null) {
+            outage.close();
+        }
+    }
+
+    void backUp(ModelData data, Instant at) {
+        Stream.of(ModelOutage.backup(data, at)).forEach(outage.account.cloud()::put);
+    }
+
+    String[] confirming(String... options) {
+        return RestoreFixture.with(options, "--yes", "--plan", outage.recover(options).planId());
+    }
+
+    Harness.Ran confirm(String... options) {
+        return outage.recover(confirming(options));
+    }
+
+    void assertRecovers(int keys) {
+        confirm().mustEnd("done", 0);
+        assertEquals(Combination.keys(keys), outage.keys());
+    }
+
+    /** The table, with its wrapped lines joined. */
+    String screen() {
+        return outage.recover("-o", "table").out().replaceAll("\\s+", " ");
+    }
+
+    void change(String member, UnaryOperator<ModelData> edit) {
+        outage.disks.data.compute(RecoverFixture.main(member), (volume, data) -> edit.apply(data));
+    }
+}

@@ -1,0 +1,178 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import practice.Fault;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/** One member does not come, and the API does not wait for it. */
+@Tag("ci")
+class QuorumIsEnoughTest extends RebuildFixture {
+    private static final String NODE_C = Worlds.instanceId(Worlds.CLUSTER, "c");
+    private static final Set<String> NONE = Set.of();
+
+    private void switchOff(String etcd) {
+        disks.stoppedManagers.add(NODE_C + etcd);
+        disks.withoutManifest.add(NODE_C + etcd);
+    }
+
+    private void assertUpWithout(String member, Harness.Ran ran) {
+        assertTrue(ran.mustEnd("partial", 21).errors().contains("MEMBER_ABSENT"), ran.shown());
+        assertTrue(ran.err().contains("up, without " + member + "."), ran.err());
+        assertEquals(NONE, disks.stoppedApiServers);
+        assertTrue(disks.longestWait <= 100, "it waited " + disks.longestWait + " s");
+    }
+
+    private void assertHasBackedUpKeys(String etcd, String member) {
+        Set<String> keys = disks.keys(Worlds.volumeId(Worlds.CLUSTER, etcd, member));
+        assertTrue(keys.contains("/early") && !keys.contains("/late"), keys.toString());
+    }
+
+    @Test
+    void a_go_back_of_main_names_the_member_of_events_that_is_off() {
+        start(THREE.withoutObjects(object("/events/.*/_etcd_backup.meta").url()));
+        switchOff("events");
+        assertEquals(List.of("POD_NOT_RUNNING"), recover("--to", BACKUP).texts("causes", "code"));
+
+        Harness.Ran ran = recover(confirming("--to", BACKUP));
+
+        assertUpWithout("events/c", ran);
+        assertHasBackedUpKeys("main", "c");
+        assertTrue(ran.json().get("unfinished").isNull(), "nothing is owed");
+    }
+
+    @Test
+    void a_go_back_of_its_own_etcd_cluster_is_made_on_the_quorum() {
+        start(THREE);
+        switchOff("events");
+        assertUpWithout("events/c", recover(confirming("--to", BACKUP)));
+        assertHasBackedUpKeys("events", "a");
+
+        disks.withoutManifest.clear();
+        disks.rebootAll();
+        confirmWhatIsProposed();
+        assertWentBack("events");
+    }
+
+    @Test
+    void a_member_that_has_long_been_cut_off_is_not_waited_for() {
+        start(SURVIVOR);
+        disks.isolated.add(NODE_C + "events");
+        assertUpWithout("events/c", recover(confirming()));
+    }
+
+    @Test
+    void stopped_API_servers_are_started_although_a_member_is_off() {
+        start(HEALTHY);
+        switchOff("events");
+        account.cloud().instances().forEach(node -> disks.stoppedApiServers.add(node.id()));
+        recover().mustEnd("degraded", 21);
+        assertUpWithout("events/c", recover("--yes"));
+    }
+
+    private void damageAtTheStart(String... members) {
+        disks.effects.put(
+                "start_etcd",
+                call -> {
+                    disks.effects.remove("start_etcd");
+                    // etcd-manager writes the keys of a member before it starts etcd.
+                    Stream.of(members)
+                            .map(RecoverFixture::main)
+                            .forEach(
+                                    volume ->
+                                            disks.data
+                                                    .started(volume)
+                                                    .add(disks.tokens.get(volume)));
+                    damage(members);
+                });
+    }
+
+    @Test
+    void a_member_that_cannot_start_the_switched_data_is_replaced_after_the_API_is_back() {
+        start(THREE);
+        damageAtTheStart("c");
+        recover(confirming("--to", BACKUP)).mustEnd("done", 0);
+        assertTrue(calls().matches(".*switch_member.*start_api_servers.*set_aside.*"), calls());
+        assertTrue(disks.longestWait <= 20, "it waited " + disks.longestWait + " s");
+        assertWentBack("main");
+    }
+
+    @Test
+    void it_is_replaced_whatever_its_etcd_logs() {
+        start(THREE);
+        List<String> crash =
+                List.of(
+                        "main.process=",
+                        "main.status=",
+                        "main.serves=",
+                        "main.log=fatal error: fault",
+                        "main.log=etcd process exited");
+        disks.effects.put(
+                "start_etcd",
+                call -> {
+                    disks.effects.remove("start_etcd");
+                    disks.reported.put(NODE_C, crash);
+                });
+        recover(confirming("--to", BACKUP)).mustEnd("done", 0);
+        assertWentBack("main");
+    }
+
+    @Test
+    void a_rerun_does_not_wait_for_it_either() {
+        start(THREE);
+        damageAtTheStart("c");
+        killAt("start_etcd", 2, confirming("--to", BACKUP));
+        confirmWhatIsProposed();
+        assertWentBack("main");
+    }
+
+    @Test
+    void a_wait_without_a_possible_quorum_ends_and_the_next_plan_is_another() {
+        start(THREE);
+        damageAtTheStart("b", "c");
+        assertTrue(
+                recover(confirming("--to", BACKUP))
+                        .mustEnd("partial", 21)
+                        .err()
+                        .contains("Too few members of main can start"));
+        assertTrue(disks.longestWait <= 40, "it waited " + disks.longestWait + " s");
+        confirmWhatIsProposed();
+        assertWentBack("main");
+    }
+
+    @Test
+    void a_third_volume_that_cannot_be_restored_delays_neither_the_bump_nor_the_API() {
+        startWithOnlyASnapshotSet();
+        disks.effects.put(
+                "start_quorum",
+                call -> account.cloud().fault(Fault.next(100, "CreateVolume", Fault.Kind.DENIED)));
+        recover("--yes").mustEnd("partial", 21);
+        assertTrue(calls().matches(".*switch_member.*start_api_servers"), calls());
+    }
+
+    @Test
+    void a_node_that_is_lost_after_the_switch_does_not_keep_the_API_off() {
+        start(THREE);
+        AtomicInteger waits = new AtomicInteger();
+        disks.effects.put(
+                "wait_for_members",
+                call -> {
+                    if (waits.incrementAndGet() == NodesWithDisks.ETCDS.size()) {
+                        disks.unreachable.add(NODE_C);
+                    }
+                });
+        recover(confirming("--to", BACKUP)).mustEnd("partial", 21);
+        assertEquals(Set.of(NODE_C), disks.stoppedApiServers);
+    }
+}

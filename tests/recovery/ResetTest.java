@@ -1,0 +1,321 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** etcd-manager has replaced main, by accident or on request. */
+@Tag("ci")
+class ResetTest extends ModelFixture {
+    private static final String OWN = ModelData.kubeSystem("own", ModelOutage.timeOf(0));
+    private static final String NEW = ModelData.kubeSystem("new", ModelOutage.timeOf(9));
+    private static final List<String> ALL = List.of("a", "b", "c");
+
+    private static List<String> ownKeys(int count) {
+        List<String> keys = new ArrayList<>(List.of(OWN));
+        keys.addAll(Combination.keys(count));
+        return keys;
+    }
+
+    /** Its backup has three of its seven keys. */
+    @BeforeEach
+    void startKubernetesCluster() {
+        start("CURRENT CURRENT CURRENT", "MISSING", "MISSING");
+        replace("first", ownKeys(7), 0, ALL);
+        outage.nodes.faults.trashcans.clear();
+        backUp(outage.data("first", "", 0).with(ownKeys(3)), ModelOutage.timeOf(3));
+        outage.nodes.faults.isReset = data -> !data.keys().contains(OWN);
+    }
+
+    private void replace(String token, List<String> keys, int hour, List<String> members) {
+        outage.nodes.replaceMain(
+                token,
+                keys,
+                ModelOutage.timeOf(hour),
+                members.stream().map(RecoverFixture::main).toList());
+    }
+
+    /** etcd-manager backs up the new cluster at once. */
+    private void reset(String... written) {
+        replace("empty", List.of(written), 8, ALL);
+        backUp(outage.nodes.leader(), ModelOutage.timeOf(10));
+    }
+
+    private void changeTrash(String member, UnaryOperator<ModelData> edit) {
+        outage.nodes
+                .faults
+                .trashcan(RecoverFixture.main(member))
+                .replaceAll(
+                        trash -> new ModelFaults.Trash(edit.apply(trash.data()), trash.movedAt()));
+    }
+
+    private void deleteMarker() throws IOException, InterruptedException {
+        String file =
+                "/my-kops-state/"
+                        + Worlds.CLUSTER
+                        + "/backups/etcd/main/control/etcd-cluster-created";
+        HttpRequest delete =
+                HttpRequest.newBuilder(outage.account.cloud().endpoint().resolve(file))
+                        .header(
+                                "Authorization",
+                                "Credential=practice/20260101/eu-central-1/s3/aws4_request")
+                        .DELETE()
+                        .build();
+        assertEquals(
+                204,
+                HttpClient.newHttpClient()
+                        .send(delete, HttpResponse.BodyHandlers.discarding())
+                        .statusCode());
+    }
+
+    private void assertRestores(int keys) {
+        Harness.Ran plan = outage.recover().mustEnd("lost", 20);
+        assertTrue(plan.errors().contains("CLUSTER_RESET"), plan.shown());
+        outage.recover("--yes", "--plan", plan.planId()).mustEnd("done", 0);
+        assertEquals(ownKeys(keys), outage.keys());
+    }
+
+    private void assertNothingIsPlanned() {
+        Harness.Ran ran = outage.recover();
+        assertEquals(Set.of("CHECK_FAILED snapshot set"), Set.copyOf(ran.refusals()), ran.shown());
+        assertFalse(ran.err().contains("Reading vol-"), "no database is copied");
+    }
+
+    @Test
+    void the_trashcan_is_restored_and_the_cluster_is_healthy_afterwards() {
+        reset();
+        assertRestores(7);
+        Harness.Ran again = outage.recover();
+        assertEquals(List.of(), again.texts("planned_steps", "does"));
+        assertFalse(again.errors().contains("CLUSTER_RESET"), again.shown());
+    }
+
+    @Test
+    void the_plan_says_which_writes_it_discards_and_how_to_keep_them() {
+        reset(NEW, "/k/addon");
+        String screen = screen();
+        for (String part :
+                List.of(
+                        "has accepted 2 writes since",
+                        "Data loss All writes since then. Discards the data of a, b, c.",
+                        "cluster-reset.md, Keep the new cluster")) {
+            assertTrue(screen.contains(part), screen);
+        }
+        assertEquals(
+                List.of("trashcan", "trashcan", "trashcan", "s3_backup"),
+                outage.recover().texts("data_copies", "kind"));
+    }
+
+    @Test
+    void a_plain_yes_changes_nothing() {
+        reset(NEW);
+        assertTrue(
+                outage.recover("--yes").mustEnd("refused", 20).errors().contains("CLUSTER_RESET"));
+        assertEquals(List.of(NEW), outage.nodes.keys());
+    }
+
+    @Test
+    void only_the_trashcan_with_the_newest_WAL_is_copied() {
+        reset(NEW);
+        changeTrash("a", data -> data.with(ownKeys(4)));
+        assertEquals(
+                1,
+                outage.recover().errLines().stream()
+                        .filter(line -> line.startsWith("Reading vol-"))
+                        .count());
+        assertRestores(7);
+    }
+
+    @Test
+    void a_member_that_missed_the_reset_is_a_copy_too() {
+        replace("empty", List.of(NEW), 8, List.of("a", "b"));
+        List.of("a", "b").forEach(member -> changeTrash(member, data -> data.with(ownKeys(4))));
+        assertRestores(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DATABASE, 7", "WAL, 6", "BOTH, 3"})
+    void damaged_trashcans_give_what_can_be_read_and_never_the_new_backup(
+            Combination.Damage damage, int keys) {
+        reset(NEW);
+        ALL.forEach(member -> changeTrash(member, data -> data.damaged(damage)));
+        assertRestores(keys);
+    }
+
+    @Test
+    void restoring_a_backup_of_the_empty_cluster_does_not_hide_the_reset() {
+        replace("empty", List.of(NEW), 8, List.of("a", "b"));
+        replace("restored", List.of(NEW), 11, ALL);
+        assertRestores(7);
+    }
+
+    @Test
+    void after_a_restore_and_a_reset_the_restored_data_is_the_clusters_own() {
+        replace("restored", ownKeys(3), 7, ALL);
+        reset(NEW);
+        assertRestores(3);
+    }
+
+    @Test
+    void after_two_resets_the_cluster_in_between_can_be_chosen() {
+        reset(NEW);
+        outage.nodes.acknowledge(List.of(NEW, "/k/between"));
+        replace("second", List.of(), 11, ALL);
+        String name = RecoverFixture.main("a") + ":empty";
+        assertTrue(outage.recover().texts("problems", "hint").toString().contains("--to " + name));
+
+        Harness.Ran ran = confirm("--to", name).mustEnd("partial", 21);
+
+        assertEquals(List.of(NEW, "/k/between"), outage.keys());
+        assertTrue(
+                ran.errors().contains("CLUSTER_RESET") && outage.readyApiServers() == 3,
+                ran.shown());
+    }
+
+    @Test
+    void the_blank_clusters_of_a_failing_restore_do_not_replace_data_without_the_namespace() {
+        replace("plain", Combination.keys(7), 4, ALL);
+        outage.nodes.faults.trashcans.clear();
+        outage.nodes.faults.isReset = data -> data.keys().isEmpty();
+        replace("first-attempt", List.of(), 7, ALL);
+        reset();
+        assertRecovers(7);
+    }
+
+    @Test
+    void a_blank_cluster_in_the_trashcan_is_no_loss() {
+        replace("first-attempt", List.of(), 7, ALL);
+        outage.nodes.faults.trashcans.clear();
+        backUp(outage.nodes.leader(), ModelOutage.timeOf(7));
+        reset(NEW);
+        assertFalse(outage.recover().errors().contains("CLUSTER_RESET"));
+    }
+
+    @Test
+    void a_trashcan_is_the_last_resort_if_the_restored_cluster_has_no_readable_copy() {
+        replace("restored", ownKeys(3), 8, ALL);
+        World.StoredObject backup =
+                ModelOutage.backup(outage.nodes.leader(), ModelOutage.timeOf(3))[0];
+        outage.account
+                .cloud()
+                .put(new World.StoredObject(backup.bucket(), backup.key(), "", backup.at()));
+        ALL.forEach(member -> change(member, data -> data.damaged(Combination.Damage.BOTH)));
+        outage.nodes.mayStopApi = true;
+        outage.nodes.settle();
+        Harness.Ran plan = outage.recover();
+        outage.recover("--yes", "--plan", plan.planId()).mustEnd("done", 0);
+        assertEquals(ownKeys(7), outage.keys());
+    }
+
+    @Test
+    void an_abort_does_not_resolve_the_reset() {
+        reset(NEW);
+        outage.nodes.faults.failures.put("switch_member", 1);
+        confirm().mustEnd("partial", 21);
+        assertTrue(confirm("--abort").mustEnd("partial", 21).errors().contains("CLUSTER_RESET"));
+        assertEquals(List.of(NEW), outage.keys());
+    }
+
+    @Test
+    void a_deliberate_restore_is_healthy() {
+        replace("restored", ownKeys(3), 8, ALL);
+        assertNothingIsPlanned();
+    }
+
+    @Test
+    void an_old_backup_that_is_restored_into_a_recreated_cluster_is_healthy() {
+        replace("recreated", List.of(NEW), 8, ALL);
+        outage.nodes.faults.trashcans.clear();
+        assertNothingIsPlanned();
+        replace("restored", ownKeys(3), 11, ALL);
+        assertNothingIsPlanned();
+    }
+
+    @Test
+    void without_a_creation_time_the_UID_decides() {
+        String timeless = ModelData.kubeSystem("own", Instant.EPOCH);
+        replace("restored", List.of(timeless), 8, ALL);
+        assertFalse(outage.recover().errors().contains("CLUSTER_RESET"));
+        replace("empty", List.of(ModelData.kubeSystem("new", Instant.EPOCH)), 9, ALL);
+        assertTrue(outage.recover().errors().contains("CLUSTER_RESET"));
+    }
+
+    @Test
+    void a_trashcan_that_cannot_be_copied_is_not_given_up_for_the_backup() {
+        reset(NEW);
+        outage.nodes.faults.failures.put("fetch_member", 2);
+        assertEquals(
+                List.of("COPY_UNREAD"),
+                outage.recover().mustEnd("refused", 20).errors().stream().distinct().toList());
+        assertRestores(7);
+    }
+
+    @Test
+    void the_restored_data_is_not_started_while_the_marker_is_missing() {
+        reset(NEW);
+        String[] command = confirming();
+        outage.nodes.afterChange =
+                function -> {
+                    if (function.equals("pause_etcd")) {
+                        assertDoesNotThrow(this::deleteMarker);
+                    }
+                };
+        assertTrue(
+                outage.recover(command)
+                        .mustEnd("partial", 21)
+                        .shown()
+                        .contains("etcd-cluster-created is missing"));
+        assertEquals("empty", outage.disks.data.get(RecoverFixture.main("a")).token());
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "stage_database",
+                "stop_api_servers",
+                "pause_etcd",
+                "switch_member",
+                "start_etcd",
+                "start_api_servers"
+            })
+    void an_interrupted_restore_is_finished(String function) {
+        reset(NEW);
+        String[] command = confirming();
+        outage.nodes.afterChange = called -> outage.nodes.isDead |= called.equals(function);
+        try {
+            outage.recover(command);
+        } catch (RecoverFixture.Killed expected) {
+            assertTrue(outage.nodes.isDead);
+        }
+        outage.nodes.isDead = false;
+        outage.nodes.afterChange = outage::backUpWhenDue;
+        if (outage.recover().next().toString().contains("--yes --plan")) {
+            confirm().mustEnd("done", 0);
+        }
+        assertEquals(ownKeys(7), outage.keys());
+    }
+}

@@ -1,0 +1,125 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.Fault;
+
+import support.Harness;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The newest writes are only on damaged members, and something else fails or changes. */
+@Tag("ci")
+class UnreadCopyTest extends ModelFixture {
+    private void startWithStaleSurvivor() {
+        start("DAMAGED DAMAGED BEHIND", "MISSING", "OLDER");
+    }
+
+    private void assertStops(Harness.Ran ran, String cause) {
+        assertTrue(ran.mustEnd("refused", 20).err().contains(cause), ran.shown());
+        assertFalse(ran.next().toString().contains("--yes"), ran.shown());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fetch_wal", "fetch_member"})
+    void a_connection_that_keeps_dropping_stops_the_plan(String function) {
+        startWithStaleSurvivor();
+        outage.nodes.faults.failures.put(function, 2);
+        assertStops(outage.recover(), "Broken pipe");
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void a_connection_that_drops_once_is_tried_again() {
+        startWithStaleSurvivor();
+        outage.nodes.faults.failures.putAll(Map.of("fetch_wal", 1, "fetch_member", 1));
+        assertEquals(List.of("member_files"), outage.recover().texts("rebuilds", "from"));
+    }
+
+    @Test
+    void a_machine_without_room_stops_the_plan() {
+        startWithStaleSurvivor();
+        outage.variables.put("TMPDIR", "/dev/null/full");
+        Harness.Ran ran = outage.recover();
+        assertStops(ran, "Set TMPDIR");
+        assertTrue(ran.errors().contains("COPY_UNREAD"), ran.shown());
+    }
+
+    @Test
+    void a_full_volume_stops_the_plan() {
+        startWithStaleSurvivor();
+        outage.nodes.freeKib = 100 << 10;
+        assertStops(outage.recover(), "100 MiB free");
+    }
+
+    @Test
+    void a_failing_snapshot_service_does_not_make_the_older_backup_the_newest_copy() {
+        start("DAMAGED NO_VOLUME NO_VOLUME", "NEWER", "OLDER");
+        change("a", data -> data.damaged(Combination.Damage.BOTH));
+        outage.account
+                .cloud()
+                .fault(Fault.next(1000, "ListSnapshotBlocks", Fault.Kind.SERVER_ERROR));
+        assertStops(outage.recover(), "was not read");
+    }
+
+    @Test
+    void an_older_copy_is_accepted_by_name() {
+        startWithStaleSurvivor();
+        outage.nodes.faults.failures.putAll(Map.of("fetch_wal", 1000, "fetch_member", 1000));
+        confirm("--to", ModelOutage.timeOf(1) + "-000001").mustEnd("done", 0);
+        assertEquals(Combination.keys(1), outage.keys());
+    }
+
+    @Test
+    void a_replay_that_the_node_could_not_finish_is_repeated_with_the_same_copy() {
+        startWithStaleSurvivor();
+        outage.nodes.faults.failures.put("replay_member", 1);
+        outage.nodes.faults.error = "etcd has not replayed the copy within 600 s";
+        confirm().mustEnd("partial", 21);
+        assertRecovers(Combination.ALL);
+    }
+
+    /** The member serves for a moment after its files were read. */
+    private void acknowledgeBefore(String function, String... members) {
+        Set<String> pending = new HashSet<>(Set.of(function));
+        outage.nodes.afterChange =
+                called -> {
+                    if (pending.remove(called)) {
+                        Stream.of(members)
+                                .forEach(
+                                        member ->
+                                                change(
+                                                        member,
+                                                        data -> data.with(Combination.keys(9))));
+                    }
+                    outage.backUpWhenDue(called);
+                };
+    }
+
+    @Test
+    void writes_after_the_copy_are_restored_without_another_confirmation() {
+        start("DAMAGED", "MISSING", "OLDER");
+        acknowledgeBefore("stop_api_servers", "a");
+        assertRecovers(9);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DAMAGED DAMAGED DAMAGED", "CURRENT DAMAGED DAMAGED"})
+    void later_writes_of_the_discarded_members_change_the_plan(String members) {
+        start(members, "MISSING", "OLDER");
+        acknowledgeBefore("stop_api_servers", "b", "c");
+        assertTrue(confirm().mustEnd("partial", 21).errors().contains("PLAN_DIFFERS"));
+        assertRecovers(9);
+    }
+}

@@ -1,0 +1,63 @@
+package support;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What must hold after every run of recover. The facts come from the nodes, not from its report.
+ */
+public final class RecoveryRules {
+    private static final Pattern OPEN_QUESTION =
+            Pattern.compile(
+                    "CLUSTER_RESET|MEMBERS_DISAGREE|DIFFERENT DATA|DECISION_NEEDED|QUORUM_ANSWERS|MARKER_MISSING|COMMAND_WAITING");
+
+    /** The run has lost AWS or its lock, so it may change nothing more. */
+    private static final Pattern CUT_OFF =
+            Pattern.compile("The recovery is unfinished|has taken over|record of another recovery");
+
+    /** Simulated nodes that know their own state. */
+    public interface Witness {
+        /** Empty if the run was killed. */
+        Optional<Facts> facts();
+    }
+
+    /**
+     * @param hasQuorums whether main and events each have a serving quorum
+     * @param hasOwnData whether main has the cluster's own data, and its members agree
+     * @param hasUnreadCopy whether a connection has kept the run from reading a member's files
+     */
+    public record Facts(
+            boolean hasQuorums, boolean runsApiServer, boolean hasOwnData, boolean hasUnreadCopy) {}
+
+    private RecoveryRules() {}
+
+    public static void check(Facts facts, Harness.Ran ran, List<String> options) {
+        if (isAllClear(ran) && !options.contains("--abort")) {
+            assertTrue(facts.hasOwnData(), "Serving is not healthy.\n" + ran.shown());
+        }
+        boolean isExcused =
+                ran.code() != 0
+                        && (OPEN_QUESTION.matcher(ran.shown()).find()
+                                || CUT_OFF.matcher(ran.shown()).find());
+        if (facts.hasQuorums() && hasFinished(ran) && !isExcused) {
+            assertTrue(facts.runsApiServer(), "A quorum is enough for the API.\n" + ran.shown());
+        }
+        if (facts.hasUnreadCopy() && !options.contains("--to")) {
+            assertTrue(
+                    ran.code() >= 20 && ran.shown().contains("Cannot copy"),
+                    "Our failure is not the data's.\n" + ran.shown());
+        }
+    }
+
+    /** Whether it has taken steps and ended by itself, or has found nothing to do. */
+    public static boolean hasFinished(Harness.Ran ran) {
+        return isAllClear(ran) || ran.code() == 21 && ran.err().contains("Step 1/");
+    }
+
+    private static boolean isAllClear(Harness.Ran ran) {
+        return ran.code() == 0 && !ran.out().matches("(?si).{0,200}planned.*");
+    }
+}
