@@ -291,7 +291,6 @@ class ResetTest extends ModelFixture {
         assertEquals("empty", outage.disks.data.get(RecoverFixture.main("a")).token());
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -59,8 +59,8 @@ class UnreadCopyTest extends ModelFixture {
     @Test
     void a_full_volume_stops_the_plan() {
         startWithStaleSurvivor();
-        outage.nodes.freeKib = 100 << 10;
-        assertStops(outage.recover(), "100 MiB free");
+        outage.nodes.freeKib = 256 << 10; // This is enough for a rejoin around the stale survivor.
+        assertStops(outage.recover(), "256 MiB free");
     }
 
     @Test
