@@ -177,22 +177,10 @@ abstract class OnNodesFixture {
     Harness.Ran recover(String... options) throws Exception {
         Harness.Ran ran = ended(launch(options));
         if (RecoveryRules.hasFinished(ran)) {
-            RecoveryRules.check(facts(), ran, List.of(options));
+            List<String> answer = shell(RecoveryRules.ASK_NODES).lines().toList();
+            RecoveryRules.check(RecoveryRules.factsOf(answer), ran, List.of(options));
         }
         return ran;
-    }
-
-    /** The tests themselves check the keys. */
-    private RecoveryRules.Facts facts() throws Exception {
-        String serving =
-                shell(
-                        """
-     on_nodes 'for ETCD in main events; do answers_read >/dev/null 2>&1 && echo $ETCD; done
-         [ -z "$(pod_processes kube-apiserver)" ] || echo api' $(nodes) 2>/dev/null || :
-     """);
-        List<String> found = serving.lines().toList();
-        return new RecoveryRules.Facts(
-                found.containsAll(ETCDS), found.contains("api"), true, false);
     }
 
     Processes.Started launch(String... options) throws Exception {

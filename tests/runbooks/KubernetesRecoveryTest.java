@@ -215,6 +215,7 @@ class KubernetesRecoveryTest {
                     new CommandRunner(cluster.cloud(), world, cluster.environment(Worlds.CLUSTER))
                             .settings();
             test.execute();
+            RunbookTest.checkApi(environment, folder);
         }
         before.assertNothingAdded();
     }

@@ -32,6 +32,7 @@ import practice.Worlds;
 
 import support.Checkout;
 import support.Processes;
+import support.RecoveryRules;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -167,7 +168,20 @@ class RunbookTest {
                             folder);
             compare(part, session.answers());
             checkStubs(part, session.standIns());
+            if (part.commands().stream()
+                    .anyMatch(command -> command.text().contains("jbang recover"))) {
+                checkApi(env, folder);
+            }
         }
+    }
+
+    static void checkApi(Map<String, String> env, Path folder) throws Exception {
+        List<String> commands = List.of(". runbooks/commands.sh", RecoveryRules.ASK_NODES);
+        List<String> answer =
+                RunbookShell.run(commands, env, Files.createDirectory(folder.resolve("rules")))
+                        .answers()
+                        .get(1);
+        RecoveryRules.checkApi(RecoveryRules.factsOf(answer), answer.toString());
     }
 
     private static Optional<Path> etcdManager(RunbookPage.Part part) throws Exception {

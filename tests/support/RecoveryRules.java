@@ -18,6 +18,11 @@ public final class RecoveryRules {
     private static final Pattern CUT_OFF =
             Pattern.compile("The recovery is unfinished|has taken over|record of another recovery");
 
+    /** For real nodes, with the shell functions loaded. {@link #factsOf} reads its output. */
+    public static final String ASK_NODES =
+            "on_nodes 'for ETCD in main events; do answers_read >/dev/null 2>&1 && echo $ETCD; done;"
+                    + " [ -z \"$(pod_processes kube-apiserver)\" ] || echo api' $(nodes) 2>/dev/null || :";
+
     /** Simulated nodes that know their own state. */
     public interface Witness {
         /** Empty if the run was killed. */
@@ -34,6 +39,18 @@ public final class RecoveryRules {
 
     private RecoveryRules() {}
 
+    /** On real nodes, the tests check the keys themselves. */
+    public static Facts factsOf(List<String> answer) {
+        return new Facts(
+                answer.containsAll(List.of("main", "events")), answer.contains("api"), true, false);
+    }
+
+    public static void checkApi(Facts facts, String context) {
+        assertTrue(
+                !facts.hasQuorums() || facts.runsApiServer(),
+                "A quorum is enough for the API.\n" + context);
+    }
+
     public static void check(Facts facts, Harness.Ran ran, List<String> options) {
         if (isAllClear(ran) && !options.contains("--abort")) {
             assertTrue(facts.hasOwnData(), "Serving is not healthy.\n" + ran.shown());
@@ -42,8 +59,8 @@ public final class RecoveryRules {
                 ran.code() != 0
                         && (OPEN_QUESTION.matcher(ran.shown()).find()
                                 || CUT_OFF.matcher(ran.shown()).find());
-        if (facts.hasQuorums() && hasFinished(ran) && !isExcused) {
-            assertTrue(facts.runsApiServer(), "A quorum is enough for the API.\n" + ran.shown());
+        if (hasFinished(ran) && !isExcused) {
+            checkApi(facts, ran.shown());
         }
         if (facts.hasUnreadCopy() && !options.contains("--to")) {
             assertTrue(

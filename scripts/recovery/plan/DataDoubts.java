@@ -4,14 +4,11 @@ import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
 
-import report.TimeText;
-
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Trashed;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +79,7 @@ record DataDoubts(RebuildSources sources, Observation now) {
     }
 
     private Doubt describe(Reset reset) throws Halt {
-        Instant at = reset.own().trashed().movedAt();
+        Trashed trashed = reset.own().trashed();
         List<Problem> notes = new ArrayList<>();
         for (FormerCluster later : reset.later()) {
             later.ranking().best().ifPresent(copy -> notes.add(alsoReset(later.trashed(), copy)));
@@ -94,13 +91,13 @@ record DataDoubts(RebuildSources sources, Observation now) {
                                         sources.readings().lifecycleDangers(store, now.time())));
         String evidence =
                 "It moved the cluster's own data to data-trashcan at %s. %s"
-                        .formatted(TimeText.withAge(at, now.time()), laterWrites());
+                        .formatted(trashed.timeOfMove(now.time()), laterWrites());
         return new Doubt(
                 ProblemCode.CLUSTER_RESET,
                 Reset.ETCD,
                 "etcd-manager has replaced main with an empty cluster",
                 evidence,
-                Optional.of(at),
+                Optional.of(trashed.movedAt()),
                 notes);
     }
 
@@ -113,13 +110,13 @@ record DataDoubts(RebuildSources sources, Observation now) {
         return "The new cluster has accepted " + what + " since, which a restore discards.";
     }
 
-    private static Problem alsoReset(Trashed data, DataCopy copy) {
+    private Problem alsoReset(Trashed data, DataCopy copy) {
         return Problem.warning(
                 ProblemCode.CLUSTER_RESET,
                 copy.name(),
                 "A later cluster was replaced too, at "
-                        + TimeText.minute(data.movedAt())
-                        + " UTC. The plan does not keep its writes.",
+                        + data.timeOfMove(now.time())
+                        + ". The plan does not keep its writes.",
                 "To restore it instead, add --to " + copy.name());
     }
 }

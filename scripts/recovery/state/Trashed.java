@@ -1,5 +1,7 @@
 package scripts.recovery.state;
 
+import report.TimeText;
+
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -43,6 +45,10 @@ public record Trashed(String token, Instant movedAt, Instant writtenAt) {
     public boolean isOn(MemberDisk disk) {
         return disk.starts(token)
                 || disk.trashed().stream().anyMatch(data -> data.token.equals(token));
+    }
+
+    public String timeOfMove(Instant now) {
+        return TimeText.withAge(movedAt, now);
     }
 
     /** Selects one member's copy after --to. */
