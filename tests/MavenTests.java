@@ -3,7 +3,6 @@
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +40,20 @@ public final class MavenTests {
     /** Many tagged tests mostly wait for etcd, so more of them run than there are cores. */
     private static final String WAITING_FORKS = "-DforkCount=1.5C";
 
+    /** Tests that boot a cluster wait for minutes at a time, so four run at once. */
+    private static final List<String> ON_NODES = List.of("surefire:test", "-Dgroups=nodes", "-DexcludedGroups=", "-DforkCount=1", "-DtempDir=surefire-nodes",
+        "-Djunit.jupiter.execution.parallel.mode.classes.default=concurrent",
+        "-Djunit.jupiter.execution.parallel.config.fixed.parallelism=4");
+
+    private static final List<String> ALONE = List.of("surefire:test", "-Dgroups=alone", "-DexcludedGroups=", "-DforkCount=1");
+
+    /** The arguments of Maven calls that run at the same time. */
+    private record Stage(List<List<String>> calls) {
+        static Stage of(String... arguments) {
+            return new Stage(List.of(List.of(arguments)));
+        }
+    }
+
     private final Path root;
     private int passed;
     private int failed;
@@ -56,8 +69,8 @@ public final class MavenTests {
             System.out.print(HELP.formatted(launcher));
             return;
         }
-        List<List<String>> calls = mavenCalls(List.of(args));
-        if (calls.isEmpty()) {
+        List<Stage> stages = stages(List.of(args));
+ if (stages.isEmpty()) {
             exit("unknown arguments: " + String.join(" ", args), launcher + " test --help");
         }
         Optional<Path> root = checkout();
@@ -66,8 +79,11 @@ public final class MavenTests {
         }
         MavenTests tests = new MavenTests(root.get());
         try {
-            for (List<String> options : calls) {
-                tests.runMaven(options);
+            // After a compile error, the next stages would test the classes of an earlier build.
+            tests.run(stages.get(0));
+            boolean isBuilt = tests.failed == 0;
+            for (int n = 1; isBuilt && n < stages.size(); n++) {
+                tests.run(stages.get(n));
             }
         } catch (IOException failure) {
             exit("running Maven: " + failure.getMessage(), "sudo apt-get install maven");
@@ -75,17 +91,13 @@ public final class MavenTests {
         System.exit(tests.printTotals());
     }
 
-    /** The options of each Maven call. Empty if the arguments are invalid. */
-    private static List<List<String>> mavenCalls(List<String> args) {
-        List<String> alone = List.of("-Dgroups=alone", "-DexcludedGroups=", "-DforkCount=1");
+    /** Empty if the arguments are invalid. */
+    private static List<Stage> stages(List<String> args) {
         return switch (String.join(" ", args)) {
-            case "" -> List.of(List.of());
-            case "--ci" -> List.of(List.of("-Dgroups=ci", "-DexcludedGroups=", WAITING_FORKS));
-            case "--all" -> List.of(List.of("-DexcludedGroups=alone", WAITING_FORKS), alone);
-            case "--rest" ->
-                    List.of(
-                            List.of("-Dgroups=ci,slow", "-DexcludedGroups=alone", WAITING_FORKS),
-                            alone);
+            case "" -> List.of(Stage.of("test"));
+            case "--ci" -> List.of(Stage.of("test", "-Dgroups=ci", "-DexcludedGroups=", WAITING_FORKS));
+            case "--all" -> withLongTests("none() | any()");
+            case "--rest" -> withLongTests("ci | slow");
             default -> {
                 if (args.stream().anyMatch(word -> word.startsWith("-"))) {
                     yield List.of();
@@ -95,9 +107,11 @@ public final class MavenTests {
                                 + args.stream()
                                         .map(MavenTests::patternFor)
                                         .collect(Collectors.joining(","));
-                yield List.of(List.of(test, "-DforkCount=1"));
-            }
-        };
+                yield List.of(Stage.of("test", test, "-DforkCount=1")); } }; }
+
+    private static List<Stage> withLongTests(String tags) {
+        List<String> others = List.of("surefire:test", "-Dgroups=" + tags, "-DexcludedGroups=nodes,alone", "-DforkCount=1C");
+        return List.of(Stage.of("test-compile"), new Stage(List.of(ON_NODES, others)), new Stage(List.of(ALONE)));
     }
 
     /** Surefire's pattern for the tests whose Class.method contains the word. */
@@ -117,11 +131,23 @@ public final class MavenTests {
                 .findFirst();
     }
 
-    private void runMaven(List<String> options) throws IOException, InterruptedException {
+    private void run(Stage stage) throws IOException, InterruptedException {
+        List<Thread> followers = new ArrayList<>();
+        for (List<String> arguments : stage.calls()) {
+            Process maven = startMaven(arguments);
+            followers.add(new Thread(() -> follow(maven)));
+        }
+        followers.forEach(Thread::start);
+        for (Thread follower : followers) {
+            follower.join();
+        }
+    }
+
+    private Process startMaven(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("mvn", "-B", "--no-transfer-progress"));
-        command.addAll(List.of("-f", "tests/pom.xml", "test"));
+        command.addAll(List.of("-f", "tests/pom.xml"));
         command.addAll(List.of("-DfailIfNoTests=false", "-Dsurefire.failIfNoSpecifiedTests=false"));
-        command.addAll(options);
+        command.addAll(arguments);
         if (System.getenv("LIVES") != null) {
             command.add("-Djunit.jupiter.execution.timeout.default=1d");
         }
@@ -132,26 +158,34 @@ public final class MavenTests {
         builder.environment().putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         Process maven = builder.redirectErrorStream(true).start();
         Runtime.getRuntime().addShutdownHook(new Thread(maven::destroy));
-        int failedBefore = failed;
-        try (BufferedReader output = maven.inputReader()) {
-            output.lines().forEach(this::forward);
-        }
+        return maven;
+    }
+
+    private void follow(Process maven) {
+        int failures = maven.inputReader().lines().mapToInt(this::forward).sum();
         // A compile error or a crashed JVM is a failure that no total reports.
-        if (maven.waitFor() != 0 && failed == failedBefore) {
-            failed++;
+        if (maven.onExit().join().exitValue() != 0 && failures == 0) {
+            count(0, 1, 0);
         }
     }
 
-    private void forward(String line) {
+    /** Returns the number of failures that the line reports. */
+    private int forward(String line) {
         System.err.println(line);
         Matcher totals = TOTALS.matcher(line);
-        if (totals.find()) {
-            int newlyFailed = Integer.parseInt(totals.group(2)) + Integer.parseInt(totals.group(3));
-            int newlySkipped = Integer.parseInt(totals.group(4));
-            passed += Integer.parseInt(totals.group(1)) - newlyFailed - newlySkipped;
-            failed += newlyFailed;
-            skipped += newlySkipped;
+        if (!totals.find()) {
+            return 0;
         }
+        int newlyFailed = Integer.parseInt(totals.group(2)) + Integer.parseInt(totals.group(3));
+        int newlySkipped = Integer.parseInt(totals.group(4));
+        count(Integer.parseInt(totals.group(1)) - newlyFailed - newlySkipped, newlyFailed, newlySkipped);
+        return newlyFailed;
+    }
+
+    private synchronized void count(int newlyPassed, int newlyFailed, int newlySkipped) {
+        passed += newlyPassed;
+        failed += newlyFailed;
+        skipped += newlySkipped;
     }
 
     /** Returns the exit code. */

@@ -208,7 +208,7 @@
       <!-- Without -Dtest, only the everyday tests run. -->
       <id>everyday</id>
       <activation><property><name>!test</name></property></activation>
-      <properties><excludedGroups>ci,slow,alone</excludedGroups></properties>
+      <properties><excludedGroups>ci,slow,nodes,alone</excludedGroups></properties>
     </profile>
     <profile>
       <!-- .ci/style runs this profile and passes the contents of .ci/older-files. -->

@@ -36,7 +36,7 @@ import java.util.regex.Pattern;
  * etcd-manager. Each test leaves a cluster that serves. The blocks come from the pages, so a page
  * that is changed is tried as it is.
  */
-@Tag("slow")
+@Tag("nodes")
 class EtcdManagerRemediesTest extends EtcdManagerNodes {
     private static final int KEYS = 60;
 

@@ -1,6 +1,7 @@
 package launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
@@ -14,6 +15,7 @@ import support.Processes;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** The last line and the exit code of {@code ./jbang test}, with a stub in place of Maven. */
@@ -41,13 +43,25 @@ class MavenTestsTest {
     }
 
     @Test
-    void all_adds_up_the_tests_that_share_the_machine_and_those_that_run_alone() throws Exception {
-        String stub = "echo \"$*\"; echo 'Tests run: 2, Failures: 0, Errors: 0, Skipped: 0'";
+    void all_adds_up_the_tests_on_nodes_the_others_and_those_that_run_alone() throws Exception {
+        String totals = "Tests run: 2, Failures: 0, Errors: 0, Skipped: 0";
+        String stub = "echo \"$*\"; case $* in *surefire:test*) echo '" + totals + "' ;; esac";
 
         Processes.Ended ended = runWith(stub, "--all");
 
-        assertEquals("4 passed, 0 failed\n", ended.out(), ended.err());
-        assertTrue(ended.err().contains("-Dgroups=alone -DexcludedGroups= -DforkCount=1"));
+        assertEquals("6 passed, 0 failed\n", ended.out(), ended.err());
+        for (String tags :
+                List.of("-Dgroups=nodes ", "-DexcludedGroups=nodes,alone ", "-Dgroups=alone ")) {
+            assertTrue(ended.err().contains(tags), ended.err());
+        }
+    }
+
+    @Test
+    void all_runs_no_test_after_a_compile_error() throws Exception {
+        Processes.Ended ended = runWith("echo \"$*\"; exit 1", "--all");
+
+        assertEquals("0 passed, 1 failed\n", ended.out(), ended.err());
+        assertFalse(ended.err().contains("surefire:test"), ended.err());
     }
 
     private Processes.Ended runWith(String maven, String argument) throws Exception {

@@ -6,11 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import etcd.EtcdManagers;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import practice.Worlds;
 
@@ -27,8 +24,6 @@ import java.util.List;
  * can. The nodes' answers are saved in {@code target/causes}. Copy them to {@code
  * tests/recovery/causes} for {@link CausesTest}.
  */
-@Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class CausesOnNodesTest extends OnNodesFixture {
     private static final String C = Worlds.instanceId(Worlds.CLUSTER, "c");
     private static final String SERVES = "wait_until 300 same_data $(nodes)";

@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import etcd.EtcdManagers;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,12 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Combinations of faults with the real etcd-manager. Each must end as it does in the model. */
-@Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class CombinationsOnNodesTest extends OnNodesFixture implements Operator.Cluster {
     private Combination faults;
 
-    /** COMBINATIONS=REGEX selects among them. */
+    /** COMBINATIONS=REGEX adds a seeded sample, and selects among all of these. */
     static Stream<Combination> combinations() {
         Stream<String> chosen =
                 Stream.of(
@@ -37,8 +32,12 @@ class CombinationsOnNodesTest extends OnNodesFixture implements Operator.Cluster
                         // etcd-managers.
                         "NO_NODE NO_VOLUME BEHIND set=MISSING backup=MISSING damage=BOTH",
                         "DAMAGED DAMAGED BEHIND set=MISSING backup=OLDER damage=DATABASE",
+                        "DAMAGED DAMAGED BEHIND set=NEWER backup=MISSING damage=BOTH",
                         "DAMAGED set=MISSING backup=OLDER damage=WAL");
-        String wanted = System.getenv().getOrDefault("COMBINATIONS", ".*");
+        String wanted = System.getenv("COMBINATIONS");
+        if (wanted == null) {
+            return chosen.map(Combination::parse);
+        }
         return Stream.concat(chosen.map(Combination::parse), Combination.sample(3, 8, 70).stream())
                 .filter(each -> each.toString().matches(wanted));
     }

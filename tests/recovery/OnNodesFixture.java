@@ -10,23 +10,26 @@ import etcd.EtcdProgram;
 import node.PracticeCluster;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import practice.CommandRunner;
 import practice.PracticeFixture;
-import practice.Settings;
 import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
+import support.BootedCluster;
 import support.Checkout;
 import support.Harness;
 import support.Processes;
 import support.RecoveryRules;
 import support.SharedClasses;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +38,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Nodes with the real etcd-manager, against which commands run as processes. */
+@Tag("nodes")
+@Execution(ExecutionMode.CONCURRENT)
 abstract class OnNodesFixture {
     static final List<String> ETCDS = List.of("main", "events");
     static final String ALL_KEYS = "/early /late";
@@ -79,15 +84,7 @@ abstract class OnNodesFixture {
             assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");
         }
         World world = RecoverFixture.withFullSpec(Worlds.named(name), "");
-        Settings settings = Settings.defaults().snapshotTakes(Duration.ofSeconds(1));
-        PracticeCluster started =
-                PracticeCluster.withEtcd(
-                        world,
-                        settings,
-                        Optional.empty(),
-                        Optional.of(manager),
-                        etcdVersion,
-                        line -> {});
+        PracticeCluster started = BootedCluster.start(world, manager, etcdVersion);
         cluster = Optional.of(started);
         env.putAll(
                 new CommandRunner(started.cloud(), world, started.userEnvironment(Worlds.CLUSTER))
@@ -168,6 +165,8 @@ abstract class OnNodesFixture {
         String load = ". runbooks/commands.sh && . tests/rehearsal/incidents/.incident\n";
         Map<String, String> variables = new HashMap<>(env);
         variables.put("EVIDENCE", folder.toString());
+        // Shells share their routes to the nodes, as the commands in one terminal do.
+        variables.put("ETCD_OPS_SSH", Files.createDirectories(folder.resolve("ssh")).toString());
         Processes.Ended ended =
                 Processes.run(Checkout.root(), variables, "sh", "-c", load + script);
         assertEquals(0, ended.code(), script + "\n" + ended.out() + ended.err());

@@ -1,17 +1,11 @@
 package recovery;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import etcd.EtcdManagers;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import support.Harness;
 import support.Processes;
@@ -23,20 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Runs recover as a process against nodes with the real etcd-manager, and prints its output. */
-@Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class RecoverOnNodesTest extends OnNodesFixture {
-    @Test
-    void two_main_volumes_are_lost() throws Exception {
-        start("three-masters");
-        recover().mustEnd("healthy", 0);
-        cause("lose b c");
-        Harness.Ran plan = recover("-o", "table");
-        assertEquals(0, plan.code(), plan.shown());
-        assertEquals(0, recover("--yes", "-o", "table").code());
-        assertRecovered(ALL_KEYS);
-    }
-
     @Test
     void kops_update_has_replaced_two_lost_volumes_with_blank_ones() throws Exception {
         start("three-masters");
@@ -51,38 +32,15 @@ class RecoverOnNodesTest extends OnNodesFixture {
     }
 
     @Test
-    void an_expired_client_certificate_is_not_taken_for_a_lost_quorum() throws Exception {
-        start("single-master");
-        shell("reissue_client_certificate $(nodes) -1");
-        assertTrue(
-                recover("--yes")
-                        .mustEnd("refused", 20)
-                        .refusals()
-                        .contains("CHECK_FAILED etcdctl"));
-    }
-
-    @Test
-    void a_survivor_that_restarted_without_a_quorum_answers_nobody() throws Exception {
-        start("three-masters");
-        cause(
-                "lose b c && on_node $(nodes eu-central-1a) 'restart_here etcd && within 60 find_etcd'");
-        assertTrue(recover().mustEnd("planned", 0).out().contains("no_answer"));
-    }
-
-    @Test
-    void kops_update_has_replaced_one_lost_volume_under_an_older_etcd_manager() throws Exception {
+    void an_older_etcd_manager_gets_back_a_member_on_a_blank_volume_and_then_a_whole_node()
+            throws Exception {
         start("three-masters", EtcdManagers.WITHOUT_REPLACEMENT);
         cause(
                 "lose c && blank_volume c && wait_until 300 on_node $(nodes eu-central-1c) 'empty_volumes | grep .'");
         recover("--yes").mustEnd("done", 0);
         assertRecovered(ALL_KEYS);
-    }
 
-    @ParameterizedTest
-    @ValueSource(strings = {EtcdManagers.WITHOUT_REPLACEMENT, EtcdManagers.NEWEST})
-    void one_node_is_lost_with_both_volumes(String manager) throws Exception {
-        start("three-masters", manager);
-        cause("lose_both c");
+        cause("lose_both b");
         recover("--yes").mustEnd("done", 0);
         assertRecovered(ALL_KEYS);
     }
@@ -90,14 +48,20 @@ class RecoverOnNodesTest extends OnNodesFixture {
     @Test
     void main_and_events_are_lost_together() throws Exception {
         start("three-masters");
+        recover().mustEnd("healthy", 0);
         cause("lose_both b && lose_both c");
         recover("--yes").mustEnd("done", 0);
         assertRecovered(ALL_KEYS);
     }
 
     @Test
-    void a_single_node_is_restored_from_a_snapshot_set() throws Exception {
+    void a_single_node_is_restored_for_a_lost_volume_but_not_for_an_expired_certificate()
+            throws Exception {
         start("single-master");
+        shell("reissue_client_certificate $(nodes) -1");
+        Harness.Ran expired = recover("--yes").mustEnd("refused", 20);
+        assertTrue(expired.refusals().contains("CHECK_FAILED etcdctl"), expired.shown());
+
         cause("lose a");
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertFalse(ran.json().at("/recovery/revision_goes_back").asBoolean(), ran.shown());

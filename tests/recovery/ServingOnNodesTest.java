@@ -6,10 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import etcd.EtcdManagers;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import support.Harness;
 
@@ -17,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Outages in which a quorum serves, or will, with the real etcd-manager. */
-@Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class ServingOnNodesTest extends OnNodesFixture {
     private String valueOn(String member) throws Exception {
         return shell(

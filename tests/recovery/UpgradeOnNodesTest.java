@@ -1,13 +1,11 @@
 package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import etcd.EtcdManagers;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import support.Checkout;
 import support.Harness;
@@ -15,8 +13,6 @@ import support.Harness;
 import java.nio.file.Files;
 
 /** recover during and after an upgrade of etcd, with the real etcd-manager. */
-@Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class UpgradeOnNodesTest extends OnNodesFixture {
     /** As kops update does. A restart makes etcd-manager read it. */
     private void configure(String version) throws Exception {
@@ -54,8 +50,14 @@ class UpgradeOnNodesTest extends OnNodesFixture {
         assertKeys("/early", "/early");
         assertEquals("", shell("for_each_etcd on_nodes moved_data $(nodes)"));
 
-        confirm("--to", back.json().get("return_set").asText()).mustEnd("done", 0);
+        long first = revision();
+
+        String saved = back.json().get("return_set").asText();
+        assertTrue(back.next().get(back.next().size() - 1).contains("--to " + saved));
+        confirm("--to", saved).mustEnd("done", 0);
         assertRecovered(ALL_KEYS);
+        assertTrue(revision() > first + 1_000_000, "the revision is bumped again");
+        assertEquals("3", shell("on_volume a 'ls data | wc -l'"), "the old data is kept");
     }
 
     @Test

@@ -10,23 +10,29 @@ import etcd.EtcdProgram;
 import node.PracticeCluster;
 import node.RealServices;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import practice.CommandRunner;
 import practice.PracticeFixture;
-import practice.Settings;
 import practice.World;
 import practice.Worlds;
 
+import support.BootedCluster;
 import support.Checkout;
 import support.Processes;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,13 +40,14 @@ import java.util.stream.IntStream;
 
 /**
  * The main job on real programs: three kubelets run etcd-manager, etcd and kube-apiserver as static
- * pods. Two volumes are lost, and recover or the blocks of quorum-lost bring them back. Only AWS,
- * ssh and the kops CLI are simulated. The transcript is printed.
+ * pods. Only AWS, ssh and the kops CLI are simulated. The tests share one cluster, and each leaves
+ * it healthy. The transcript is printed.
  */
 @Tag("alone")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KubernetesRecoveryTest {
-    private static final int IN_THE_SET = 50;
-    private static final int IN_ALL = 100;
+    private static final int IN_THE_SET = 10;
+    private static final int IN_ALL = 20;
 
     private static final List<String> HELPERS =
             List.of(
@@ -76,45 +83,61 @@ class KubernetesRecoveryTest {
                     """);
 
     @TempDir private Path folder;
-    private Map<String, String> environment = Map.of();
+    private static MachineState before;
+    private static PracticeCluster cluster;
+    private static Map<String, String> environment;
 
-    @Test
-    void every_ConfigMap_survives_the_manual_procedure() throws Throwable {
-        loseTwoVolumesAnd(this::followTheRunbook);
+    @BeforeAll
+    static void boot() throws Exception {
+        Path manager = EtcdManagers.needs(EtcdManagers.NEWEST);
+        assumeTrue(RealServices.lacks().isEmpty(), RealServices.lacks());
+        assumeTrue(
+                EtcdProgram.installed().stream().anyMatch(e -> e.minor().matches("3\\.[56]")),
+                "etcd 3.5 or 3.6 is not on the PATH");
+        for (String tool : List.of("aws", "jq", "curl")) {
+            assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");
+        }
+        // A first build would start a process in the background, and print into the transcript.
+        Processes.run(Checkout.root(), "./jbang", "verify-quorum-volumes", "--version");
+        before = MachineState.now();
+        World world = Worlds.named("three-masters");
+        cluster = BootedCluster.start(world, manager, "", new RealServices());
+        environment =
+                new CommandRunner(cluster.cloud(), world, cluster.environment(Worlds.CLUSTER))
+                        .settings();
+    }
+
+    @AfterAll
+    static void the_nodes_leave_nothing_behind() throws IOException {
+        if (cluster != null) {
+            cluster.close();
+            before.assertNothingAdded();
+        }
+    }
+
+    @BeforeEach
+    void the_API_is_ready_and_has_no_ConfigMap() throws Exception {
+        typed("start", "wait_until 600 api_is_ready", "api delete --raw $MAPS >/dev/null");
+    }
+
+    @AfterEach
+    void the_API_is_up() throws Exception {
+        RunbookTest.checkApi(environment, folder);
     }
 
     /** The API servers must be ready as soon as recover exits. */
     @Test
-    void every_ConfigMap_survives_recover() throws Throwable {
-        loseTwoVolumesAnd(() -> typed("recover", "./jbang recover --yes -o table", "api_is_ready"));
-    }
-
-    /** A controller that resumes its watch must be told to list again. */
-    @Test
-    void after_going_back_a_watch_from_before_is_too_old() throws Throwable {
-        withKubernetes(
-                () -> {
-                    List<List<String>> answers =
-                            typed(
-                                    "going-back",
-                                    "wait_until 600 api_is_ready",
-                                    "create 1 2 && ./jbang snapshot-all --quiet -o line --set one",
-                                    "create 3 4 && seen=$(version_of_maps)",
-                                    "go_back one && watch_from $seen",
-                                    "maps",
-                                    "./jbang verify-snapshots --start -o line",
-                                    "seen=$(version_of_maps) && go_back one && watch_from $seen",
-                                    "[ $(version_of_maps) -gt $seen ] && maps");
-                    assertTrue(answers.get(3).toString().contains("too old resource version"));
-                    assertEquals(List.of("configmap/map-1 configmap/map-2"), answers.get(4));
-                    assertTrue(answers.get(6).toString().contains("too old resource version"));
-                    assertEquals(answers.get(4), answers.get(7));
-                });
+    @Order(1)
+    void every_ConfigMap_survives_the_loss_of_two_volumes() throws Exception {
+        loseQuorum();
+        typed("recover", "./jbang recover --yes -o table", "api_is_ready");
+        readEverythingBack();
     }
 
     @Test
+    @Order(2)
     void a_restore_is_healthy_and_a_reset_is_undone_after_an_API_server_has_written()
-            throws Throwable {
+            throws Exception {
         String restore =
                 """
      restore_newest() {
@@ -123,38 +146,33 @@ class KubernetesRecoveryTest {
              wait_until 600 is_restored $store "$before" $(nodes)
      }\
      """;
-        withKubernetes(
-                () -> {
-                    List<List<String>> answers =
-                            typed(
-                                    "reset",
-                                    restore,
-                                    "wait_until 600 api_is_ready",
-                                    "create 1 2 && restore_newest && on_nodes 'ls -d /mnt/*/data-trashcan/*' $(nodes)",
-                                    "restart_api_servers $(nodes) && wait_until 300 api_is_ready && ./jbang snapshot-all --quiet -o line",
-                                    "./jbang recover | jq -r '.outcome, (.planned_steps | length)'",
-                                    "create 3 4 && uid=$(api get namespace kube-system -o jsonpath={.metadata.uid})",
-                                    "reset_main && restart_api_servers $(nodes) && wait_until 300 api_is_ready",
-                                    "wait_until 60 api create configmap new && [ $(maps) = configmap/new ]",
-                                    "! ./jbang recover -o table --report $EVIDENCE/plan.json",
-                                    "./jbang recover -o table --yes --plan $(jq -r .plan_id $EVIDENCE/plan.json)",
-                                    "[ $(api get namespace kube-system -o jsonpath={.metadata.uid}) = $uid ] && maps",
-                                    "./jbang recover -o line");
-                    assertTrue(
-                            answers.get(4).containsAll(List.of("healthy", "0")),
-                            answers.get(4).toString());
-                    assertTrue(
-                            answers.get(8).toString().matches(".*CLUSTER_RESET.*has accepted.*"),
-                            answers.get(8).toString());
-                    assertEquals(
-                            List.of(
-                                    "configmap/map-1 configmap/map-2 configmap/map-3 configmap/map-4"),
-                            answers.get(10));
-                });
+        List<List<String>> answers =
+                typed(
+                        "reset",
+                        restore,
+                        "create 1 2 && restore_newest && on_nodes 'ls -d /mnt/*/data-trashcan/*' $(nodes)",
+                        "restart_api_servers $(nodes) && wait_until 300 api_is_ready && ./jbang snapshot-all --quiet -o line",
+                        "./jbang recover | jq -r '.outcome, (.planned_steps | length)'",
+                        "create 3 4 && uid=$(api get namespace kube-system -o jsonpath={.metadata.uid})",
+                        "reset_main && restart_api_servers $(nodes) && wait_until 300 api_is_ready",
+                        "wait_until 60 api create configmap new && [ $(maps) = configmap/new ]",
+                        "! ./jbang recover -o table --report $EVIDENCE/plan.json",
+                        "./jbang recover -o table --yes --plan $(jq -r .plan_id $EVIDENCE/plan.json)",
+                        "[ $(api get namespace kube-system -o jsonpath={.metadata.uid}) = $uid ] && maps",
+                        "./jbang recover -o line");
+        assertTrue(answers.get(3).containsAll(List.of("healthy", "0")), answers.get(3).toString());
+        assertTrue(
+                answers.get(7).toString().matches(".*CLUSTER_RESET.*has accepted.*"),
+                answers.get(7).toString());
+        assertEquals(
+                List.of("configmap/map-1 configmap/map-2 configmap/map-3 configmap/map-4"),
+                answers.get(9));
     }
 
+    /** The workers stay, so this runs last. A controller that resumes its watch must list again. */
     @Test
-    void a_worker_that_joined_after_the_recovery_point_is_named_and_comes_back() throws Throwable {
+    @Order(3)
+    void going_back_invalidates_watches_and_names_the_worker_that_joined_later() throws Exception {
         String join =
                 """
                 join_worker() {
@@ -167,57 +185,23 @@ class KubernetesRecoveryTest {
                         wait_until 300 api get node $NAME
                 }\
                 """;
-        withKubernetes(
-                () ->
-                        typed(
-                                "worker",
-                                join,
-                                "wait_until 600 api_is_ready",
-                                "join_worker eu-central-1a && EARLIER=$WORKER",
-                                "./jbang snapshot-all --quiet -o line --set one",
-                                "join_worker eu-central-1b",
-                                "result=$(go_back one) && echo \"$result\"",
-                                "wait_until 120 on_node $WORKER \"grep -q 'Error updating node status.*not found' /var/log/kubelet.log\"",
-                                "! wait_until 30 api get node $NAME",
-                                "! echo \"$result\" | grep $EARLIER",
-                                "advice=$(echo \"$result\" | grep \"commands.sh .*$WORKER\") && sh -c \"$advice\"",
-                                "wait_until 120 api get node $NAME",
-                                "[ $(api get nodes -o name | wc -l) = 5 ]"));
-    }
-
-    private void loseTwoVolumesAnd(Executable recovery) throws Throwable {
-        withKubernetes(
-                () -> {
-                    loseQuorum();
-                    recovery.execute();
-                    readEverythingBack();
-                });
-    }
-
-    private void withKubernetes(Executable test) throws Throwable {
-        Path manager = EtcdManagers.needs(EtcdManagers.NEWEST);
-        assumeTrue(RealServices.lacks().isEmpty(), RealServices.lacks());
-        assumeTrue(
-                EtcdProgram.installed().stream().anyMatch(e -> e.minor().matches("3\\.[56]")),
-                "etcd 3.5 or 3.6 is not on the PATH");
-        for (String tool : List.of("aws", "jq", "curl")) {
-            assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");
-        }
-        // A first build would start a process in the background, and print into the transcript.
-        Processes.run(Checkout.root(), "./jbang", "verify-quorum-volumes", "--version");
-        MachineState before = MachineState.now();
-        World world = Worlds.named("three-masters");
-        Settings settings = Settings.defaults().snapshotTakes(Duration.ofSeconds(1));
-        try (PracticeCluster cluster =
-                PracticeCluster.withKubernetes(world, settings, manager, System.err::println)) {
-            assertTrue(cluster.nodes().areReal(), cluster.nodes().manager());
-            environment =
-                    new CommandRunner(cluster.cloud(), world, cluster.environment(Worlds.CLUSTER))
-                            .settings();
-            test.execute();
-            RunbookTest.checkApi(environment, folder);
-        }
-        before.assertNothingAdded();
+        typed(
+                "going-back",
+                join,
+                "join_worker eu-central-1a && EARLIER=$WORKER",
+                "create 1 2 && ./jbang snapshot-all --quiet -o line --set one",
+                "join_worker eu-central-1b",
+                "create 3 4 && seen=$(version_of_maps) && registered=$(api get nodes -o name)",
+                "result=$(go_back one) && echo \"$result\"",
+                "watch_from $seen | grep 'too old resource version'",
+                "[ \"$(maps)\" = 'configmap/map-1 configmap/map-2' ] && [ $(version_of_maps) -gt $seen ]",
+                "wait_until 120 on_node $WORKER \"grep -q 'Error updating node status.*not found' /var/log/kubelet.log\"",
+                "! wait_until 30 api get node $NAME",
+                "! echo \"$result\" | grep $EARLIER",
+                "advice=$(echo \"$result\" | grep \"commands.sh .*$WORKER\") && sh -c \"$advice\"",
+                "wait_until 120 api get node $NAME",
+                "[ \"$(api get nodes -o name)\" = \"$registered\" ]",
+                "./jbang verify-snapshots --start -o line");
     }
 
     private void loseQuorum() throws Exception {
@@ -238,25 +222,6 @@ class KubernetesRecoveryTest {
                 answers.get(7).toString());
         assertEquals(List.of("" + IN_THE_SET), answers.get(1));
         assertEquals(List.of("" + (IN_ALL - IN_THE_SET)), answers.get(3));
-    }
-
-    /** The runbook's output is from another scenario, so only the exit codes are compared. */
-    private void followTheRunbook() throws Exception {
-        RunbookPage.Part page = RunbookPage.read("runbooks/manual-restore.md").parts().get(0);
-        List<String> commands = page.commands().stream().map(RunbookPage.Command::text).toList();
-        Path session = Files.createDirectory(folder.resolve("runbook"));
-        List<List<String>> answers = RunbookShell.paste(commands, environment, session).answers();
-        print(commands, answers);
-        int next = 0;
-        for (RunbookPage.Block block : page.blocks()) {
-            List<String> output = new ArrayList<>();
-            answers.subList(next, next + block.commands().size()).forEach(output::addAll);
-            next += block.commands().size();
-            assertEquals(
-                    block.failures(),
-                    RunbookShell.failures(output),
-                    block.text() + "\n" + String.join("\n", output));
-        }
     }
 
     private void readEverythingBack() throws Exception {

@@ -3,6 +3,8 @@ package runbooks;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import runbooks.RunbookPage.Block;
 
@@ -13,7 +15,8 @@ import java.util.List;
 /**
  * Follows runbooks twice, and from one into the next. Only the pages prepare each other's state.
  */
-@Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("nodes")
 class RunbookSequencesTest {
     private static final String SHOP = "/registry/namespaces/shop";
     private static final String TOO_LATE = "/registry/namespaces/too-late";

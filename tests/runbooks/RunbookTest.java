@@ -13,6 +13,7 @@ import etcd.EtcdManagers;
 import etcd.EtcdProgram;
 
 import node.PracticeCluster;
+import node.Programs;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,7 @@ import practice.Settings;
 import practice.World;
 import practice.Worlds;
 
+import support.BootedCluster;
 import support.Checkout;
 import support.Processes;
 import support.RecoveryRules;
@@ -54,9 +56,11 @@ import java.util.stream.Stream;
  * checks their exit codes and output. The full output is saved in {@code target/runbooks}.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@Tag("nodes")
 class RunbookTest {
-    private static final String BY_HAND = "runbooks/manual-restore.md";
+    private static final String WITH_RECOVER = "runbooks/quorum-lost.md";
+    private static final List<String> MAIN_PAGES =
+            List.of(WITH_RECOVER, "runbooks/manual-restore.md");
     private static final Map<String, String> TOOLS =
             Map.of(
                     "etcd",
@@ -89,17 +93,17 @@ class RunbookTest {
                 parts().filter(part -> isWanted.test(part.toString())).toList();
         assertFalse(wanted.isEmpty(), "no page matches PAGE");
         assertTrue(
-                parts().anyMatch(part -> part.page().equals(BY_HAND)),
-                BY_HAND + " has no scenario");
+                parts().map(RunbookPage.Part::page).toList().containsAll(MAIN_PAGES),
+                "one of these has no scenario: " + MAIN_PAGES);
         return wanted.stream();
     }
 
-    static Stream<RunbookPage.Part> byHand() {
-        return wantedParts().filter(part -> part.page().equals(BY_HAND));
+    static Stream<RunbookPage.Part> mainPages() {
+        return wantedParts().filter(part -> MAIN_PAGES.contains(part.page()));
     }
 
     static Stream<RunbookPage.Part> otherPages() {
-        return wantedParts().filter(part -> !part.page().equals(BY_HAND));
+        return wantedParts().filter(part -> !MAIN_PAGES.contains(part.page()));
     }
 
     /**
@@ -114,9 +118,9 @@ class RunbookTest {
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("byHand")
+    @MethodSource("mainPages")
     @Tag("ci")
-    void the_manual_procedure_shows_what_it_says(RunbookPage.Part part) throws Exception {
+    void a_lost_quorum_is_recovered_as_the_page_says(RunbookPage.Part part) throws Exception {
         a_page_shows_what_it_says(part);
     }
 
@@ -131,18 +135,7 @@ class RunbookTest {
         assertFalse(part.commands().isEmpty(), part + " names a world and has no block");
         mustHaveTools(part);
         World world = Worlds.named(part.world());
-        Settings settings = Settings.defaults().snapshotTakes(Duration.ofSeconds(1));
-        Optional<Path> manager = etcdManager(part);
-        try (PracticeCluster bench =
-                part.etcd()
-                        ? PracticeCluster.withEtcd(
-                                world,
-                                settings,
-                                Optional.empty(),
-                                manager,
-                                manager.isEmpty() ? "" : part.version(),
-                                said -> {})
-                        : PracticeCluster.open(world, settings)) {
+        try (PracticeCluster bench = start(part, world)) {
             Map<String, String> env =
                     new HashMap<>(
                             new CommandRunner(
@@ -184,6 +177,18 @@ class RunbookTest {
         RecoveryRules.checkApi(RecoveryRules.factsOf(answer), answer.toString());
     }
 
+    private static PracticeCluster start(RunbookPage.Part part, World world) throws Exception {
+        Optional<Path> manager = etcdManager(part);
+        if (manager.isPresent()) {
+            return BootedCluster.start(world, manager.get(), part.version());
+        }
+        Settings settings = Settings.defaults().snapshotTakes(Duration.ofSeconds(1));
+        return part.etcd()
+                ? PracticeCluster.withEtcd(
+                        world, settings, Optional.empty(), Optional.empty(), "", said -> {})
+                : PracticeCluster.open(world, settings);
+    }
+
     private static Optional<Path> etcdManager(RunbookPage.Part part) throws Exception {
         if (!part.runs().equals("etcd-manager")) {
             return Optional.empty();
@@ -196,6 +201,9 @@ class RunbookTest {
                     "etcd " + part.version() + " is not on the PATH");
             return manager;
         } catch (TestAbortedException lacks) {
+            if (part.page().equals(WITH_RECOVER) && Programs.lacks().isEmpty()) {
+                return Optional.of(BootedCluster.STUB_MANAGER);
+            }
             if (part.commands().stream().map(c -> c.text()).anyMatch(NEEDS_SHELL.asPredicate())) {
                 throw lacks;
             }

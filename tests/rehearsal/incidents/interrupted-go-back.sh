@@ -5,6 +5,7 @@ set -eu
 etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the snapshots'
 ./jbang snapshot-all --set night-1
 etcdctl --command-timeout 180s del /registry/namespaces/shop
+etcdctl --command-timeout 180s put /registry/namespaces/too-late 'after the snapshots'
 plan=$(./jbang recover --to night-1 -o json | jq -r .plan_id)
 mkfifo "$EVIDENCE/progress"
 setsid ./jbang recover --to night-1 --yes --plan "$plan" >/dev/null 2>"$EVIDENCE/progress" &

@@ -12,7 +12,7 @@ public record EtcdSpecs(Map<String, Map<String, List<String>>> all) {
     private static final String ETCD_TAG = "k8s.io/etcd/";
 
     /** From the tags of a world's volumes, since kops writes them from its spec. */
-    static EtcdSpecs of(World world) {
+    public static EtcdSpecs of(World world) {
         Map<String, Map<String, List<String>>> all = new TreeMap<>();
         for (World.Volume volume : world.volumes()) {
             volume.tags().forEach((key, value) -> {

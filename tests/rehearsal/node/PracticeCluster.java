@@ -116,19 +116,24 @@ public final class PracticeCluster implements AutoCloseable {
      */
     public static PracticeCluster withEtcd(World world, Settings settings, Optional<Tier> tier, Optional<Path> manager,
                                            String version, Consumer<String> say) throws IOException {
-        PracticeCluster first = formed(world, settings, tier, manager, version, new SimulatedServices(), say);
+        PracticeCluster first = formed(world, settings, tier, manager, version, new SimulatedServices(), Optional.empty(), say);
         if (first.hasFormed || !first.nodes().areReal() || Thread.currentThread().isInterrupted()) {
             return first;
         }
         first.close();
         say.accept("Recreating the cluster");
-        return formed(world, settings, tier, manager, version, new SimulatedServices(), say);
+        return formed(world, settings, tier, manager, version, new SimulatedServices(), Optional.empty(), say);
     }
 
-    /** Like {@link #withEtcd}, but real kubelets run etcd-manager and kube-apiserver, and there is no second attempt. */
-    public static PracticeCluster withKubernetes(World world, Settings settings, Path manager, Consumer<String> say)
-            throws IOException {
-        return formed(world, settings, Optional.of(Tier.BLOCK), Optional.of(manager), "", new RealServices(), say);
+    /** Writes to the blank volumes before any node has booted. */
+    public interface Filling {
+        void fill(Disks disks, String etcdVersion) throws IOException;
+    }
+
+    /** Like {@link #withEtcd}, but the manager finds its cluster on the volumes, and there is no second attempt. */
+    public static PracticeCluster withFilledVolumes(World world, Settings settings, Path manager, String version,
+                                                    NodeServices services, Filling filling, Consumer<String> say) throws IOException {
+        return formed(world, settings, Optional.of(Tier.BLOCK), Optional.of(manager), version, services, Optional.of(filling), say);
     }
 
     /** Boots the nodes and returns at once, so the manager may be a stub that forms no cluster. */
@@ -142,7 +147,8 @@ public final class PracticeCluster implements AutoCloseable {
     }
 
     private static PracticeCluster formed(World world, Settings settings, Optional<Tier> tier, Optional<Path> manager,
-                                          String version, NodeServices services, Consumer<String> say) throws IOException {
+                                          String version, NodeServices services, Optional<Filling> filling,
+                                          Consumer<String> say) throws IOException {
         EtcdProgram etcd = named(version, manager.isPresent()).orElseThrow(() -> new IOException("etcd "
                 + (version.isEmpty() ? "" : version + " ") + "is not installed: apt-get install etcd-server"));
         Leftovers.clear(temporary(), OWN_FOLDER);
@@ -160,11 +166,16 @@ public final class PracticeCluster implements AutoCloseable {
             say.accept(lacks.isEmpty() ? "Nodes run " + manager.get() : "Nodes run a simulated etcd-manager: " + lacks);
             choice.passedOver().forEach(better -> say.accept("Skipped tier " + better));
             say.accept("Tier " + disks.tier().name().toLowerCase(Locale.ROOT) + ": " + disks.tier().claim());
-            World first = lacks.isEmpty() ? StateStore.unformed(world, etcd.version()) : world;
-            PracticeCluster cluster = open(first, settings, disks, cloud -> lacks.isEmpty()
-                    ? new KopsNodes(cloud, world, (BlockDisks) disks, folder, new Programs(manager.get(), etcd), services)
-                    : new ImitatedNodes(cloud.endpoint(), world, disks, folder, etcd),
-                    Optional.of(ownFolder));
+            World first = !lacks.isEmpty() ? world
+                    : filling.isPresent() ? StateStore.withoutBackups(world, etcd.version()) : StateStore.unformed(world, etcd.version());
+            PracticeCluster cluster = open(first, settings, disks, cloud -> {
+                if (filling.isPresent()) {
+                    filling.get().fill(disks, etcd.version());
+                }
+                return lacks.isEmpty()
+                        ? new KopsNodes(cloud, world, (BlockDisks) disks, folder, new Programs(manager.get(), etcd), services)
+                        : new ImitatedNodes(cloud.endpoint(), world, disks, folder, etcd);
+            }, Optional.of(ownFolder));
             cluster.closeOnSignal();
             cluster.hasFormed = until(lacks.isEmpty() ? FIRST_REAL_START : FIRST_START,
                     () -> cluster.nodes().specified().stream().allMatch(PracticeCluster::answers));

@@ -72,14 +72,25 @@ public final class StateStore {
      * version of etcd.
      */
     public static World unformed(World world, String etcdVersion) {
-        World unformed = world;
+        World unformed = withoutBackups(world, etcdVersion);
         for (StoredObject object : world.objects()) {
-            unformed = unformed.withoutObjects(object.url());
-            if (!object.key().endsWith(MARKER) && !object.key().matches(".*/backups/etcd/[^/]+/[0-9].*")) {
-                unformed = unformed.plus(object(object.key(), object.text().replace(ETCD_VERSION, etcdVersion), object.at()));
+            if (object.key().endsWith(MARKER)) {
+                unformed = unformed.withoutObjects(object.url());
             }
         }
         return unformed;
+    }
+
+    /** The world with this version of etcd, before etcd-manager has taken a backup. */
+    public static World withoutBackups(World world, String etcdVersion) {
+        World changed = world;
+        for (StoredObject object : world.objects()) {
+            changed = changed.withoutObjects(object.url());
+            if (!object.key().matches(".*/backups/etcd/[^/]+/[0-9].*")) {
+                changed = changed.plus(object(object.key(), object.text().replace(ETCD_VERSION, etcdVersion), object.at()));
+            }
+        }
+        return changed;
     }
 
     private static StoredObject object(String key, String text, Instant at) {
