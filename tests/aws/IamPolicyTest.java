@@ -78,7 +78,7 @@ class IamPolicyTest {
     /** @param worlds all that the command line may meet: a permission is needed when one of them needs it */
     private record Row(String name, List<World> worlds, Consumer<Harness> before, Command command, String... args) {
         Harness.Ran run(Cloud cloud, String... more) {
-            return command.run(new Harness(cloud.endpoint()), RestoreFixture.with(args, more));
+            return command.run(Harness.in(cloud), RestoreFixture.with(args, more));
         }
 
         @Override
@@ -163,7 +163,7 @@ class IamPolicyTest {
     /** How the command ended in this world under this policy, with every problem that it told of. */
     private String end(Row row, World world, String policy) {
         try (Cloud cloud = Cloud.start(world, QUICK.disks(oneBlock()))) {
-            row.before.accept(new Harness(cloud.endpoint()));
+            row.before.accept(Harness.in(cloud));
             cloud.refuse(new Refusal.EncryptedBuckets());
             cloud.policy(policy);
             Harness.Ran ran = row.run(cloud);
@@ -335,7 +335,7 @@ class IamPolicyTest {
     void who_is_denied_something_is_shown_how_to_get_the_policy() {
         try (Cloud cloud = Cloud.start(THREE, RestoreFixture.quick())) {
             cloud.policy("{\"Version\": \"2012-10-17\", \"Statement\": []}");
-            Harness.Ran ran = new Harness(cloud.endpoint()).verify().mustEnd("unknown", 22);
+            Harness.Ran ran = Harness.in(cloud).verify().mustEnd("unknown", 22);
             assertTrue(ran.err().contains("is not authorized to perform: ec2:DescribeVolumes on resource: *"), ran.err());
             assertTrue(ran.err().endsWith(" --iam-policy\n"), ran.err());
         }

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import disk.Disks;
 import node.EtcdClient;
 import node.PracticeCluster;
+import node.Writer;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
@@ -63,6 +64,11 @@ final class Incident implements AutoCloseable {
                 folder.resolve("nodes"));
         this.ec2 = Ec2Client.builder().httpClientBuilder(UrlConnectionHttpClient.builder())
                 .region(Region.EU_CENTRAL_1).endpointOverride(cluster.cloud().endpoint()).build();
+    }
+
+    /** Writes 50 keys a second. A writer without pauses would take the processors from every other test. */
+    static Writer write(String prefix, List<String> urls) {
+        return Writer.start(prefix, urls, 4, Duration.ofMillis(80));
     }
 
     void mustServe(List<String> etcdNames) {

@@ -45,7 +45,7 @@ class InspectSnapshotTest {
             incident.mustServe(List.of("etcd-events-a", "etcd-events-b", "etcd-events-c"));
             incident.mustServe(Incident.MAIN);
             Harness tool = new Harness(incident.cluster.cloud().endpoint());
-            try (Writer writer = Writer.start("/nobody-may-see/", incident.mainUrls(), 4)) {
+            try (Writer writer = Incident.write("/nobody-may-see/", incident.mainUrls())) {
                 Await.until("300 keys", () -> writer.acks().size() > 300);
                 assertEquals(0, tool.snapshotAll("--set", "s1").code());
             }

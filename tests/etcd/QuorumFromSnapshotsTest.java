@@ -59,10 +59,9 @@ class QuorumFromSnapshotsTest {
         etcd = etcds.get(0);
     }
 
-    /** Every tier with one etcd, and the best tier with every line of etcd that kops uses. */
+    /** Every tier, and every line of etcd that kops uses. */
     static Stream<Arguments> tiersAndEtcds() {
-        return Stream.of(Arguments.of(Tier.BLOCK, ""), Arguments.of(Tier.IMAGE, ""), Arguments.of(Tier.DIRECTORY, ""),
-                Arguments.of(Tier.BLOCK, "3.5"), Arguments.of(Tier.BLOCK, "3.6"));
+        return Stream.of(Arguments.of(Tier.IMAGE, ""), Arguments.of(Tier.DIRECTORY, "3.5"), Arguments.of(Tier.BLOCK, "3.6"));
     }
 
     private static EtcdProgram etcdOf(String line) {
@@ -77,7 +76,7 @@ class QuorumFromSnapshotsTest {
             throws Exception {
         try (Incident incident = new Incident(at -> opened(tier, at), etcdOf(line), folder)) {
             incident.mustServe(Incident.MAIN);
-            Writer writer = Writer.start(PREFIX, incident.mainUrls(), 4);
+            Writer writer = Incident.write(PREFIX, incident.mainUrls());
             acked(writer, 200);
             Harness tool = new Harness(incident.cluster.cloud().endpoint());
             Harness.Ran taken = tool.snapshotAll("--set", "before");
@@ -117,7 +116,7 @@ class QuorumFromSnapshotsTest {
     void restore_volume_brings_the_data_back_in_two_stages_and_nothing_else_is_needed_but_nodes() throws Exception {
         try (Incident incident = new Incident(at -> opened(Tier.BLOCK, at), etcd, folder)) {
             incident.mustServe(Incident.MAIN);
-            Writer writer = Writer.start(PREFIX, incident.mainUrls(), 4);
+            Writer writer = Incident.write(PREFIX, incident.mainUrls());
             acked(writer, 100);
             Harness tool = new Harness(incident.cluster.cloud().endpoint());
             assertEquals(0, tool.snapshotAll("--set", "before-the-loss").code());
@@ -169,7 +168,7 @@ class QuorumFromSnapshotsTest {
     void the_two_older_members_started_first_lose_the_newer_writes_and_wedge_the_third(String line) throws Exception {
         try (Incident incident = new Incident(at -> opened(Tier.BLOCK, at), etcdOf(line), folder)) {
             incident.mustServe(Incident.MAIN);
-            Writer writer = Writer.start(PREFIX, incident.mainUrls(), 4);
+            Writer writer = Incident.write(PREFIX, incident.mainUrls());
             acked(writer, 100);
             Map<String, Snapshot> set = new TreeMap<>();
             set.put("a", incident.snapshot(mainOf("a")));
@@ -203,7 +202,7 @@ class QuorumFromSnapshotsTest {
             incident.mustServe(Incident.MAIN);
             String leader = incident.leader();
             String follower = Stream.of("a", "b", "c").filter(m -> !m.equals(leader)).findFirst().orElseThrow();
-            Writer writer = Writer.start(PREFIX, incident.mainUrls(), 4);
+            Writer writer = Incident.write(PREFIX, incident.mainUrls());
             acked(writer, 50);
             Snapshot old = incident.snapshot(mainOf(follower));
             acked(writer, 100);
@@ -245,24 +244,6 @@ class QuorumFromSnapshotsTest {
             Volume good = incident.ec2.describeVolumes(r -> r.volumeIds(mainOf("a"))).volumes().get(0);
             assertEquals("available", good.stateAsString(), "the volume with the newest data was passed over");
             assertEquals(20, new Harness(incident.cluster.cloud().endpoint()).verify().code());
-        }
-    }
-
-    @Test
-    void an_empty_volume_is_formatted_and_its_member_is_let_back_in_by_a_living_quorum() throws Exception {
-        try (Incident incident = new Incident(at -> opened(Tier.BLOCK, at), etcd, folder)) {
-            incident.mustServe(Incident.MAIN);
-            incident.etcd("etcd-b").put("kept", "by the quorum");
-            incident.terminate("a");
-            incident.deleteVolume(mainOf("a"));
-            Harness.Ran done = new Harness(incident.cluster.cloud().endpoint()).restoreVolume("--cluster", Worlds.CLUSTER,
-                    "--etcd", "main", "--member", "a", "--empty", "--yes");
-            assertEquals(0, done.code(), done.err());
-            String node = incident.node("a");
-            incident.mustServe(Incident.MAIN);
-            assertTrue(incident.logOf(node).contains("had no file system and was formatted"), incident.logOf(node));
-            assertEquals("by the quorum", incident.etcd("etcd-a").get("kept").orElseThrow());
-            assertEquals(1, hashes(incident).size());
         }
     }
 

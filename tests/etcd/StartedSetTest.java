@@ -30,6 +30,7 @@ import support.Await;
 import support.Harness;
 import support.Processes;
 import support.RestoreFixture;
+import support.SharedClasses;
 
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -201,10 +202,8 @@ class StartedSetTest {
     }
 
     private Processes.Started begin(Path image, String... how) throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), "scripts.InspectSnapshot"));
+        List<String> command = new ArrayList<>(SharedClasses.java());
+        command.add("scripts.InspectSnapshot");
         command.addAll(List.of(how));
         command.addAll(List.of("--file", image.toString()));
         return Processes.start(folder, env(), command.toArray(String[]::new));

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-import disk.Tier;
 import disk.Tiers;
 import node.PracticeCluster;
 import node.Writer;
@@ -101,7 +100,7 @@ class SurvivorsTest {
             Harness.Ran empty = tool.restoreVolume(RestoreFixture.with(main, "--member", "a", "--empty")).mustEnd("done", 0);
             incident.node("a");
             incident.mustServe(Incident.MAIN);
-            Writer since = Writer.start("/since/", incident.mainUrls(), 4);
+            Writer since = Incident.write("/since/", incident.mainUrls());
             acked(since, 50);
             since.close();
             incident.mustServe(Incident.MAIN);
@@ -136,7 +135,7 @@ class SurvivorsTest {
             List<String> first = made(tool.restoreVolume(back).mustEnd("done", 0));
             first.forEach(incident::node);
             incident.mustServe(names(first));
-            Writer since = Writer.start("/since/", incident.urls(names(first)), 4);
+            Writer since = Incident.write("/since/", incident.urls(names(first)));
             acked(since, 100);
             since.close();
             gone(incident);
@@ -162,12 +161,12 @@ class SurvivorsTest {
     private Incident incident(World world) throws Exception {
         List<EtcdProgram> etcds = EtcdProgram.installed();
         assumeFalse(etcds.isEmpty(), "etcd is not installed: apt-get install etcd-server");
-        return new Incident(at -> Tiers.open(Tier.IMAGE, at), etcds.get(0), folder, world);
+        return new Incident(at -> Tiers.best(at).disks(), etcds.get(0), folder, world);
     }
 
     private static Writer write(Incident incident, List<String> members, int keys) {
         incident.mustServe(names(members));
-        Writer writer = Writer.start(PREFIX, incident.urls(names(members)), 4);
+        Writer writer = Incident.write(PREFIX, incident.urls(names(members)));
         acked(writer, keys);
         return writer;
     }

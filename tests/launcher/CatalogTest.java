@@ -31,7 +31,6 @@ import support.Checkout;
 import support.Processes;
 
 /** A user without a clone adds the catalog once and runs `jbang verify-quorum-volumes@ops` from any folder. */
-@Tag("ci")
 class CatalogTest {
     private static final Path ROOT = Checkout.root();
     private static final String OURS = ROOT.resolve("jbang").toString();
@@ -53,6 +52,7 @@ class CatalogTest {
 
     /** {@code jar} takes a main class without a package only where no library is a module. */
     @Test
+    @Tag("slow")
     void an_alias_runs_from_a_catalog_on_disk_and_from_a_fat_jar() throws Exception {
         runsFrom(ROOT.resolve("jbang-catalog.json").toString());
         Map<String, String> env = Map.of("JBANG_DIR", folder.resolve("jbang dir").toString());
@@ -68,6 +68,7 @@ class CatalogTest {
     }
 
     @Test
+    @Tag("slow")
     void the_catalog_example_of_the_readme_prints_what_it_shows() throws Exception {
         MatchResult example = Pattern.compile("```shell\n(jbang catalog add [^`]+)```\n\n```text\n([^`]+)```")
                 .matcher(Files.readString(ROOT.resolve("README.md"))).results().findFirst().orElseThrow();
@@ -81,6 +82,7 @@ class CatalogTest {
     }
 
     @Test
+    @Tag("ci")
     void an_alias_runs_from_a_catalog_over_plain_http() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", CatalogTest::serve);
@@ -93,6 +95,7 @@ class CatalogTest {
     }
 
     @Test
+    @Tag("slow")
     void a_packed_catalog_has_the_pages_that_its_commands_name() throws Exception {
         assertEquals(0, Processes.run(folder, OURS, "package", "site/").code());
         runsFrom(folder.resolve("site/jbang-catalog.json").toString());
@@ -105,6 +108,7 @@ class CatalogTest {
     }
 
     @Test
+    @Tag("ci")
     void a_packed_archive_runs_a_command() throws Exception {
         assertEquals(0, Processes.run(folder, OURS, "package", "ops.tar.gz").code());
         assertEquals(0, Processes.run(folder, "tar", "xzf", "ops.tar.gz").code());
@@ -119,6 +123,7 @@ class CatalogTest {
 
     /** This script includes other scripts, so JBang has several main classes to choose from. */
     @Test
+    @Tag("slow")
     void a_script_runs_by_its_path() throws Exception {
         Map<String, String> env = Map.of("JBANG_DIR", folder.resolve("jbang dir").toString());
         Processes.Ended ended = Processes.run(folder, env, jbang(), ROOT + "/scripts/Scheduled.java", "--help");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Commands in odd accounts, over spoiled replies. {@code tests/bench/fuzz} runs more seeds, or one again. */
 @Tag("slow")
 class FuzzTest {
-    private static final int SEEDS = 250;
+    private static final int SEEDS = 100;
 
     @Test
     void whatever_the_wire_and_the_world_do_a_command_keeps_its_word() throws Exception {

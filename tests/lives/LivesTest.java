@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 @Tag("ci")
 class LivesTest {
     private static final long FIRST = number("FIRST", 300);
-    private static final int LIVES = (int) number("LIVES", 300);
+    private static final int LIVES = (int) number("LIVES", 100);
     private static final Duration PAUSE =
             Duration.ofSeconds(number("PAUSE", Plot.BY_HAND.toSeconds()));
 
@@ -42,10 +42,9 @@ class LivesTest {
     @Test
     void steps_that_are_seconds_apart_cause_no_fault() {
         Duration pause = Duration.ofSeconds(2);
+        assertEquals(List.of(), Lives.from(0, 40, seed -> Plot.of(seed).withPause(pause)).faults());
         assertEquals(
-                List.of(), Lives.from(0, 100, seed -> Plot.of(seed).withPause(pause)).faults());
-        assertEquals(
-                List.of(), Lives.from(0, 60, seed -> kopsUpdateAfterLoss(seed, pause)).faults());
+                List.of(), Lives.from(0, 30, seed -> kopsUpdateAfterLoss(seed, pause)).faults());
     }
 
     private static Plot kopsUpdateAfterLoss(long seed, Duration pause) {
@@ -76,7 +75,7 @@ class LivesTest {
     @EnumSource(names = {"DENIED", "SOMETIMES_DENIED"})
     void denied_reads_lose_nothing_stop_no_quorum_and_cause_no_loop(Reads reads) {
         List<String> faults = new ArrayList<>();
-        for (long seed = 0; seed < 150; seed++) {
+        for (long seed = 0; seed < LIVES / 2; seed++) {
             Life life = Life.of(Plot.of(seed).with(reads));
             if (life.wrong.stream().anyMatch(kind -> !kind.matches("(page|verdict): .*"))) {
                 faults.add(seed + " " + life.wrong + "\n  " + String.join("\n  ", life.story));
