@@ -3,20 +3,19 @@
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
+//SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
-//SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
 //SOURCES copies/package-info.java
 
 package scripts;
 
-import command.HiddenEtcdOption;
+import change.HiddenEtcdOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -28,9 +27,9 @@ import java.util.function.Function;
 
 import aws.Connection;
 import ec2.Ec2Queries;
-import ec2.Lookout;
+import change.Lookout;
 import scripts.copies.SnapshotCopier;
-import command.PlannedCommand;
+import change.PlannedCommand;
 import command.TextForm;
 import scripts.copies.CopyPlan;
 import cluster.Facts;
@@ -41,7 +40,7 @@ import cluster.Plan;
 import cluster.Problem;
 import cluster.ProblemCode;
 import report.Outcome;
-import restore.Proposal;
+import change.ProposedPlan;
 import sets.Labels;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
@@ -137,20 +136,16 @@ public final class CopySnapshots extends PlannedCommand {
                 Optional.ofNullable(lockDays), noWait ? Duration.ZERO : timeout);
         SnapshotCopier copier = new SnapshotCopier(there, how, first.tags(),
                 of -> CopyPlan.copyOf(of, here.region(), queriesThere.snapshotsOfSet(source, cluster)), this::say);
-        Function<Facts, Proposal> again = now -> {
+        List<String> toName = set == null ? List.of("--set", source) : List.of();
+        Function<Facts, ProposedPlan> again = now -> {
             CopyPlan then = planned.apply(queriesThere.snapshotsOfSet(source, cluster));
-            return new Proposal(now, cluster, without(copier.copied(), then.plan()), then.refusals());
+            return new ProposedPlan(now, cluster, without(copier.copied(), then.plan()), then.refusals(), toName);
         };
-        Proposal proposal = new Proposal(facts, cluster, first.plan(), first.refusals());
+        ProposedPlan proposal = new ProposedPlan(facts, cluster, first.plan(), first.refusals(), toName);
         return carryOut(proposal, again, new Lookout(session().queries(), facts, Set.of()), copier, ended -> {
             copier.labelsLeftOut().forEach(report()::add);
             next(ended, cluster, source);
         });
-    }
-
-    @Override
-    protected List<String> wordsToName(Proposal proposal) {
-        return set == null ? List.of("--set", report().sets().get(0).set()) : List.of();
     }
 
     /** The set that is named, else the newest that can be restored as a whole; with a part for each etcd cluster. */

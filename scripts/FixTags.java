@@ -3,11 +3,15 @@
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
+//SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/guide/package-info.java
+//SOURCES ../lib/html/package-info.java
 //SOURCES ../lib/image/package-info.java
 //SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/repair/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
@@ -24,10 +28,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 import ec2.Ec2Writer;
-import ec2.Lookout;
-import ec2.TagChanger;
+import change.Lookout;
+import repair.TagChanger;
 import command.ClusterState;
-import command.PlannedCommand;
+import repair.VolumeCommand;
 import command.ReportingCommand.PageOptions;
 import command.TextForm;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -68,7 +72,7 @@ import store.BackupStores;
         footer = {
             "  ./jbang fix-tags --cluster k8s.mycompany.tld",
             "  ./jbang fix-tags --cluster k8s.mycompany.tld --yes --plan 3f9a1c2b77aa"})
-public final class FixTags extends PlannedCommand {
+public final class FixTags extends VolumeCommand {
     @Option(names = "--volume", paramLabel = "ID", converter = TextForm.VolumeId.class,
             description = "repair only this volume, and treat it as belonging to --member (not verified); requires one --etcd")
     private String volume;
@@ -102,11 +106,6 @@ public final class FixTags extends PlannedCommand {
         if ((volume == null) != (member == null) || volume != null && scope().etcds().size() != 1) {
             throw wrongUsage("--volume and --member must be used together, with exactly one --etcd");
         }
-    }
-
-    @Override
-    protected boolean leadsHome() {
-        return true;
     }
 
     @Override

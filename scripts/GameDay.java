@@ -7,11 +7,10 @@
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
 //SOURCES ../lib/etcd/package-info.java
+//SOURCES ../lib/html/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
-//SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
 //SOURCES ../tests/rehearsal/disk/package-info.java
 //SOURCES ../tests/rehearsal/gameday/package-info.java

@@ -3,16 +3,16 @@
 //JAVA 17+
 //RUNTIME_OPTIONS -Xmx512m
 //SOURCES ../lib/aws/package-info.java
+//SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
 //SOURCES ../lib/etcd/package-info.java
+//SOURCES ../lib/html/package-info.java
 //SOURCES ../lib/image/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
-//SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
 //SOURCES export/package-info.java
 //SOURCES inspect/package-info.java
@@ -52,7 +52,7 @@ import cluster.Snapshot;
 import image.Inspected;
 import image.InspectionReport;
 import image.Judged;
-import report.JudgementPage;
+import html.JudgementPage;
 import scripts.inspect.Logs;
 import report.Tone;
 import picocli.CommandLine;
@@ -63,7 +63,8 @@ import picocli.CommandLine.Parameters;
 import cluster.Problem;
 import cluster.ProblemCode;
 import scripts.proof.StartOptions;
-import report.Block;
+import html.Block;
+import html.RowsBlock;
 import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
@@ -417,7 +418,7 @@ public final class InspectSnapshot extends ExportingCommand {
     @Override
     protected String page() {
         String sentence = judged.stream().map(e -> e.etcd() + ": " + InspectionReport.able(e)).collect(Collectors.joining("; "));
-        List<Block> blocks = new ArrayList<>(start.blocks());
+        List<Block> blocks = new ArrayList<>(start.blocks().stream().map(RowsBlock::new).toList());
         judged.forEach(etcd -> blocks.add(logs(etcd)));
         String lost = unserved.map(found -> found.summary() + ". ").orElse("");
         return JudgementPage.of(report(), "Data in snapshots", lost + sentence + ".", blocks).html();

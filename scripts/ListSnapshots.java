@@ -6,11 +6,10 @@
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/inventory/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
-//SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
 //SOURCES listing/package-info.java
 
@@ -46,7 +45,7 @@ import scripts.listing.Backup;
 import scripts.listing.BackupList;
 import scripts.listing.Inventory;
 
-import sets.Protection;
+import inventory.Protection;
 import sets.SnapshotSets;
 
 import store.BackupStores;

@@ -3,14 +3,14 @@
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
+//SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/inventory/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
-//SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
 //SOURCES retention/package-info.java
 
@@ -18,7 +18,7 @@ package scripts;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import command.HiddenEtcdOption;
+import change.HiddenEtcdOption;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,15 +35,15 @@ import java.util.stream.Collectors;
 
 import aws.AwsFailure;
 import ec2.Ec2Writer;
-import ec2.Lookout;
+import change.Lookout;
 import report.RowText;
 import scripts.retention.KeepOptions;
 import scripts.retention.RetentionView;
 import scripts.retention.SnapshotPruner;
 import command.ClusterState;
 import command.ClusterStateLoader.ContentReader;
-import command.PlanExecution.Guard;
-import command.PlannedCommand;
+import change.PlanExecution.Guard;
+import change.PlannedCommand;
 import command.SafetyOptions;
 import command.TextForm;
 import cluster.Facts;
@@ -60,10 +60,10 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import report.Foreseen;
 import report.Outcome;
-import restore.Proposal;
+import change.ProposedPlan;
 import scripts.retention.Retention;
-import sets.Copies;
-import sets.Protection;
+import inventory.Copies;
+import inventory.Protection;
 import store.BackupStores;
 import cluster.Clusters;
 
@@ -218,7 +218,8 @@ public final class PruneSnapshots extends PlannedCommand {
             Facts look = lookout.look();
             return Map.entry(look, decision.apply(look));
         });
-        return carryOut(new Proposal(facts, cluster, plan, first.refusals()), lookout, guard, pruner, ended -> explain(first));
+        ProposedPlan proposal = new ProposedPlan(facts, cluster, plan, first.refusals(), List.of());
+        return carryOut(proposal, lookout, guard, pruner, ended -> explain(first));
     }
 
     /**

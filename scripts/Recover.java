@@ -30,12 +30,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.ClusterOptions;
 import command.OpsCommand;
-import command.PlanOptions;
+import change.PlanOptions;
 import command.ReportingCommand;
 import command.TextForm;
 
 import ec2.Ec2Writer;
 
+import guide.RecoverySteps;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -345,6 +346,10 @@ public final class Recover extends OpsCommand {
         PointName() {
             super("[\\w.:+-]+", "is not a name from list-snapshots");
         }
+    }
+
+    private RecoverySteps recoverySteps() {
+        return new RecoverySteps(scope(), commands(), report(), console().time());
     }
 
     public static void main(String[] args) {

@@ -3,11 +3,15 @@
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES ../lib/aws/package-info.java
+//SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/guide/package-info.java
+//SOURCES ../lib/html/package-info.java
 //SOURCES ../lib/image/package-info.java
 //SOURCES ../lib/process/package-info.java
+//SOURCES ../lib/repair/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
@@ -19,6 +23,7 @@ package scripts;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,12 +33,12 @@ import java.util.stream.Stream;
 import cluster.QuorumJudgement;
 import cluster.Restores;
 import ec2.Ec2Writer;
-import ec2.Lookout;
-import ec2.TagChanger;
+import change.Lookout;
+import repair.TagChanger;
 import scripts.volumes.CreatedVolumes;
 import scripts.volumes.VolumeMaker;
 import command.ClusterState;
-import command.PlannedCommand;
+import repair.VolumeCommand;
 import command.ReportingCommand.PageOptions;
 import command.TextForm;
 import image.Inspection;
@@ -81,7 +86,7 @@ import store.StoreContents;
         footer = {
             "  ./jbang restore-volume --cluster k8s.mycompany.tld",
             "  ./jbang restore-volume --cluster k8s.mycompany.tld --set night-1 --yes"})
-public final class RestoreVolume extends PlannedCommand {
+public final class RestoreVolume extends VolumeCommand {
     @Option(names = "--set", paramLabel = "ID", converter = TextForm.SetName.class,
             description = "the snapshot set to restore (default: propose the latest restorable one and change nothing)")
     private String set;
@@ -100,7 +105,7 @@ public final class RestoreVolume extends PlannedCommand {
             description = "the member to restore with --snapshot or --empty")
     private String member;
 
-    @Option(names = "--stage", paramLabel = "quorum|rest|all", defaultValue = "quorum", converter = TextForm.StageWord.class,
+    @Option(names = "--stage", paramLabel = "quorum|rest|all", defaultValue = "quorum", converter = StageWord.class,
             description = "the members to restore. quorum: those with the newest snapshots; rest: the others, once the quorum has a "
                     + "leader; all: every member at once (default: ${DEFAULT-VALUE})")
     private Stage stage;
@@ -201,7 +206,7 @@ public final class RestoreVolume extends PlannedCommand {
     }
 
     @Override
-    protected boolean leadsHome() {
+    protected boolean isRecoveryStep() {
         return rollback == null; // who goes back does so on purpose
     }
 
@@ -434,6 +439,14 @@ public final class RestoreVolume extends PlannedCommand {
                 return Integer.valueOf(value);
             }
             throw new TypeConversionException("'" + value + "' is not a rate from 100 to 300 MiB/s");
+        }
+    }
+
+    static final class StageWord implements ITypeConverter<Stage> {
+        @Override
+        public Stage convert(String value) {
+            return Stream.of(Stage.values()).filter(s -> s.name().toLowerCase(Locale.ROOT).equals(value)).findFirst()
+                    .orElseThrow(() -> new TypeConversionException("'" + value + "' is not one of quorum, rest, all"));
         }
     }
 

@@ -7,16 +7,6 @@
 //SOURCES SnapshotAll.java
 //SOURCES VerifyQuorumVolumes.java
 //SOURCES VerifySnapshots.java
-//SOURCES ../lib/aws/package-info.java
-//SOURCES ../lib/cluster/package-info.java
-//SOURCES ../lib/command/package-info.java
-//SOURCES ../lib/ec2/package-info.java
-//SOURCES ../lib/process/package-info.java
-//SOURCES ../lib/report/package-info.java
-//SOURCES ../lib/restore/package-info.java
-//SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/steps/package-info.java
-//SOURCES ../lib/store/package-info.java
 //SOURCES schedule/package-info.java
 
 package scripts;

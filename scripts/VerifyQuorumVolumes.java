@@ -6,6 +6,8 @@
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/guide/package-info.java
+//SOURCES ../lib/html/package-info.java
 //SOURCES ../lib/image/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
@@ -26,6 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
+import guide.RecoverySteps;
+import html.JudgementPage;
 import store.BackupFindings;
 import store.BackupStore;
 import command.ClusterOptions;
@@ -123,7 +127,8 @@ public final class VerifyQuorumVolumes extends OpsCommand {
                 survey().checkRecycleBin(judged, cluster);
             }
             if (judged.stream().anyMatch(e -> !e.isAtHome(state.facts()))) {
-                boolean suitsRecover = recoverySteps().add(state.facts(), cluster, List.of(), set -> SetProof.UNREAD).suitsRecover();
+                RecoverySteps steps = new RecoverySteps(scope(), commands(), report(), console().time());
+                boolean suitsRecover = steps.add(state.facts(), cluster, List.of(), set -> SetProof.UNREAD).suitsRecover();
                 if (suitsRecover && judged.stream().noneMatch(EtcdCluster::isRunByProtokube)) {
                     report().recommend(commands().withStore(List.of("recover", "--cluster", cluster)));
                 }
@@ -230,6 +235,11 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             String idle = running < expected ? "" : ", " + Plural.of(unattached, "volume") + " not attached";
             report().qualify("volumes fine, " + nodes + idle);
         }
+    }
+
+    @Override
+    protected String page() {
+        return JudgementPage.of(report()).html();
     }
 
     public static void main(String[] args) {

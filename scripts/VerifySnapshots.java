@@ -8,11 +8,10 @@
 //SOURCES ../lib/ec2/package-info.java
 //SOURCES ../lib/etcd/package-info.java
 //SOURCES ../lib/image/package-info.java
+//SOURCES ../lib/inventory/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
-//SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
-//SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
 //SOURCES metrics/package-info.java
 //SOURCES proof/package-info.java
@@ -63,8 +62,8 @@ import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
 import command.OutputFile;
-import sets.Copies;
-import sets.Freshness;
+import inventory.Copies;
+import inventory.Freshness;
 import sets.SetFindings;
 import scripts.metrics.SetMetrics;
 import sets.SnapshotSet;

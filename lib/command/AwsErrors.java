@@ -68,7 +68,7 @@ public record AwsErrors(
     }
 
     /** For a failure with a known outcome, such as a refusal. */
-    Foreseen explain(AwsFailure failure, Outcome outcome, String tryCommand) {
+    public Foreseen explain(AwsFailure failure, Outcome outcome, String tryCommand) {
         return new Foreseen(outcome, failure.code(), failure.getMessage(), tryCommand);
     }
 

@@ -5,7 +5,9 @@ import report.Launcher;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Builds commands for the operator to paste. They target the same AWS account as this run. */
 public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation invocation) {
@@ -34,7 +36,7 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
     }
 
     /** The option that names the state store, if it was typed. */
-    List<String> stateStore() {
+    public List<String> stateStore() {
         List<String> url = invocation.given().getOrDefault("--state-store", List.of());
         return url.isEmpty() ? List.of() : List.of("--state-store", url.get(0));
     }
@@ -52,8 +54,22 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
 
     /** A command that runs a function of {@code runbooks/commands.sh} for one etcd cluster. */
     public String onNodes(String cluster, String etcd, String... function) {
-        return new StepLines(aws, invocation.env(), cluster)
-                .onNodes(List.of(function), List.of(etcd));
+        return onNodes(cluster, List.of(etcd), List.of(function));
+    }
+
+    /** It works in any shell, because it names the account, cluster and etcd clusters itself. */
+    public String onNodes(String cluster, List<String> etcds, List<String> function) {
+        Map<String, String> env = invocation.env();
+        Map<String, String> variables = new TreeMap<>(aws.asVariables(env));
+        variables.put("KOPS_CLUSTER_NAME", cluster);
+        if (!etcds.isEmpty() && !etcds.equals(List.of("main"))) {
+            variables.put("ETCD", String.join(" ", etcds));
+        }
+        List<String> words = new ArrayList<>();
+        variables.forEach((name, value) -> words.add(name + "=" + CommandWords.quoted(value)));
+        words.add("sh " + CommandWords.quoted(Launcher.pathOf("runbooks/commands.sh", env)));
+        words.add(CommandWords.quoted(function));
+        return String.join(" ", words);
     }
 
     /** The typed command with its cluster named, and these words instead of --yes and --plan. */

@@ -25,7 +25,7 @@ public final class Invocation {
         this.env = env;
     }
 
-    Map<String, String> env() {
+    public Map<String, String> env() {
         return env;
     }
 

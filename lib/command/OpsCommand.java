@@ -132,10 +132,6 @@ public abstract class OpsCommand extends ReportingCommand {
         return new ClusterStateLoader(scope(), session(), commands(), report());
     }
 
-    protected final RecoverySteps recoverySteps() {
-        return new RecoverySteps(scope(), commands(), report(), console().time());
-    }
-
     protected final AwsErrors awsErrors() {
         return new AwsErrors(aws, invocation(), commands(), report());
     }

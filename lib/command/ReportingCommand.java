@@ -35,7 +35,6 @@ import report.Console;
 import report.Foreseen;
 import report.HelpFooter;
 import report.HelpLayout;
-import report.JudgementPage;
 import report.Launcher;
 import report.Outcome;
 import report.Report;
@@ -129,9 +128,9 @@ public abstract class ReportingCommand {
     protected void details(PrintWriter out) {
     }
 
-    /** The report as one HTML page, for a command with {@link PageOptions}. */
+    /** The report as one HTML page. A command with {@link PageOptions} overrides it. */
     protected String page() {
-        return JudgementPage.of(report).html();
+        throw new UnsupportedOperationException(name() + " has no HTML report");
     }
 
     /** Answers a question about the command itself, such as a list of names. If it did, there is no work and no report. */

@@ -6,7 +6,6 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +17,6 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 import cluster.Characters;
 import report.Report;
-import restore.RestoreRequest.Stage;
 import cluster.SnapshotRecord;
 
 /** The form that an option's value must have. */
@@ -117,14 +115,6 @@ public abstract class TextForm implements ITypeConverter<String> {
         @Override
         public List<String> meant(String typed) {
             return Typed.allFitting(typed, PLACE);
-        }
-    }
-
-    public static final class StageWord implements ITypeConverter<Stage> {
-        @Override
-        public Stage convert(String value) {
-            return Stream.of(Stage.values()).filter(s -> s.name().toLowerCase(Locale.ROOT).equals(value)).findFirst()
-                    .orElseThrow(() -> new TypeConversionException("'" + value + "' is not one of quorum, rest, all"));
         }
     }
 

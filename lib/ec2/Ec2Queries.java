@@ -109,7 +109,7 @@ public final class Ec2Queries {
      * @param before what was seen before: nothing about a snapshot, a volume's status or a key is asked again
      * @param ids    volumes that are to be looked at whatever their tags
      */
-    Facts again(Facts before, Set<String> ids) {
+    public Facts again(Facts before, Set<String> ids) {
         List<Volume> volumes = new ArrayList<>(volumes("rechecking the etcd volumes in " + region,
                 filter("tag-key", List.of("*etcd*"))));
         Set<String> others = new TreeSet<>(ids);

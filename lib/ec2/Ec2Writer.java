@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import cluster.Snapshot;
+import cluster.VolumeRequest;
 import process.Stop;
-import restore.VolumeSpec;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.CreateSnapshotsRequest;
 import software.amazon.awssdk.services.ec2.model.CreateVolumeRequest;
@@ -88,13 +88,13 @@ public final class Ec2Writer {
      *
      * @param rate the speed in MiB/s at which the snapshot's data is loaded; 0 leaves the speed to EC2
      */
-    public String createVolume(VolumeSpec spec, int rate, Map<String, String> tags, String token) {
+    public String createVolume(VolumeRequest spec, int rate, Map<String, String> tags, String token) {
         CreateVolumeRequest request = volume(spec, tags).volumeInitializationRate(orNull(rate)).clientToken(token).build();
         String what = spec.snapshot().isEmpty() ? "in " + spec.zone() : "from " + spec.snapshot();
         return made("creating a volume " + what, () -> present(ec2.createVolume(request).volumeId(), "volumeId"));
     }
 
-    private static CreateVolumeRequest.Builder volume(VolumeSpec spec, Map<String, String> tags) {
+    private static CreateVolumeRequest.Builder volume(VolumeRequest spec, Map<String, String> tags) {
         return CreateVolumeRequest.builder()
                 .availabilityZone(spec.zone()).size(spec.sizeGib()).volumeType(spec.type())
                 .iops(orNull(spec.iops())).throughput(orNull(spec.throughput()))
@@ -102,7 +102,7 @@ public final class Ec2Writer {
                 .snapshotId(orNull(spec.snapshot())).tagSpecifications(specified(ResourceType.VOLUME, tags));
     }
 
-    public void tryCreateVolume(VolumeSpec spec, Map<String, String> tags) {
+    public void tryCreateVolume(VolumeRequest spec, Map<String, String> tags) {
         dryRun("CreateVolume in " + spec.zone(), () -> ec2.createVolume(volume(spec, tags).dryRun(true).build()));
     }
 
@@ -155,7 +155,7 @@ public final class Ec2Writer {
     }
 
     /** Removes tags that still have these values; one that somebody changed meanwhile stays (API reference, DeleteTags). */
-    void untag(String resource, Map<String, String> tags) {
+    public void untag(String resource, Map<String, String> tags) {
         made("untagging " + resource, () -> ec2.deleteTags(r -> r.resources(resource).tags(list(tags))));
     }
 

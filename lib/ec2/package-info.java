@@ -1,11 +1,8 @@
 //SOURCES Admission.java
-//SOURCES ChangeMaker.java
 //SOURCES Ec2Queries.java
 //SOURCES Ec2Writer.java
 //SOURCES LabelFallback.java
-//SOURCES Lookout.java
 //SOURCES NodeLogin.java
-//SOURCES TagChanger.java
 //SOURCES TimePrefixes.java
 
 /**

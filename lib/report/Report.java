@@ -106,7 +106,7 @@ public final class Report {
     }
 
     /** The same for the answer: of several clusters, how many made it what it is. */
-    synchronized String answeredFor() {
+    public synchronized String answeredFor() {
         int sick = sick().size();
         return clusters().size() < 2 || sick == 0 ? clustersInWords() : sick + " of " + clusters().size() + " clusters";
     }
@@ -331,7 +331,7 @@ public final class Report {
         return newestBackups.getOrDefault(List.of(ofCluster, etcd), Optional.empty());
     }
 
-    synchronized Optional<String> qualifier() {
+    public synchronized Optional<String> qualifier() {
         return Optional.ofNullable(emptyAsNull(qualifier));
     }
 

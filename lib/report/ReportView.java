@@ -58,7 +58,7 @@ public record ReportView(Report report, boolean isVerbose) {
         return new NextRows(report, isVerbose).blocks();
     }
 
-    static String sentence(String text) {
+    public static String sentence(String text) {
         return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
 
@@ -193,7 +193,7 @@ public record ReportView(Report report, boolean isVerbose) {
         return isToday && !isVerbose ? "" : "(" + generation.word() + ")";
     }
 
-    static String counts(EtcdCluster etcd) {
+    public static String counts(EtcdCluster etcd) {
         int members = etcd.membersExpected().size();
         String count = etcd.counted() + "/" + members + " members have a usable volume";
         return count + " (" + etcd.quorum() + " needed)";

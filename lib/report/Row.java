@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record Row(Kind kind, List<Cell> cells, List<Row> below) {
 
-    enum Kind {
+    public enum Kind {
         /** Facts side by side, such as a member and its volume. */
         FACTS,
         /** A label, and sentences that are wrapped in a column of their own. */
@@ -99,7 +99,7 @@ public record Row(Kind kind, List<Cell> cells, List<Row> below) {
         return new Row(kind, cells, rows);
     }
 
-    String text() {
+    public String text() {
         return cells.get(0).text();
     }
 }

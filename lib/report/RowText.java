@@ -167,7 +167,7 @@ public final class RowText {
      * Not every shell ignores a comment that is pasted, and none of them shall find a file or a
      * quote in it.
      */
-    static String comment(String text) {
+    public static String comment(String text) {
         return text.replace('\'', '\u2019').replaceAll("[\"`$<>|&;()*?!\\[\\]{}\\\\~]", "");
     }
 

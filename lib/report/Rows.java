@@ -1,7 +1,5 @@
 package report;
 
-import static report.Markup.escaped;
-
 import java.util.List;
 
 /**
@@ -9,7 +7,7 @@ import java.util.List;
  *
  * @param title empty for rows that speak for themselves
  */
-public record Rows(String title, List<Row> rows) implements Block {
+public record Rows(String title, List<Row> rows) {
 
     public Rows {
         rows = List.copyOf(rows);
@@ -18,55 +16,5 @@ public record Rows(String title, List<Row> rows) implements Block {
     /** One that speaks for itself. */
     static Rows of(Row row) {
         return new Rows("", List.of(row));
-    }
-
-    @Override
-    public String html() {
-        return Markup.section(title, list(rows));
-    }
-
-    private static String list(List<Row> rows) {
-        StringBuilder items = new StringBuilder();
-        for (Row row : rows) {
-            String below = row.below().isEmpty() ? "" : "\n" + list(row.below());
-            items.append("<li>").append(one(row)).append(below).append("</li>\n");
-        }
-        return "<ul class=\"rows\">\n" + items + "</ul>\n";
-    }
-
-    private static String one(Row row) {
-        return switch (row.kind()) {
-            case PROSE -> "<p class=\"prose\">" + Markup.withIds(row.text()) + "</p>";
-            case COMMENT -> "<p># " + Markup.withPages(RowText.comment(row.text())) + "</p>";
-            case COMMAND -> command(row.text());
-            case LATER, COMMENTED_OUT -> command("# " + row.text());
-            case LABELLED ->
-                    "<p><b>"
-                            + escaped(row.text())
-                            + "</b> "
-                            + Markup.withIds(row.cells().get(1).text())
-                            + "</p>";
-            case FACTS -> {
-                List<String> cells = row.cells().stream().map(Rows::cell).toList();
-                yield "<p class=\"row\">" + String.join(" ", cells) + "</p>";
-            }
-        };
-    }
-
-    private static String command(String line) {
-        return "<code class=\"command\">" + escaped(line) + "</code>";
-    }
-
-    private static String cell(Row.Cell cell) {
-        if (cell.tone() == Tone.PLAIN) {
-            return "<span>" + Markup.withIds(cell.text()) + "</span>";
-        }
-        return "<span class=\"word "
-                + cell.tone().cssClass()
-                + "\">"
-                + Markup.dot(cell.tone())
-                + " "
-                + escaped(cell.text())
-                + "</span>";
     }
 }

@@ -29,7 +29,7 @@ public enum Tone {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    static Tone of(Outcome outcome) {
+    public static Tone of(Outcome outcome) {
         return switch (outcome.exitCode()) {
             case 0 -> GOOD;
             case 21, 130 -> DOUBTFUL;

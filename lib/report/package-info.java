@@ -1,4 +1,3 @@
-//SOURCES Block.java
 //SOURCES ChangeRows.java
 //SOURCES CommandWords.java
 //SOURCES Console.java
@@ -6,12 +5,9 @@
 //SOURCES Foreseen.java
 //SOURCES HelpFooter.java
 //SOURCES HelpLayout.java
-//SOURCES JudgementPage.java
 //SOURCES Launcher.java
-//SOURCES Markup.java
 //SOURCES NextRows.java
 //SOURCES Outcome.java
-//SOURCES Page.java
 //SOURCES ProblemRows.java
 //SOURCES ProgressBar.java
 //SOURCES RecoveryView.java

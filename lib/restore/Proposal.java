@@ -34,13 +34,7 @@ public record Proposal(
         CREATE_EMPTY,
         ROLLBACK,
         FIX_TAGS,
-        RETIRE,
-        MANAGE_SNAPSHOTS
-    }
-
-    /** For a command that copies or deletes snapshots. */
-    public Proposal(Facts facts, String cluster, Plan plan, List<Problem> refusals) {
-        this(Kind.MANAGE_SNAPSHOTS, facts, cluster, plan, refusals, List.of(), Optional.empty());
+        RETIRE
     }
 
     Proposal(

@@ -4,6 +4,7 @@ import cluster.MemberSpec;
 import cluster.OwnTags;
 import cluster.Snapshot;
 import cluster.Volume;
+import cluster.VolumeRequest;
 import cluster.VolumeSettings;
 
 import java.time.Instant;
@@ -28,7 +29,8 @@ public record VolumeSpec(
         int throughput,
         boolean encrypted,
         String kmsKey,
-        String snapshot) {
+        String snapshot)
+        implements VolumeRequest {
 
     /** The settings that the operator requested instead of the recorded ones. */
     public record Wish(

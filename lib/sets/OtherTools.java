@@ -33,12 +33,12 @@ import java.util.TreeMap;
  * of the writes in between. So it makes up a set, which has the id of its newest snapshot as its
  * name.
  */
-final class OtherTools {
+public final class OtherTools {
     /** The volume of a member, and since when snapshots of other tools are newer than ours. */
     private record Source(Part part, Instant since) {}
 
     /** A tool takes the snapshots of all volumes within this time. */
-    static final Duration ONE_RUN = Duration.ofHours(1);
+    public static final Duration ONE_RUN = Duration.ofHours(1);
 
     private final String cluster;
     private final Facts facts;

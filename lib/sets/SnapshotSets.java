@@ -86,7 +86,7 @@ public final class SnapshotSets {
     }
 
     /** What came later is left out, so that the same name always means the same snapshots. */
-    static List<SnapshotSet> upTo(Snapshot last, String cluster, Collection<Snapshot> snapshots, Facts facts) {
+    public static List<SnapshotSet> upTo(Snapshot last, String cluster, Collection<Snapshot> snapshots, Facts facts) {
         List<Snapshot> until = snapshots.stream().filter(s -> !s.startAt().isAfter(last.startAt())).toList();
         return new OtherTools(cluster, of(cluster, until), until, facts).upTo(last);
     }
@@ -106,7 +106,7 @@ public final class SnapshotSets {
         return List.copyOf(newest.values());
     }
 
-    static boolean mayBringQuorum(SnapshotSet set) {
+    public static boolean mayBringQuorum(SnapshotSet set) {
         if (set.membersExpected().isEmpty() || set.isMarked() || set.isMaybeEmpty()) {
             return false;
         }

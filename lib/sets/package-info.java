@@ -1,11 +1,7 @@
-//SOURCES Copies.java
 //SOURCES DeletedData.java
-//SOURCES Freshness.java
 //SOURCES KeepUntil.java
 //SOURCES Labels.java
-//SOURCES OtherToolRuns.java
 //SOURCES OtherTools.java
-//SOURCES Protection.java
 //SOURCES RecoveryPoint.java
 //SOURCES SetFindings.java
 //SOURCES SetProof.java

@@ -130,7 +130,6 @@ public sealed interface CommandStep extends Step {
             return switch (proposal.kind()) {
                 case FIX_TAGS, RETIRE -> Command.FIX_TAGS;
                 case RESTORE, CREATE_EMPTY, ROLLBACK -> Command.RESTORE_VOLUME;
-                case MANAGE_SNAPSHOTS -> throw new IllegalStateException("not a recovery step");
             };
         }
 

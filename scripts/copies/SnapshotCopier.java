@@ -15,7 +15,7 @@ import aws.AwsFailure;
 import aws.Connection;
 import aws.Retries;
 import ec2.Admission;
-import ec2.ChangeMaker;
+import change.ChangeMaker;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 import ec2.LabelFallback;

@@ -1,5 +1,9 @@
 package scripts.export;
 
+import change.ChangeMaker.ChangeResult;
+import change.PlanExecution;
+import change.PlanOptions;
+
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.Problem;
@@ -9,10 +13,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.OpsCommand;
-import command.PlanExecution;
-import command.PlanOptions;
-
-import ec2.ChangeMaker.ChangeResult;
 
 import etcd.PrivateFolder;
 

@@ -1,9 +1,10 @@
 package scripts.inspect;
 
-import static report.Markup.escaped;
+import static html.Markup.escaped;
 
-import report.Block;
-import report.Markup;
+import html.Block;
+import html.Markup;
+
 import report.Tone;
 
 import java.util.ArrayList;

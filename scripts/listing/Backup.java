@@ -1,7 +1,8 @@
 package scripts.listing;
 
+import inventory.Protection;
+
 import sets.KeepUntil;
-import sets.Protection;
 
 import java.time.Duration;
 import java.time.Instant;

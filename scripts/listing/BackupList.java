@@ -5,14 +5,14 @@ import cluster.QuorumJudgement;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import inventory.Protection;
+
 import report.CommandWords;
 import report.Report;
 import report.Row;
 import report.Table;
 import report.TimeText;
 import report.Tone;
-
-import sets.Protection;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -4,13 +4,14 @@ import cluster.Facts;
 import cluster.Snapshot;
 import cluster.Times;
 
+import inventory.Freshness;
+import inventory.OtherToolRuns;
+import inventory.Protection;
+
 import scripts.listing.Backup.Kind;
 import scripts.listing.Backup.Status;
 
-import sets.Freshness;
 import sets.KeepUntil;
-import sets.OtherToolRuns;
-import sets.Protection;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import sets.Freshness;
+import inventory.Freshness;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 

@@ -11,7 +11,6 @@ import image.Judged;
 
 import picocli.CommandLine.Option;
 
-import report.Block;
 import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
@@ -156,8 +155,8 @@ public final class StartOptions {
     }
 
     /** The same for a page. */
-    public List<Block> blocks() {
-        List<Block> blocks = new ArrayList<>();
+    public List<Rows> blocks() {
+        List<Rows> blocks = new ArrayList<>();
         proofs.forEach(
                 (asked, proof) -> {
                     List<String> sentences = new ArrayList<>(List.of(proof.verdict()));

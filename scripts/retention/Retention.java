@@ -13,9 +13,10 @@ import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Verdict;
 
-import sets.Copies;
-import sets.Freshness;
-import sets.Protection;
+import inventory.Copies;
+import inventory.Freshness;
+import inventory.Protection;
+
 import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSets;

@@ -19,10 +19,10 @@ import cluster.Volume;
 import aws.AwsFailure;
 import aws.Connection;
 import aws.Retries;
-import ec2.ChangeMaker;
+import change.ChangeMaker;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
-import ec2.Lookout;
+import change.Lookout;
 
 /**
  * Deletes sets of snapshots. A set is marked in one call and looked at once, and then each snapshot is deleted. All calls may be

@@ -21,11 +21,11 @@ import restore.Restore;
 import cluster.OwnTags;
 import aws.AwsFailure;
 import aws.Retries;
-import ec2.ChangeMaker;
+import change.ChangeMaker;
 import ec2.Ec2Writer;
 import ec2.LabelFallback;
-import ec2.Lookout;
-import ec2.TagChanger;
+import change.Lookout;
+import repair.TagChanger;
 
 /**
  * Makes the changes of a restore: tags, and volumes, for which it waits until they can be used. The client token is made from the restore's name and the member. So the

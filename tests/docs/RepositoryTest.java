@@ -26,6 +26,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import cluster.Verdict;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,26 +54,31 @@ public class RepositoryTest {
     private static final Map<String, List<String>> MAY_KNOW = packages(
             "lib/cluster", List.of("java."),
             "lib/sets", List.of("java.", "cluster."),
+            "lib/inventory", List.of("java.", "cluster.", "sets."),
             "lib/restore", List.of("java.", "cluster.", "sets."),
             "lib/steps", List.of("java.", "cluster.", "sets.", "restore."),
             "lib/process", List.of("java."),
             "lib/etcd", List.of("java.", "javax.net."),
             "lib/report", List.of("java.", "cluster.", "sets.", "process.", "picocli.", "com.fasterxml.jackson."),
+            "lib/html", List.of("java.", "report."),
             "lib/aws", List.of("java.", "cluster.", "sets.", "process.", "report.", "javax.net.ssl.", "javax.xml.stream.",
                     "software.amazon.awssdk."),
-            "lib/ec2", List.of("java.", "cluster.", "sets.", "restore.", "process.", "report.", "aws.", "software.amazon.awssdk."),
+            "lib/ec2", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "software.amazon.awssdk."),
             "lib/store", List.of("java.", "cluster.", "aws.", "picocli.", "software.amazon.awssdk.", "com.fasterxml.jackson.",
                     "org.yaml.snakeyaml."),
             "lib/image", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "picocli.",
                     "com.fasterxml.jackson.", "software.amazon.awssdk."),
-            "lib/command", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.", "picocli.",
+            "lib/command", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "picocli.",
                     "store.", "com.fasterxml.jackson."),
-            "scripts/copies", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
-            "scripts/retention", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "command.", "picocli.",
+            "lib/change", List.of("java.", "cluster.", "process.", "report.", "aws.", "ec2.", "command.", "picocli."),
+            "lib/guide", List.of("java.", "cluster.", "sets.", "steps.", "report.", "command."),
+            "lib/repair", List.of("java.", "cluster.", "sets.", "restore.", "report.", "html.", "aws.", "ec2.", "change.", "guide."),
+            "scripts/copies", List.of("java.", "change.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
+            "scripts/retention", List.of("java.", "inventory.", "change.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "command.", "picocli.",
                     "com.fasterxml.jackson."),
-            "scripts/listing", List.of("java.", "cluster.", "sets.", "report.", "store.", "com.fasterxml.jackson."),
+            "scripts/listing", List.of("java.", "inventory.", "cluster.", "sets.", "report.", "store.", "com.fasterxml.jackson."),
             "scripts/snapshots", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
-            "scripts/volumes", List.of("java.", "cluster.", "restore.", "process.", "report.", "aws.", "ec2."),
+            "scripts/volumes", List.of("java.", "change.", "repair.", "cluster.", "restore.", "process.", "report.", "aws.", "ec2."),
             "scripts/recovery/state", List.of("java.", "com.google.protobuf.", "restore.", "cluster.", "sets.", "store.", "report.", "image.", "com.fasterxml.jackson."),
             "scripts/recovery/plan", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "store.", "image.",
                     "scripts.recovery.state."),
@@ -84,15 +90,15 @@ public class RepositoryTest {
             "scripts/recovery/run", List.of("java.", "image.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.",
                     "store.", "scripts.recovery.state.", "scripts.recovery.plan.", "scripts.recovery.nodes.",
                     "scripts.recovery.observe."),
-            "scripts/recovery/view", List.of("java.", "cluster.", "sets.", "report.", "aws.", "store.", "command.", "com.fasterxml.jackson.",
+            "scripts/recovery/view", List.of("java.", "guide.", "cluster.", "sets.", "report.", "aws.", "store.", "command.", "com.fasterxml.jackson.",
                     "scripts.recovery.state.", "scripts.recovery.plan.", "scripts.recovery.nodes.", "scripts.recovery.observe.",
                     "scripts.recovery.run."),
-            "scripts/metrics", List.of("java.", "cluster.", "sets."),
-            "scripts/inspect", List.of("java.", "cluster.", "report.", "image.", "com.fasterxml.jackson."),
+            "scripts/metrics", List.of("java.", "inventory.", "cluster.", "sets."),
+            "scripts/inspect", List.of("java.", "html.", "cluster.", "report.", "image.", "com.fasterxml.jackson."),
             "scripts/schedule", List.of("java.", "aws.", "command.", "scripts.retention.", "com.fasterxml.jackson."),
             "scripts/proof", List.of("java.", "javax.net.ssl.", "etcd.", "cluster.", "process.", "report.", "image.", "picocli.",
                     "com.fasterxml.jackson."),
-            "scripts/export", List.of("java.", "com.google.protobuf.", "cluster.", "process.", "report.", "aws.", "ec2.", "store.", "command.", "image.", "picocli.",
+            "scripts/export", List.of("java.", "change.", "com.google.protobuf.", "cluster.", "process.", "report.", "aws.", "ec2.", "store.", "command.", "image.", "picocli.",
                     "etcd.", "scripts.proof.", "com.fasterxml.jackson.", "software.amazon.awssdk."),
             REHEARSAL + "disk", List.of("java."),
             REHEARSAL + "s3", List.of("java.", "javax.xml.", "org.w3c.dom."),
@@ -100,8 +106,12 @@ public class RepositoryTest {
             REHEARSAL + "practice", List.of("java.", "javax.", "disk.", "iam.", "s3.", "com.sun.net.httpserver.", "org.w3c.dom."),
             REHEARSAL + "node", List.of("java.", "javax.", "disk.", "etcd.", "practice.", "picocli.",
                     "com.fasterxml.jackson.", "com.sun.net.httpserver.", "org.w3c.dom.", "org.xml.sax."),
-            REHEARSAL + "gameday", List.of("java.", "cluster.Plural", "report.", "node.", "disk.", "etcd.", "practice.",
+            REHEARSAL + "gameday", List.of("java.", "html.", "cluster.Plural", "report.", "node.", "disk.", "etcd.", "practice.",
                     "com.fasterxml.jackson.", "org.w3c.dom."));
+
+    /** The packages that every command with AWS options needs. */
+    private static final List<String> SHARED = List.of(
+            "lib/cluster", "lib/sets", "lib/process", "lib/report", "lib/aws", "lib/ec2", "lib/store", "lib/command");
 
     /** The files that are commands. Each folder beside them is a package that only some of them need. */
     private static List<Path> scripts() {
@@ -220,20 +230,52 @@ public class RepositoryTest {
         return file.getFileName().toString().replace(".java", "").replaceAll("(?<=.)([A-Z])", "-$1").toLowerCase();
     }
 
-    /** Maven and ./jbang compile everything together, so only JBang would notice a missing package. */
+    /** Maven and ./jbang compile everything together, so only JBang would notice a missing or needless package. */
     @Test
-    void every_script_names_each_package_that_its_sources_import() {
+    void every_script_names_exactly_the_packages_that_its_sources_import() {
         for (Path script : scripts()) {
-            Set<Path> sources = new TreeSet<>();
-            addWithSources(script, sources);
-            List<String> imports = sources.stream().flatMap(file -> read(file).lines())
-                    .filter(line -> line.startsWith("import ")).map(line -> line.replace(" static ", " ")).distinct().toList();
-            for (String folder : packages()) {
-                String prefix = "import " + nameOf(folder) + ".";
-                boolean isImported = imports.stream().anyMatch(line -> line.startsWith(prefix));
-                assertTrue(!isImported || sources.contains(ROOT.resolve(folder + "/package-info.java")), script + " must name " + folder);
+            Set<String> imported = new TreeSet<>();
+            for (Path file : sourcesOf(script)) {
+                List<String> imports = all("^import (?:static )?([\\w.]+);", read(file));
+                packages().stream().filter(folder -> !file.startsWith(ROOT.resolve(folder)))
+                        .filter(folder -> imports.stream().anyMatch(name -> name.startsWith(nameOf(folder) + ".")))
+                        .forEach(imported::add);
             }
+            assertEquals(imported, packagesOf(script), script.toString());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SnapshotAll, scripts/snapshots",
+        "VerifyQuorumVolumes, lib/image lib/restore lib/steps lib/guide lib/html",
+        "FixTags, lib/image lib/restore lib/steps lib/guide lib/html lib/change lib/repair",
+        "RestoreVolume, lib/image lib/restore lib/steps lib/guide lib/html lib/change lib/repair scripts/volumes"})
+    void a_main_script_reaches_only_the_shared_packages_and_its_own(String script, String own) {
+        Set<String> allowed = new TreeSet<>(SHARED);
+        allowed.addAll(List.of(own.split(" ")));
+        assertEquals(allowed, packagesOf(ROOT.resolve("scripts/" + script + ".java")));
+    }
+
+    /** JBang fetches them one by one. */
+    @Test
+    void snapshot_all_fetches_at_most_160_files_from_a_URL_catalog() {
+        Set<Path> sources = sourcesOf(ROOT.resolve("scripts/SnapshotAll.java"));
+        int resources = sources.stream().mapToInt(file -> all("^//FILES (.+)$", read(file)).size()).sum();
+        int catalog = 1;
+        int fetched = catalog + sources.size() + resources;
+        assertTrue(fetched <= 160, fetched + " files");
+    }
+
+    private static Set<String> packagesOf(Path script) {
+        return sourcesOf(script).stream().filter(file -> file.endsWith("package-info.java"))
+                .map(file -> ROOT.relativize(file.getParent()).toString()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Set<Path> sourcesOf(Path script) {
+        Set<Path> sources = new TreeSet<>();
+        addWithSources(script, sources);
+        return sources;
     }
 
     private static void addWithSources(Path file, Set<Path> sources) {
@@ -298,7 +340,8 @@ public class RepositoryTest {
                 "\"((?:No|Garbled|Not|Changed)[A-Z]\\w+)\"");
         List<String> decided = List.of("(?:refuse|unproven|Proof|tag|change)\\([^;]*?\"([A-Z]+_[A-Z_]+)\"");
         List<String> words = new ArrayList<>(Stream.concat(
-                words(said, "lib/command", "lib/report", "lib/aws", "lib/ec2", REHEARSAL + "gameday", "scripts"),
+                words(said, "lib/command", "lib/change", "lib/guide", "lib/repair", "lib/report", "lib/aws", "lib/ec2",
+                        REHEARSAL + "gameday", "scripts"),
                 words(decided, "lib/restore")).distinct().sorted().toList());
         Stream.of(Verdict.values()).map(Verdict::word).forEach(words::add);
         Stream.of(SnapshotSet.Verdict.values()).map(SnapshotSet.Verdict::word).forEach(words::add);

@@ -23,6 +23,9 @@ import gameday.KeyFigures;
 import gameday.StepChart;
 import gameday.WriteChart;
 import javax.xml.parsers.DocumentBuilderFactory;
+import html.Markup;
+import html.Page;
+import html.RowsBlock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,8 +75,8 @@ class PageTest {
                 new WriteChart(EVIL, List.of(1L, 2L, 900L), List.of(950L, 5000L), 920, 1000, EVIL, Tone.BAD, longWord),
                 new StepChart(EVIL, 1000, List.of(new StepChart.Bar("./jbang restore-volume " + longWord, true, "exit 20", 0, 900,
                         Tone.GOOD), new StepChart.Bar(EVIL, false, "", 900, 5000, Tone.BAD))),
-                new Rows(EVIL, List.of(Row.of(EVIL).and(Tone.BAD, EVIL).and(longWord, EVIL + longWord).with(List.of(
-                        Row.of(Tone.DOUBTFUL, EVIL), Row.prose(EVIL + longWord), Row.command("./jbang " + longWord + EVIL))))),
+                new RowsBlock(new Rows(EVIL, List.of(Row.of(EVIL).and(Tone.BAD, EVIL).and(longWord, EVIL + longWord).with(List.of(
+                        Row.of(Tone.DOUBTFUL, EVIL), Row.prose(EVIL + longWord), Row.command("./jbang " + longWord + EVIL)))))),
                 new Logs(EVIL, List.of(new Logs.Bar(longWord, EVIL, Tone.GOOD, 10_000, 20_000, 20_017),
                         new Logs.Bar(EVIL, EVIL, Tone.BAD, 0, 0, 0)), 20_009, EVIL + longWord)));
     }

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import command.ReportingCommand;
 
+import html.JudgementPage;
+
 import org.junit.jupiter.api.Test;
 
 import picocli.CommandLine.Command;

@@ -30,7 +30,7 @@ import aws.AwsFailure;
 import aws.Connection;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
-import ec2.Lookout;
+import change.Lookout;
 import scripts.retention.SnapshotPruner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -24,7 +24,7 @@ import practice.Worlds;
 import cluster.Problem;
 import restore.Restore;
 import sets.DeletedData;
-import sets.Freshness;
+import inventory.Freshness;
 import sets.SetFindings;
 import scripts.metrics.SetMetrics;
 import sets.SetProof;

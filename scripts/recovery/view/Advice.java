@@ -9,7 +9,8 @@ import cluster.Restores;
 
 import command.AwsErrors;
 import command.CommandLines;
-import command.RecoverySteps;
+
+import guide.RecoverySteps;
 
 import report.Console;
 import report.Foreseen;

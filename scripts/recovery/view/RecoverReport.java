@@ -6,7 +6,7 @@ import cluster.VolumeSummary;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import command.RecoverySteps;
+import guide.RecoverySteps;
 
 import report.Report;
 

@@ -12,8 +12,9 @@ import java.util.Set;
 import gameday.KeyFigures.Fact;
 import gameday.KeyFigures.Figure;
 import node.Writer;
-import report.Block;
-import report.Page;
+import html.Block;
+import html.Page;
+import html.RowsBlock;
 import report.Row;
 import report.Rows;
 import report.Tone;
@@ -39,10 +40,10 @@ public final class DayPage {
                     day.entries().stream().map(e -> bar(day, e)).toList()));
         }
         if (!day.outcomes().isEmpty()) {
-            blocks.add(members(day));
+            blocks.add(new RowsBlock(members(day)));
         }
         if (day.proof().isEmpty()) {
-            blocks.add(new Rows("Scope of this test", List.of(Row.prose(sentence(day.claim())))));
+            blocks.add(new RowsBlock(new Rows("Scope of this test", List.of(Row.prose(sentence(day.claim()))))));
         }
         return new Page("Game day " + day.scenario().name(), tone, capital(day.verdict().label()), sentence(day.because()),
                 List.of("took " + Math.max(1, day.took().toSeconds()) + " s", day.setting(),

@@ -1,11 +1,11 @@
 package gameday;
 
-import static report.Markup.escaped;
+import static html.Markup.escaped;
 
 import java.util.List;
 
-import report.Block;
-import report.Markup;
+import html.Block;
+import html.Markup;
 import report.Tone;
 
 /** The most important numbers, large, and the facts behind them. */

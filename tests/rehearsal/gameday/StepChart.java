@@ -1,12 +1,12 @@
 package gameday;
 
-import static report.Markup.escaped;
+import static html.Markup.escaped;
 
 import java.util.List;
 import java.util.Locale;
 
-import report.Block;
-import report.Markup;
+import html.Block;
+import html.Markup;
 import report.Tone;
 
 /** The steps in their order, each with a bar that shows when it began and how long it took. */

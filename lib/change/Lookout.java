@@ -1,4 +1,4 @@
-package ec2;
+package change;
 
 import java.util.Set;
 import java.util.TreeSet;
@@ -7,6 +7,7 @@ import cluster.Clusters;
 import cluster.Facts;
 import cluster.Volume;
 import cluster.VolumeName;
+import ec2.Ec2Queries;
 
 /**
  * What EC2 shows of the etcd volumes while a plan is carried out. All who ask between two changes get one and the

@@ -1,4 +1,4 @@
-package sets;
+package inventory;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +13,8 @@ import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import cluster.SnapshotRecord;
+import sets.SetProof;
+import sets.SnapshotSet;
 
 /**
  * The newest set that could bring the quorum of one etcd cluster back today, and whether this set is new enough.

@@ -1,8 +1,9 @@
-package command;
+package change;
 
 import java.util.List;
 import java.util.Optional;
 
+import command.TextForm;
 import picocli.CommandLine.Option;
 import cluster.Plan;
 import cluster.ProblemCode;

@@ -1,4 +1,4 @@
-package report;
+package html;
 
 /** A part of a page. */
 public interface Block {

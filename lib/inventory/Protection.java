@@ -1,10 +1,12 @@
-package sets;
+package inventory;
 
 import cluster.Facts;
 import cluster.OwnTags;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
+
+import sets.KeepUntil;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package command;
+package change;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -9,7 +9,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 import aws.AwsFailure;
-import ec2.ChangeMaker;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.Problem;

@@ -1,4 +1,4 @@
-package ec2;
+package repair;
 
 import java.util.List;
 import java.util.Map;
@@ -6,11 +6,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
+import change.ChangeMaker;
+import change.Lookout;
 import cluster.Facts;
 import cluster.Volume;
 import cluster.PlannedChange;
 import aws.AwsFailure;
 import aws.Retries;
+import ec2.Ec2Writer;
 
 /**
  * Makes one planned change of a volume's tags. A first look keeps the change from being made twice, and from overwriting what

@@ -1,6 +1,8 @@
-package report;
+package html;
 
 import java.util.regex.Pattern;
+import report.TerminalText;
+import report.Tone;
 
 /** The pieces of HTML that all blocks use. */
 public final class Markup {
@@ -42,7 +44,7 @@ public final class Markup {
     }
 
     /** The same, with links to runbooks on the web. A local path gets none, because a page is read on other machines too. */
-    static String withPages(String text) {
+    public static String withPages(String text) {
         return PAGE.matcher(withIds(text)).replaceAll("<a href=\"$0\">$0</a>");
     }
 

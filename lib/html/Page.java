@@ -1,9 +1,10 @@
-package report;
+package html;
 
-import static report.Markup.escaped;
+import static html.Markup.escaped;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import report.Tone;
 
 /**
  * A self-contained HTML page: it fetches nothing and runs nothing. It is well-formed XML too, so that a test can parse it.

@@ -1,4 +1,11 @@
-package report;
+package html;
+
+import report.Outcome;
+import report.Report;
+import report.ReportView;
+import report.Row;
+import report.Rows;
+import report.Tone;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +25,11 @@ public final class JudgementPage {
     public static Page of(
             Report report, String kind, String sentence, List<? extends Block> pictures) {
         ReportView view = new ReportView(report, true);
-        List<Block> blocks = new ArrayList<>(view.first());
-        blocks.addAll(view.next());
+        List<Block> blocks = new ArrayList<>();
+        view.first().forEach(rows -> blocks.add(new RowsBlock(rows)));
+        view.next().forEach(rows -> blocks.add(new RowsBlock(rows)));
         blocks.addAll(pictures);
-        blocks.addAll(joined(view.found()));
+        joined(view.found()).forEach(rows -> blocks.add(new RowsBlock(rows)));
         String account =
                 report.account().isEmpty() ? "account unknown" : "account " + report.account();
         String at = Report.second(report.startedAt());

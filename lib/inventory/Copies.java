@@ -1,4 +1,4 @@
-package sets;
+package inventory;
 
 import cluster.OwnTags;
 import cluster.Snapshot;

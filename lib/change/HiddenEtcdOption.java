@@ -1,4 +1,4 @@
-package command;
+package change;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,4 +1,4 @@
-package command;
+package change;
 
 import aws.AwsFailure;
 
@@ -11,19 +11,13 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
 
-import ec2.ChangeMaker;
-import ec2.Lookout;
+import command.ClusterOptions;
+import command.OpsCommand;
 
 import picocli.CommandLine.Mixin;
 
 import report.Foreseen;
 import report.Outcome;
-
-import restore.Proposal;
-import restore.Restore;
-
-import sets.SetProof;
-import sets.SnapshotSet;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,21 +49,11 @@ public abstract class PlannedCommand extends OpsCommand {
     }
 
     /**
-     * Whether this command line is a step to a healthy cluster, so that its report names the next.
+     * Reports what to do next, unless that is to apply the plan or to repeat the command.
+     *
+     * @param done the changes that this run has made
      */
-    protected boolean leadsHome() {
-        return false;
-    }
-
-    /** Words that the command line which carries the plan out needs beside the given ones. */
-    protected List<String> wordsToName(Proposal proposal) {
-        return proposal.restore().map(Restore::wordsToName).orElse(List.of());
-    }
-
-    /** What this run has found out about the data in a snapshot set. */
-    protected SetProof known(SnapshotSet set) {
-        return SetProof.UNREAD;
-    }
+    protected void guide(String cluster, Facts facts, List<PlannedChange> done) {}
 
     /** Checks the cluster's volumes and reports the result. */
     protected List<EtcdCluster> reportVolumes(Facts facts, String cluster) {
@@ -95,8 +79,8 @@ public abstract class PlannedCommand extends OpsCommand {
      * @throws Foreseen when a guard refused, or when nothing could be done
      */
     protected final Outcome carryOut(
-            Proposal proposal,
-            Function<Facts, Proposal> planner,
+            ProposedPlan proposal,
+            Function<Facts, ProposedPlan> planner,
             Lookout lookout,
             ChangeMaker maker,
             Consumer<Ended> afterwards) {
@@ -105,7 +89,7 @@ public abstract class PlannedCommand extends OpsCommand {
 
     /** The same, with a guard of the command's own. */
     protected final Outcome carryOut(
-            Proposal proposal,
+            ProposedPlan proposal,
             Lookout lookout,
             PlanExecution.Guard guard,
             ChangeMaker maker,
@@ -125,7 +109,7 @@ public abstract class PlannedCommand extends OpsCommand {
     }
 
     /** The refusal to throw, after the report has all that is known. */
-    private Foreseen refused(Proposal proposal, Lookout lookout, Consumer<Ended> afterwards) {
+    private Foreseen refused(ProposedPlan proposal, Lookout lookout, Consumer<Ended> afterwards) {
         String look = commands().verify(proposal.cluster());
         Foreseen refusal = refuse(proposal.refusals(), look);
         List<EtcdCluster> judged = reportVolumes(proposal.facts(), proposal.cluster());
@@ -136,11 +120,11 @@ public abstract class PlannedCommand extends OpsCommand {
 
     /** Changes nothing, and says which command line carries the plan out. */
     private Outcome shown(
-            Proposal proposal, boolean nothing, Lookout lookout, Consumer<Ended> afterwards) {
+            ProposedPlan proposal, boolean nothing, Lookout lookout, Consumer<Ended> afterwards) {
         List<EtcdCluster> judged = reportVolumes(proposal.facts(), proposal.cluster());
         options.check(proposal.plan(), commands().same(List.of()));
         if (!nothing) {
-            List<String> words = new ArrayList<>(wordsToName(proposal));
+            List<String> words = new ArrayList<>(proposal.wordsToName());
             words.addAll(PlanOptions.agreeingTo(proposal.plan()));
             report().next(commands().same(words));
         } else {
@@ -151,27 +135,11 @@ public abstract class PlannedCommand extends OpsCommand {
         return shown;
     }
 
-    /**
-     * The next step, where this command was one. Who cannot ask AWS any more has its own next line.
-     */
-    protected final void guide(String cluster, Facts facts, List<PlannedChange> done) {
-        if (!leadsHome()) {
-            return;
-        }
-        try {
-            // Nodes may have come or gone while the changes were made.
-            Facts now = done.isEmpty() ? facts : session().queries().withNodes(facts);
-            recoverySteps().add(now, cluster, done, this::known);
-        } catch (AwsFailure unseen) {
-            report().next(commands().verify(cluster));
-        }
-    }
-
     /** Judges what the changes have led to, which decides how the command ended. */
     private Outcome ended(
             Outcome made,
             PlanExecution execution,
-            Proposal proposal,
+            ProposedPlan proposal,
             Lookout lookout,
             Consumer<Ended> afterwards) {
         Facts now = now(lookout, proposal.facts(), execution.done());
@@ -203,9 +171,9 @@ public abstract class PlannedCommand extends OpsCommand {
      * Whether the etcd clusters of the plan are as it should have left them. Somebody may have
      * changed something beside the last step. Each etcd cluster that is not right is reported.
      */
-    private boolean isRight(List<EtcdCluster> judged, Proposal proposal) {
+    private boolean isRight(List<EtcdCluster> judged, ProposedPlan proposal) {
         Map<String, Verdict> expected = new HashMap<>();
-        Facts end = proposal.after(console().time().instant());
+        Facts end = proposal.after().apply(console().time().instant());
         for (EtcdCluster etcd :
                 QuorumJudgement.judge(end, proposal.cluster(), scope().generation(), Set.of())) {
             expected.put(etcd.etcd(), etcd.verdict());
@@ -246,13 +214,13 @@ public abstract class PlannedCommand extends OpsCommand {
         private static final Duration SECOND_LOOK = Duration.ofSeconds(1);
 
         private final Lookout lookout;
-        private final Function<Facts, Proposal> planner;
+        private final Function<Facts, ProposedPlan> planner;
         private Facts seen;
 
         /**
          * @param planner what the same command would propose at another look
          */
-        StepGuard(Lookout lookout, Function<Facts, Proposal> planner) {
+        StepGuard(Lookout lookout, Function<Facts, ProposedPlan> planner) {
             this.lookout = lookout;
             this.planner = planner;
         }
@@ -288,7 +256,7 @@ public abstract class PlannedCommand extends OpsCommand {
         }
 
         private Optional<String> against(List<PlannedChange> left, Facts now) {
-            Proposal again = planner.apply(now);
+            ProposedPlan again = planner.apply(now);
             if (!again.refusals().isEmpty()) {
                 return Optional.of(again.refusals().get(0).summary());
             }

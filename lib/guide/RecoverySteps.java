@@ -1,9 +1,13 @@
-package command;
+package guide;
 
 import cluster.Facts;
 import cluster.PlannedChange;
 import cluster.VolumeSummary;
 
+import command.CommandLines;
+import command.Scope;
+
+import report.Launcher;
 import report.Report;
 import report.Report.WayStep;
 
@@ -13,6 +17,7 @@ import sets.SnapshotSet;
 import steps.CommandStep;
 import steps.NodeStep;
 import steps.PlanningState;
+import steps.Question;
 import steps.QuestionStep;
 import steps.Recovery;
 import steps.RecoveryPlanner;
@@ -76,7 +81,11 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         if (step instanceof CommandStep command) {
             return commands.of(command.words(), store);
         }
-        StepLines lines = new StepLines(commands.aws(), commands.invocation().env(), cluster);
-        return step instanceof NodeStep onNodes ? lines.of(onNodes) : lines.of((QuestionStep) step);
+        if (step instanceof NodeStep onNodes) {
+            return commands.onNodes(cluster, onNodes.etcds(), onNodes.words());
+        }
+        Question question = ((QuestionStep) step).question();
+        String runbook = Launcher.pathOf(question.runbook(), commands.invocation().env());
+        return "# Read " + runbook + ", " + question.heading() + ": " + step.does();
     }
 }

@@ -1,8 +1,12 @@
-package sets;
+package inventory;
 
 import cluster.Facts;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+
+import sets.OtherTools;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,0 +1,4 @@
+//SOURCES RecoverySteps.java
+
+/** Puts the recovery steps that {@code steps} has planned into the report, as commands to paste. */
+package guide;

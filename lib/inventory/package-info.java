@@ -1,0 +1,10 @@
+//SOURCES Copies.java
+//SOURCES Freshness.java
+//SOURCES OtherToolRuns.java
+//SOURCES Protection.java
+
+/**
+ * Checks the stored snapshot sets: which is the newest restorable one,
+ * which are copies, and which are protected. Pure.
+ */
+package inventory;
