@@ -39,9 +39,13 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
         return new Content(Kind.SOUND, cluster, member, members, term, index, id, ids, age);
     }
 
-    /** As raft compares two logs. */
+    /** The last entry of its log. */
+    public RaftPosition end() {
+        return new RaftPosition(term, index);
+    }
+
     boolean isNewerThan(Content other) {
-        return term != other.term ? term > other.term : index > other.index;
+        return end().isAfter(other.end());
     }
 
     /** Whether its log was behind that of the same etcd cluster, when the other one was saved or later. */

@@ -1,5 +1,7 @@
 package image;
 
+import cluster.RaftPosition;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -50,18 +52,20 @@ public record Log(
                 }
                 damage = flaw.getMessage();
             }
-            if (from == 0 || reader.last.index > 0) {
+            if (from == 0 || reader.last.index() > 0) {
                 return reader.log(from == 0 ? 0 : reader.first, damage);
             }
         }
     }
 
-    /** The place of an entry in the log. */
-    private record Place(long term, long index) {}
+    /** Its last entry. */
+    public RaftPosition end() {
+        return new RaftPosition(lastTerm, lastIndex);
+    }
 
     private static final class Reader implements LogRecords.Listener {
-        private final List<Place> snapshots = new ArrayList<>();
-        private Place last = new Place(0, 0);
+        private final List<RaftPosition> snapshots = new ArrayList<>();
+        private RaftPosition last = new RaftPosition(0, 0);
         private long first;
         private long unbrokenAfter;
         private byte[] metadata;
@@ -79,19 +83,19 @@ public record Log(
                     metadata = data;
                 }
                 case LogRecords.ENTRY -> {
-                    Place entry = new Place(message.number(2), message.number(3));
-                    if (first > 0 && entry.index > last.index + 1) {
-                        unbrokenAfter = entry.index - 1;
+                    RaftPosition entry = new RaftPosition(message.number(2), message.number(3));
+                    if (first > 0 && entry.index() > last.index() + 1) {
+                        unbrokenAfter = entry.index() - 1;
                     }
                     last = entry;
-                    first = first == 0 ? last.index : first;
+                    first = first == 0 ? last.index() : first;
                 }
                 case LogRecords.STATE -> {
                     term = message.number(1);
                     commit = message.number(3);
                 }
                 case LogRecords.SNAPSHOT ->
-                        snapshots.add(new Place(message.number(2), message.number(1)));
+                        snapshots.add(new RaftPosition(message.number(2), message.number(1)));
                 default -> throw Flaw.unreadable("the WAL has a record of an unknown type");
             }
         }
@@ -101,14 +105,14 @@ public record Log(
                 throw Flaw.damaged("the WAL has no member metadata");
             }
             // A snapshot counts once its entry is committed (wal.go, ValidSnapshotEntries).
-            snapshots.removeIf(snapshot -> snapshot.index > commit);
-            Place end = last;
-            for (Place snapshot : snapshots) {
+            snapshots.removeIf(snapshot -> snapshot.index() > commit);
+            RaftPosition end = last;
+            for (RaftPosition snapshot : snapshots) {
                 // A member that received a whole snapshot has no entries from before it, and
                 // perhaps none after it. An older one of its own may be written down later.
-                if (snapshot.index > end.index) {
+                if (snapshot.index() > end.index()) {
                     end = snapshot;
-                    unbrokenAfter = snapshot.index;
+                    unbrokenAfter = snapshot.index();
                 }
             }
             Message ids = new Message(metadata);
@@ -117,11 +121,11 @@ public record Log(
                     ids.number(2),
                     term,
                     commit,
-                    end.term,
-                    end.index,
+                    end.term(),
+                    end.index(),
                     from,
                     unbrokenAfter,
-                    snapshots.stream().map(Place::index).toList(),
+                    snapshots.stream().map(RaftPosition::index).toList(),
                     damage);
         }
     }

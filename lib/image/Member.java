@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
+import cluster.RaftPosition;
+
 /**
  * What a volume holds of a member of etcd. All numbers are as they are on disk: a start goes on from there, in a new term.
  *
@@ -68,9 +70,15 @@ public record Member(
     }
 
     /** What a backup holds. It has no log, and its numbers are those of its database. */
-    public static Member ofBackup(String cluster, long term, DatabaseFile backup) {
+    public static Member ofBackup(String cluster, DatabaseFile backup) {
+        long term = backup.term();
         return new Member("", cluster, "", backup.members(), term, backup.applied(), term, backup.applied(), backup.applied(),
                 backup.revision(), "", "", false, 0, 0, List.of());
+    }
+
+    /** The last entry of its log. */
+    public RaftPosition end() {
+        return new RaftPosition(lastTerm, lastIndex);
     }
 
     /** The member itself, as its database knows it; empty where the database does not. */

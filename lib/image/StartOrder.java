@@ -4,6 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
+import cluster.RaftPosition;
+
 /**
  * Whether the logs of an etcd cluster's members can be started in any order, and which come first.
  *
@@ -32,14 +34,22 @@ public record StartOrder(Verdict verdict, int quorum, List<String> first, long a
 
     /** The log of a member, as it is on disk. */
     public record Log(String member, long lastTerm, long lastIndex, long commit) {
-        private static final Comparator<Log> BY_AGE = Comparator.comparingLong(Log::lastTerm).thenComparingLong(Log::lastIndex);
-        private static final Comparator<Log> BY_WORTH = BY_AGE.thenComparingLong(Log::commit).reversed()
-                .thenComparing(Log::member);
+        private RaftPosition end() {
+            return new RaftPosition(lastTerm, lastIndex);
+        }
+    }
+
+    private static Comparator<Log> byAge(List<Log> logs) {
+        return Comparator.comparing(Log::end, RaftPosition.orderOf(logs.stream().map(Log::end).toList()));
+    }
+
+    private static Comparator<Log> byWorth(List<Log> logs) {
+        return byAge(logs).thenComparingLong(Log::commit).reversed().thenComparing(Log::member);
     }
 
     /** The members of the logs, those of the newest in front. */
     public static List<String> newestFirst(List<Log> logs) {
-        return logs.stream().sorted(Log.BY_WORTH).map(Log::member).toList();
+        return logs.stream().sorted(byWorth(logs)).map(Log::member).toList();
     }
 
     /**
@@ -51,14 +61,14 @@ public record StartOrder(Verdict verdict, int quorum, List<String> first, long a
         if (logs.isEmpty()) {
             return notRestorable(quorum, "no member can start from its data");
         }
-        List<Log> best = logs.stream().sorted(Log.BY_WORTH).toList();
+        List<Log> best = logs.stream().sorted(byWorth(logs)).toList();
         Log newest = best.get(0);
         List<String> first = best.stream().limit(quorum).map(Log::member).toList();
         if (logs.size() < quorum) {
             return new StartOrder(Verdict.SINGLE, quorum, first.subList(0, 1), 0, 0, logs.size() + "/" + voters
                     + " members can start (" + quorum + " needed); " + newest.member + " has the newest WAL");
         }
-        Log weakest = logs.stream().sorted(Log.BY_AGE).toList().get(quorum - 1);
+        Log weakest = logs.stream().sorted(byAge(logs)).toList().get(quorum - 1);
         long commit = logs.stream().mapToLong(Log::commit).max().orElse(0);
         long atRisk = Math.max(newest.lastIndex - weakest.lastIndex, newest.lastTerm == weakest.lastTerm ? 0 : 1);
         String leader = "any quorum elects a leader whose WAL reaches index " + weakest.lastIndex + " or later";

@@ -1,5 +1,7 @@
 package scripts.export;
 
+import cluster.RaftPosition;
+
 import com.google.protobuf.ByteString;
 
 import image.DatabaseFile;
@@ -48,7 +50,8 @@ public final class CommonHistory {
             throw Flaw.damaged("the database does not list the WAL's member");
         }
         long term = wal.commit() < database.applied() ? 0 : wal.termAt(database.applied());
-        if (term != 0 && database.term() != 0 && term != database.term()) {
+        RaftPosition applied = new RaftPosition(database.term(), database.applied());
+        if (!applied.isSameAs(new RaftPosition(term, database.applied()))) {
             throw Flaw.damaged("the WAL has another Raft term at entry " + database.applied());
         }
     }

@@ -374,17 +374,12 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
             Optional<FoundCopy> relative =
                     volumes.stream().filter(copy -> copy.hasAnyOf(members)).findFirst();
             String cluster = relative.map(FoundCopy::cluster).orElse(String.join(" ", members));
-            // An etcd before 3.5 writes no term into its database.
-            long term =
-                    backup.term() > 0
-                            ? backup.term()
-                            : relative.map(copy -> copy.copy().data().lastTerm()).orElse(0L);
             return new Copy(
                     "",
                     "",
                     Optional.empty(),
                     Optional.of(at),
-                    Member.ofBackup(cluster, term, backup),
+                    Member.ofBackup(cluster, backup),
                     Backup.DATA,
                     backup.applied(),
                     backup.revision());

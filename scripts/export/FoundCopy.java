@@ -1,5 +1,7 @@
 package scripts.export;
 
+import cluster.RaftPosition;
+
 import image.Copy;
 import image.Inspected;
 
@@ -20,13 +22,6 @@ import java.util.Optional;
  *     say it, copies in a folder of the same name do, or else that name
  */
 public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
-    /** Raft's own order: whoever has the newest log has every entry that was acknowledged. */
-    private static final Comparator<FoundCopy> BY_LOG =
-            Comparator.comparingLong((FoundCopy found) -> found.copy.data().lastTerm())
-                    .thenComparingLong(found -> found.copy.data().lastIndex())
-                    .thenComparingLong(found -> found.copy.data().commit())
-                    .thenComparingLong(found -> found.copy.revision());
-
     private static final Comparator<FoundCopy> BY_TIME =
             Comparator.comparing(found -> found.copy.writtenAt().orElse(Instant.MIN));
 
@@ -62,11 +57,27 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
                 .sorted(
                         Comparator.comparing((FoundCopy found) -> found.newestWrite(all), BY_TIME)
                                 .thenComparing(FoundCopy::cluster)
-                                .thenComparing(BY_LOG)
+                                .thenComparing((one, other) -> one.byLog(all).compare(one, other))
                                 .reversed()
                                 .thenComparing(found -> found.in.resource())
                                 .thenComparing(found -> found.copy.folder()))
                 .toList();
+    }
+
+    /** Orders the copies of this cluster. The newest log has every acknowledged entry. */
+    private Comparator<FoundCopy> byLog(List<FoundCopy> all) {
+        List<RaftPosition> ends =
+                all.stream()
+                        .filter(found -> found.cluster.equals(cluster))
+                        .map(FoundCopy::end)
+                        .toList();
+        return Comparator.comparing(FoundCopy::end, RaftPosition.orderOf(ends))
+                .thenComparingLong(found -> found.copy.data().commit())
+                .thenComparingLong(found -> found.copy.revision());
+    }
+
+    private RaftPosition end() {
+        return copy.data().end();
     }
 
     private static String place(Inspected in, Copy copy) {
@@ -99,7 +110,7 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
 
     /** How many entries of the newest log this copy lacks. */
     public long behind(List<FoundCopy> all) {
-        Optional<FoundCopy> newest = all.stream().filter(this::isOfSameCluster).max(BY_LOG);
+        Optional<FoundCopy> newest = all.stream().filter(this::isOfSameCluster).max(byLog(all));
         return newest.map(n -> n.copy.data().lastIndex() - copy.data().lastIndex())
                 .filter(entries -> entries > 0)
                 .orElse(0L);
@@ -107,7 +118,7 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
 
     /** Whether its log ends later than that of another copy of the same cluster. */
     boolean isNewerThan(FoundCopy other) {
-        return isOfSameCluster(other) && BY_LOG.compare(this, other) > 0;
+        return isOfSameCluster(other) && byLog(List.of(this, other)).compare(this, other) > 0;
     }
 
     /** The snapshot, the image, or the backup as etcd-manager-ctl names it. */

@@ -1,5 +1,7 @@
 package scripts.recovery.observe;
 
+import cluster.RaftPosition;
+
 import image.DatabaseFile;
 import image.Flaw;
 import image.Revisions;
@@ -76,7 +78,9 @@ public final class Salvaging {
         wal.commitInto(folder, end);
         Position position =
                 new Position(
-                        wal.termAt(end), end, wal.commit(), OptionalLong.of(contents.revision()));
+                        new RaftPosition(wal.termAt(end), end),
+                        wal.commit(),
+                        OptionalLong.of(contents.revision()));
         return new Readings.Salvaged(
                 new LocalCopy(folder, database.version(), Databases.size(folder), contents),
                 position,

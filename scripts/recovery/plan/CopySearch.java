@@ -1,6 +1,7 @@
 package scripts.recovery.plan;
 
 import cluster.Content;
+import cluster.RaftPosition;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
@@ -227,15 +228,12 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         Identity identity = disk.identity(etcd);
         Optional<Position> position = Optional.empty();
         if (revision(disk).isPresent()) {
-            position = Optional.of(new Position(0, commit, commit, revision(disk)));
-        } else if (saved.isPresent() && disk.node().isEmpty()) {
             position =
                     Optional.of(
                             new Position(
-                                    saved.get().term(),
-                                    saved.get().index(),
-                                    0,
-                                    OptionalLong.empty()));
+                                    RaftPosition.withUnknownTerm(commit), commit, revision(disk)));
+        } else if (saved.isPresent() && disk.node().isEmpty()) {
+            position = Optional.of(new Position(saved.get().end(), 0, OptionalLong.empty()));
         }
         return new DataCopy(
                 Kind.MEMBER,

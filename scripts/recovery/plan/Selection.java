@@ -2,12 +2,12 @@ package scripts.recovery.plan;
 
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.RaftPosition;
 
 import scripts.recovery.plan.Ranking.Standing;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;
 import scripts.recovery.state.Rebuild;
-import scripts.recovery.state.WalEnd;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -137,11 +137,11 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
     }
 
     /** By member. */
-    Map<String, WalEnd> walEnds() {
-        Map<String, WalEnd> ends = new TreeMap<>();
+    Map<String, RaftPosition> walEnds() {
+        Map<String, RaftPosition> ends = new TreeMap<>();
         for (DataCopy copy : ranking.copies()) {
             if (copy.is(Kind.DAMAGED_MEMBER) || copy.is(Kind.MEMBER) && copy.isRead()) {
-                copy.position().ifPresent(end -> ends.put(copy.member(), WalEnd.of(end)));
+                copy.position().ifPresent(at -> ends.put(copy.member(), at.end()));
             }
         }
         return ends;

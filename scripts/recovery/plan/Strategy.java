@@ -3,6 +3,7 @@ package scripts.recovery.plan;
 import cluster.EtcdCluster;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.RaftPosition;
 import cluster.Snapshot;
 
 import scripts.recovery.state.EtcdRecord.BackupLead;
@@ -10,7 +11,6 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
-import scripts.recovery.state.WalEnd;
 
 import sets.RecoveryPoint;
 
@@ -56,7 +56,7 @@ public record Strategy(
     }
 
     /** Where the WALs of the members ended when the copies were ranked. Empty if they were not. */
-    public Optional<Map<String, WalEnd>> walEnds(String etcd) {
+    public Optional<Map<String, RaftPosition>> walEnds(String etcd) {
         return selection(etcd).map(Selection::walEnds);
     }
 

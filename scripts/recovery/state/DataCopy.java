@@ -69,7 +69,9 @@ public record DataCopy(
     }
 
     public boolean isAfter(DataCopy other) {
-        return position.isPresent() && other.position.filter(position.get()::isAfter).isPresent();
+        return position.isPresent()
+                && other.position.isPresent()
+                && position.get().end().isAfter(other.position.get().end());
     }
 
     /** Whether it is known to have every write of another copy of the same history. */

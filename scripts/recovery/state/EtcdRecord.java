@@ -1,5 +1,7 @@
 package scripts.recovery.state;
 
+import cluster.RaftPosition;
+
 import sets.RecoveryPoint.DataLoss;
 
 import java.time.Instant;
@@ -42,7 +44,7 @@ public final class EtcdRecord {
 
     private final List<Rebuild> repairs = new ArrayList<>();
     private final Map<String, String> rejected = new TreeMap<>();
-    private Map<String, WalEnd> walEnds = Map.of();
+    private Map<String, RaftPosition> walEnds = Map.of();
     private Bump bump = Bump.NOT_DONE;
     private BackupLead backupLead = BackupLead.NOT_COMPARED;
     private boolean isReplacedDataSaved;
@@ -112,11 +114,11 @@ public final class EtcdRecord {
     }
 
     /** By member, where its WAL ended when the begun rebuild was chosen. */
-    public Map<String, WalEnd> walEnds() {
+    public Map<String, RaftPosition> walEnds() {
         return walEnds;
     }
 
-    public void sawWalEnds(Map<String, WalEnd> ends) {
+    public void sawWalEnds(Map<String, RaftPosition> ends) {
         walEnds = ends;
     }
 

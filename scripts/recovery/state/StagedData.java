@@ -1,5 +1,7 @@
 package scripts.recovery.state;
 
+import cluster.RaftPosition;
+
 import java.util.List;
 
 /**
@@ -18,7 +20,7 @@ public record StagedData(
         boolean bumps,
         boolean isSwitching,
         List<String> absent,
-        WalEnd end) {
+        RaftPosition end) {
     public StagedData {
         absent = absent == null ? List.of() : absent; // Older records lack it.
     }

@@ -34,7 +34,6 @@
 //SOURCES Switchover.java
 //SOURCES Trashed.java
 //SOURCES UnusableCopy.java
-//SOURCES WalEnd.java
 //DEPS com.google.protobuf:protobuf-java:4.36.2
 
 /**

@@ -77,7 +77,7 @@ record CopiesView(RecoveryPlan plan) {
                         .put(
                                 "raft_term",
                                 copy.position()
-                                        .map(Position::term)
+                                        .map(at -> at.end().term())
                                         .filter(term -> term > 0)
                                         .orElse(null))
                         .put(
