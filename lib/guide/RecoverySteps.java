@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Reports the steps that lead to a healthy cluster. */
@@ -50,7 +51,14 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         Instant now = time.instant();
         PlanningState state =
                 new PlanningState(
-                        facts, cluster, scope.etcds(), scope.generation(), inspects, known, now);
+                        facts,
+                        cluster,
+                        scope.etcds(),
+                        scope.generation(),
+                        inspects,
+                        known,
+                        Map.of(),
+                        now);
         Recovery recovery = RecoveryPlanner.plan(state, done, RecoveryPlanner.MAX_STEPS);
         List<Step> steps = new ArrayList<>(recovery.steps());
         int shown = !steps.isEmpty() && steps.get(0) instanceof CommandStep.Save ? 2 : 1;

@@ -16,6 +16,7 @@ import sets.SnapshotSet;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -28,6 +29,7 @@ import java.util.function.Function;
  * @param generation the kops generation whose tags are required; empty to detect it
  * @param isInspected whether the volumes' snapshots were read, except for {@link Facts#unread}
  * @param inspections what is known about the data in each snapshot set
+ * @param nodeReports by etcd cluster; empty unless the nodes were asked
  */
 public record PlanningState(
         Facts facts,
@@ -36,6 +38,7 @@ public record PlanningState(
         Optional<Generation> generation,
         boolean isInspected,
         Function<SnapshotSet, SetProof> inspections,
+        Map<String, NodeReport> nodeReports,
         Instant now) {
 
     /**
@@ -71,12 +74,16 @@ public record PlanningState(
     /** The same state, with only these etcd clusters selected. */
     public PlanningState selecting(Set<String> selected) {
         return new PlanningState(
-                facts, cluster, selected, generation, isInspected, inspections, now);
+                facts, cluster, selected, generation, isInspected, inspections, nodeReports, now);
     }
 
-    public PlanningState with(Facts changed) {
+    PlanningState with(Facts changed) {
         return new PlanningState(
-                changed, cluster, etcds, generation, isInspected, inspections, now);
+                changed, cluster, etcds, generation, isInspected, inspections, nodeReports, now);
+    }
+
+    public NodeReport nodeReport(String etcd) {
+        return nodeReports.getOrDefault(etcd, NodeReport.NONE);
     }
 
     Collection<Snapshot> snapshots() {

@@ -8,11 +8,14 @@ import cluster.QuorumJudgement;
 import cluster.Verdict;
 import cluster.VolumeSummary;
 
+import sets.RecoveryPoint;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -59,6 +62,24 @@ public final class RecoveryPlanner {
         List<VolumeSummary> volumes = inQuestion(state, plan.steps());
         return new Recovery(
                 plan.steps(), data.recheck(), data.inspectOtherToolsSnapshots(), followUp, volumes);
+    }
+
+    /**
+     * The snapshots from which the steps will restore the quorum, if the inspection confirms what
+     * the nodes have reported. Empty if a member is unfit, because no step on volumes repairs its
+     * data.
+     */
+    public static Optional<RecoveryPoint.Source> sourceOfQuorum(PlanningState state, String etcd) {
+        NodeReport report = state.nodeReport(etcd);
+        if (report.hasUnfitMember()) {
+            return Optional.empty();
+        }
+        PlanningState inspected = state.with(report.afterInspection(state.facts()));
+        return from(inspected.selecting(Set.of(etcd)), List.of(), MAX_STEPS).stream()
+                .filter(step -> step.restoresQuorum(etcd))
+                .flatMap(step -> step.recoveryPoints().stream())
+                .flatMap(point -> point.source().stream())
+                .findFirst();
     }
 
     private static boolean onlyStarts(Step step) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import restore.Proposals;
 
+import sets.RecoveryPoint;
 import sets.SetProof;
 import sets.SnapshotPlan;
 import sets.SnapshotSet;
@@ -329,6 +330,40 @@ class RecoveryPlannerTest {
         assertEquals("start_all i-a i-b i-c", steps.get(steps.size() - 1), steps::toString);
     }
 
+    @Test
+    void volumes_that_the_nodes_found_empty_predict_a_restore_but_are_still_inspected() {
+        Set<String> recreated = recreateAll();
+        PlanningState reported = state(Map.of("main", new NodeReport(recreated, Set.of())));
+        assertEquals(Optional.empty(), sourceOfQuorum(state(Map.of())));
+        assertEquals(Optional.of("daily"), sourceOfQuorum(reported));
+        assertEquals(
+                RecoveryPlanner.from(state(Map.of()), List.of(), 2).toString(),
+                RecoveryPlanner.from(reported, List.of(), 2).toString());
+    }
+
+    @Test
+    void no_restore_is_predicted_if_a_node_found_unfit_data() {
+        MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
+        Volume survivor = add(attached(volume("main", "a", "", 900), "a"));
+        MEMBERS.forEach(this::node);
+        NodeReport unfit = new NodeReport(Set.of(), Set.of(survivor.id()));
+        assertEquals(Optional.of("daily"), sourceOfQuorum(state(Map.of())));
+        assertEquals(Optional.empty(), sourceOfQuorum(state(Map.of("main", unfit))));
+    }
+
+    /** Another tool has made the new volumes, so nothing predicts what they hold. */
+    private Set<String> recreateAll() {
+        for (String member : MEMBERS) {
+            save(volume("main", member, "", 900), member, "daily", 600);
+            add(attached(volume("main", member, "snap-other", 50), member));
+        }
+        return Set.copyOf(volumes.keySet());
+    }
+
+    private static Optional<String> sourceOfQuorum(PlanningState state) {
+        return RecoveryPlanner.sourceOfQuorum(state, "main").map(RecoveryPoint.Source::name);
+    }
+
     private static Content wal(String member, long index) {
         Optional<Membership> membership = Optional.of(new Membership("main", member));
         return new Content(Content.Kind.SOUND, "1", membership, MEMBERS, 2, index);
@@ -421,17 +456,21 @@ class RecoveryPlannerTest {
         return NOW.minusSeconds(60L * minutes);
     }
 
-    private List<String> steps() {
+    private PlanningState state(Map<String, NodeReport> reports) {
         Facts facts = new Facts(List.copyOf(volumes.values()), nodes, snapshots);
-        PlanningState state =
-                new PlanningState(
-                        facts.withContents(contents),
-                        CLUSTER,
-                        Set.of(),
-                        Optional.empty(),
-                        !contents.isEmpty(),
-                        set -> SetProof.UNREAD,
-                        NOW);
+        return new PlanningState(
+                facts.withContents(contents),
+                CLUSTER,
+                Set.of(),
+                Optional.empty(),
+                !contents.isEmpty(),
+                set -> SetProof.UNREAD,
+                reports,
+                NOW);
+    }
+
+    private List<String> steps() {
+        PlanningState state = state(Map.of());
         List<String> lines = new ArrayList<>();
         for (Step step : RecoveryPlanner.from(state, List.of(), RecoveryPlanner.MAX_STEPS)) {
             if (step instanceof CommandStep command) {

@@ -5,11 +5,13 @@ import cluster.Problem;
 
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.Retag;
 import scripts.recovery.state.Switchover;
 
+import steps.NodeReport;
 import steps.PlanningState;
 import steps.Recovery;
 import steps.RecoveryPlanner;
@@ -18,11 +20,13 @@ import store.BackupStore;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Turns an observation into one list of steps. It changes nothing and keeps nothing, so the same
@@ -184,7 +188,16 @@ public record Planner(Request request, Readings readings) {
         return Strategy.of(steps, risks);
     }
 
+    /** The input of both the steps on volumes and the choices on nodes. */
     private PlanningState planning(Observation now) {
+        Map<String, NodeReport> reports = new HashMap<>();
+        for (String etcd : now.etcdNames()) {
+            List<MemberDisk> empty =
+                    now.disks(etcd).stream()
+                            .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
+                            .toList();
+            reports.put(etcd, new NodeReport(volumeIds(empty), volumeIds(now.unfit(etcd))));
+        }
         return new PlanningState(
                 now.facts(),
                 now.cluster(),
@@ -192,6 +205,11 @@ public record Planner(Request request, Readings readings) {
                 now.generation(),
                 true,
                 readings::proof,
+                reports,
                 now.time());
+    }
+
+    private static Set<String> volumeIds(List<MemberDisk> disks) {
+        return disks.stream().map(MemberDisk::volumeId).collect(Collectors.toSet());
     }
 }

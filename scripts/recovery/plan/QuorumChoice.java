@@ -1,10 +1,7 @@
 package scripts.recovery.plan;
 
-import cluster.Content;
 import cluster.EtcdCluster;
-import cluster.Facts;
 import cluster.ProblemCode;
-import cluster.Unread;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
@@ -21,16 +18,12 @@ import sets.RecoveryPoint.DataLoss;
 
 import steps.PlanningState;
 import steps.RecoveryPlanner;
-import steps.Step;
 
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Chooses the shortest way to a quorum with the newest data, for an etcd cluster that does not
@@ -76,16 +69,22 @@ final class QuorumChoice {
         boolean lacksNodes =
                 !placement.absent().isEmpty() && !now.nodes().isEmpty() && !isRestoring;
         boolean needsNodes =
-                hasFaultsThatEc2Misses() || lacksNodes || now.record().of(name).hasNewQuorum();
+                hasUnfitMember()
+                        || hasStrayMember()
+                        || lacksNodes
+                        || now.record().of(name).hasNewQuorum();
         return needsNodes && isOrderFree && (!areRunning || isBegun)
                 ? RepairChoice.replacing(name, now)
                 : Choice.onVolumes(name);
     }
 
-    private boolean hasFaultsThatEc2Misses() {
-        return !now.unfit(name).isEmpty()
-                || !MemberDisk.areOfOneCluster(disks)
-                || !placement.leftOut().isEmpty();
+    private boolean hasUnfitMember() {
+        return planning.nodeReport(name).hasUnfitMember();
+    }
+
+    /** Whether the members are of several etcd clusters, or one cannot get a node. */
+    private boolean hasStrayMember() {
+        return !MemberDisk.areOfOneCluster(disks) || !placement.leftOut().isEmpty();
     }
 
     /** A rejoin is compared until its quorum runs, because a survivor may be mounted only later. */
@@ -115,29 +114,10 @@ final class QuorumChoice {
                                 problem ->
                                         problem.is(ProblemCode.DATA_UNREAD)
                                                 && problem.resource().isEmpty());
-        if (etcd.isAtHome(now.facts()) || hasFaultsThatEc2Misses() || lacksNodes && isReadable) {
+        if (etcd.isAtHome(now.facts()) || hasStrayMember() || lacksNodes && isReadable) {
             return Optional.empty();
         }
-        return stepsOnVolumes().stream()
-                .filter(step -> step.restoresQuorum(name))
-                .flatMap(step -> step.recoveryPoints().stream())
-                .flatMap(point -> point.source().stream())
-                .findFirst();
-    }
-
-    /** The usual steps, once their inspection has found the empty volumes. */
-    private List<Step> stepsOnVolumes() {
-        Map<String, Content> contents = new HashMap<>(now.facts().contents());
-        Map<String, Unread> unread = new HashMap<>(now.facts().unread());
-        for (MemberDisk disk : disks) {
-            if (disk.is(Kind.EMPTY, Kind.DAMAGED)) {
-                contents.put(disk.volumeId(), new Content(Content.Kind.BLANK, ""));
-                unread.remove(disk.volumeId());
-            }
-        }
-        Facts known = now.facts().withContents(contents).withUnread(unread);
-        return RecoveryPlanner.from(
-                planning.with(known).selecting(Set.of(name)), List.of(), RecoveryPlanner.MAX_STEPS);
+        return RecoveryPlanner.sourceOfQuorum(planning, name);
     }
 
     private Choice fromNewestCopy(Optional<RecoveryPoint.Source> set) throws Halt {
@@ -357,7 +337,7 @@ final class QuorumChoice {
         return isFree
                 && hasNode
                 && Survivors.all(name, now).isEmpty()
-                && now.unfit(name).isEmpty()
+                && !hasUnfitMember()
                 && now.facts().snapshots().get(snapshot.name()).isCompleted();
     }
 
