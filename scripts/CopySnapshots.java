@@ -122,7 +122,7 @@ public final class CopySnapshots extends PlannedCommand {
         names().mustHaveTrace(facts.withSnapshots(snapshots), cluster);
         List<SnapshotSet> sets = toCopy(snapshots, cluster, here.region());
         String source = sets.get(0).set();
-        report().sets(sets);
+        report().sets().replace(sets);
         List<String> zones = queriesThere.zones();
         Map<String, String> labels = Labels.current(facts, cluster);
         Function<List<Snapshot>, CopyPlan> planned = found -> CopyPlan.of(sets, here.region(), to, zones, found, labels);

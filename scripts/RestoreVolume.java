@@ -255,7 +255,7 @@ public final class RestoreVolume extends VolumeCommand {
         VolumeMaker maker = new VolumeMaker(lookout, new Ec2Writer(session().connection()), restore, rate, timeout);
         Proposal planned = proposed(known, sets, one);
         List<RecoveryPoint> recovery = RecoveryPoints.of(planned);
-        report().recovery(recovery);
+        report().recovery().addPoints(recovery);
         Proposal proposal = shownOrMade(planned);
         if (set != null && !proposal.refusals().isEmpty()) {
             inspection.refused();
@@ -282,11 +282,11 @@ public final class RestoreVolume extends VolumeCommand {
         if (!refusals.isEmpty()) {
             throw refuse(refusals);
         }
-        stateStore.only(etcds).backups().forEach(store -> report().backups(cluster, store.etcd(), store.newestAt()));
+        stateStore.only(etcds).backups().forEach(store -> report().recovery().backups(cluster, store.etcd(), store.newestAt()));
     }
 
     private void listSet(List<SnapshotSet> sets, String name) {
-        report().sets(sets.stream().filter(s -> s.set().equals(name)).toList());
+        report().sets().replace(sets.stream().filter(s -> s.set().equals(name)).toList());
     }
 
     @Override
@@ -360,7 +360,7 @@ public final class RestoreVolume extends VolumeCommand {
         }
         if (recovery.stream().anyMatch(point -> point.source().isPresent())) {
             notes(etcd, ProblemCode.LAZY_LOAD);
-            report().followUp("When etcd is up, follow " + Launcher.pathOf("runbooks/after-a-restore.md", console().env()));
+            report().recovery().followUp("When etcd is up, follow " + Launcher.pathOf("runbooks/after-a-restore.md", console().env()));
         }
     }
 

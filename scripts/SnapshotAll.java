@@ -222,7 +222,7 @@ public final class SnapshotAll extends OpsCommand {
     private void reported(SnapshotStep step) {
         firstFailure = firstFailure == null ? step.failure().orElse(null) : firstFailure;
         anyDone |= step.isDone();
-        report().add(step.change());
+        report().changes().add(step.change());
         step.problem().ifPresent(report()::add);
         step.line().ifPresent(this::say);
     }
@@ -242,7 +242,7 @@ public final class SnapshotAll extends OpsCommand {
     /** Snapshots of volumes without tags are of no set, and count all the same. */
     private void report(List<OfCluster> all) {
         List<SnapshotSet> sets = sets(all);
-        report().sets(sets);
+        report().sets().replace(sets);
         report().count("snapshots", dryRun ? 0 : all.stream().mapToInt(c -> c.snapshots.size()).sum());
         SnapshotSets.byVerdict(sets).forEach(report()::count);
         report().count("skew_ms", sets.stream().mapToLong(s -> s.skew().toMillis()).max().orElse(0));

@@ -130,7 +130,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
                 RecoverySteps steps = new RecoverySteps(scope(), commands(), report(), console().time());
                 boolean suitsRecover = steps.add(state.facts(), cluster, List.of(), set -> SetProof.UNREAD).suitsRecover();
                 if (suitsRecover && judged.stream().noneMatch(EtcdCluster::isRunByProtokube)) {
-                    report().recommend(commands().withStore(List.of("recover", "--cluster", cluster)));
+                    report().recovery().recommend(commands().withStore(List.of("recover", "--cluster", cluster)));
                 }
             }
         }
@@ -177,7 +177,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
         Map<String, EtcdCluster> byName = judged.stream().collect(Collectors.toMap(EtcdCluster::etcd, e -> e));
         List<SnapshotSet> sets = null;
         for (BackupStore store : backups) {
-            report().backups(cluster, store.etcd(), store.newestAt());
+            report().recovery().backups(cluster, store.etcd(), store.newestAt());
             BackupFindings.dangers(store, Problem.Severity.WARNING).forEach(report()::add);
             report().add(BackupFindings.backups(store, console().time().instant()));
             EtcdCluster etcd = byName.get(store.etcd());

@@ -257,7 +257,7 @@ public final class VerifySnapshots extends OpsCommand {
 
     private Outcome report(int clusters) {
         List<SnapshotSet> counting = judged.stream().flatMap(f -> f.counts().stream()).toList();
-        report().sets(judged.stream().flatMap(f -> Stream.concat(f.counts().stream(),
+        report().sets().replace(judged.stream().flatMap(f -> Stream.concat(f.counts().stream(),
                 f.passed().stream().limit(Freshness.SHOWN).map(Freshness.Passed::set))).toList());
         report().count("clusters", clusters);
         report().count("etcd_clusters", judged.size());

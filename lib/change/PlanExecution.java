@@ -13,8 +13,8 @@ import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
-import report.Report.Change;
-import report.Report.Change.Status;
+import report.ChangeSection.Change;
+import report.ChangeSection.Change.Status;
 import report.Outcome;
 import report.Report;
 import process.Stop;
@@ -40,7 +40,7 @@ public final class PlanExecution {
         this.report = report;
         this.say = say;
         this.planned = new ArrayList<>(plan.changes());
-        report.plan(plan);
+        report.changes().plan(plan);
         Set<PlannedChange> toMake = new HashSet<>(open);
         planned.forEach(c -> statuses.add(toMake.contains(c) ? Status.PLANNED : Status.ALREADY));
         show();
@@ -193,7 +193,7 @@ public final class PlanExecution {
             changes.add(new Change(c.action().word(), c.resource(), c.etcd(), c.member(), c.reason(), c.before(), c.after(),
                     statuses.get(changes.size())));
         }
-        report.changes(changes);
+        report.changes().replace(changes);
     }
 
     private static String who(PlannedChange change) {

@@ -276,7 +276,7 @@ public record ClusterStateLoader(
         List<EtcdCluster> statuses =
                 QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
         Findings.of(statuses, scope.etcds(), index.facts()).forEach(report::add);
-        report.judged(statuses);
+        report.status().add(statuses);
         return statuses;
     }
 }

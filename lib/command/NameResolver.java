@@ -17,6 +17,7 @@ import cluster.SnapshotRecord;
 import report.Foreseen;
 import report.Outcome;
 import report.Report;
+import report.ReportView;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -104,7 +105,7 @@ public final class NameResolver {
         if (clusters.isEmpty()) {
             return "no cluster found";
         }
-        String words = report.clustersInWords();
+        String words = ReportView.inWords(report.clusters());
         return words.endsWith(" clusters") ? words : "cluster " + words;
     }
 
@@ -131,7 +132,10 @@ public final class NameResolver {
             if (!etcds.contain(name)) {
                 List<String> of =
                         clusters.size() == 1 ? List.of("--cluster", clusters.get(0)) : List.of();
-                String what = "found no etcd cluster in " + report.clustersInWords() + " named ";
+                String what =
+                        "found no etcd cluster in "
+                                + ReportView.inWords(report.clusters())
+                                + " named ";
                 what += Characters.shown(name) + beside(etcds, name);
                 String remedy = ProblemCode.UNKNOWN_ETCD.remedy();
                 Problem problem = Problem.error(ProblemCode.UNKNOWN_ETCD, name, what, remedy);

@@ -8,8 +8,8 @@ import command.CommandLines;
 import command.Scope;
 
 import report.Launcher;
+import report.RecoverySection.WayStep;
 import report.Report;
-import report.Report.WayStep;
 
 import sets.SetProof;
 import sets.SnapshotSet;
@@ -65,9 +65,9 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         steps.stream().limit(shown).forEach(step -> report.next(line(step, cluster, store)));
         recovery.aid().ifPresent(step -> report.next(line(step, cluster, store)));
         recovery.followUp().ifPresent(steps::add);
-        report.way(describe(steps, recovery.inQuestion(), cluster, store));
+        report.recovery().addSteps(describe(steps, recovery.inQuestion(), cluster, store));
         if (!steps.isEmpty()) {
-            report.recheck(line(recovery.recheck(), cluster, store));
+            report.recovery().recheck(line(recovery.recheck(), cluster, store));
         }
         return recovery;
     }

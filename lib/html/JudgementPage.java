@@ -33,7 +33,7 @@ public final class JudgementPage {
         String account =
                 report.account().isEmpty() ? "account unknown" : "account " + report.account();
         String at = Report.second(report.startedAt());
-        String where = report.answeredFor();
+        String where = ReportView.answeredFor(report);
         return new Page(
                 kind + (where.isEmpty() ? "" : " of " + where),
                 Tone.of(report.outcome()),
@@ -64,7 +64,8 @@ public final class JudgementPage {
         List<String> parts = new ArrayList<>();
         report.qualifier().map(ReportView::sentence).ifPresent(parts::add);
         boolean areMany = report.clusters().size() > 1;
-        report.etcdClusters()
+        report.status()
+                .all()
                 .forEach(
                         etcd -> {
                             boolean isTold = !areMany || Outcome.of(etcd.verdict()).exitCode() != 0;

@@ -4,6 +4,8 @@ import cluster.Characters;
 import cluster.LiveTags;
 import cluster.Plural;
 
+import report.ChangeSection.Change;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,17 +20,17 @@ import java.util.TreeSet;
 final class ChangeRows {
     private static final String COME = "+ ";
     private static final String GO = "- ";
-    private static final Set<Report.Change.Status> STANDING =
-            Set.of(Report.Change.Status.DONE, Report.Change.Status.ALREADY);
+    private static final Set<Change.Status> STANDING =
+            Set.of(Change.Status.DONE, Change.Status.ALREADY);
 
     private ChangeRows() {}
 
     /** What was planned, tag by tag. */
-    static List<Row> planned(List<Report.Change> changes) {
+    static List<Row> planned(List<Change> changes) {
         List<Row> rows = new ArrayList<>();
         Row above = Row.of("");
         List<Row> below = new ArrayList<>();
-        for (Report.Change change : changes) {
+        for (Change change : changes) {
             Row head = head(change);
             if (!head.equals(above) && !below.isEmpty()) {
                 rows.add(above.with(below));
@@ -47,10 +49,10 @@ final class ChangeRows {
      * The same for a restore, which gives and takes all tags of a volume at once: they count as
      * one. A new volume gets all tags of its member, so only its making is shown.
      */
-    static List<Row> inShort(List<Report.Change> changes) {
+    static List<Row> inShort(List<Change> changes) {
         List<Row> rows = new ArrayList<>();
         Set<String> made = new HashSet<>();
-        for (Report.Change change : changes) {
+        for (Change change : changes) {
             String member = change.etcd() + " " + change.member();
             if (change.action().equals("create_volume")) {
                 made.add(member);
@@ -73,9 +75,9 @@ final class ChangeRows {
     }
 
     /** Of changes without a plan, those that are not done. */
-    static List<Row> open(List<Report.Change> changes) {
+    static List<Row> open(List<Change> changes) {
         List<Row> rows = new ArrayList<>();
-        for (Report.Change change : changes) {
+        for (Change change : changes) {
             if (!STANDING.contains(change.status())) {
                 Row status = Row.of(Tone.of(change.status()), change.status().word());
                 String member = change.etcd() + " " + change.member();
@@ -85,7 +87,7 @@ final class ChangeRows {
         return rows;
     }
 
-    private static Row head(Report.Change change) {
+    private static Row head(Change change) {
         boolean isCreated = change.action().equals("create_volume");
         String made = change.resource() + (isCreated ? "  (new)" : "");
         if (change.resource().isEmpty()) {
@@ -105,7 +107,7 @@ final class ChangeRows {
         return String.join(", ", size, isEncrypted ? "encrypted" : "NOT encrypted", zone, source);
     }
 
-    private static List<Row> differences(Report.Change change) {
+    private static List<Row> differences(Change change) {
         Map<String, String> before = change.before();
         Map<String, String> after = change.after();
         List<Row> rows = new ArrayList<>();

@@ -27,7 +27,7 @@ record ExpectedProblems(Report report) {
             return Optional.empty();
         }
         String resource = problem.resource();
-        boolean isRestore = !report.recovery().isEmpty();
+        boolean isRestore = !report.recovery().points().isEmpty();
         boolean isEmpty = problem.code().equals(ProblemCode.NO_FILE_SYSTEM.word());
         if ((isRestore || isEmpty) && resource.startsWith("snap-") && !isUsed(resource)) {
             return note(problem, problem.summary() + ". This snapshot is not used");
@@ -43,12 +43,13 @@ record ExpectedProblems(Report report) {
     }
 
     private boolean isUsed(String snapshot) {
-        return report.changes().stream().anyMatch(c -> snapshot.equals(c.after().get("snapshot")));
+        return report.changes().all().stream()
+                .anyMatch(c -> snapshot.equals(c.after().get("snapshot")));
     }
 
     private boolean hasChange(String action, String volume) {
         return !volume.isEmpty()
-                && report.changes().stream()
+                && report.changes().all().stream()
                         .anyMatch(c -> c.action().equals(action) && c.resource().equals(volume));
     }
 
@@ -58,7 +59,7 @@ record ExpectedProblems(Report report) {
         boolean isOrder =
                 problem.code().equals(ProblemCode.START_ORDER.word())
                         && problem.severity() == Severity.WARNING;
-        for (EtcdCluster etcd : report.etcdClusters()) {
+        for (EtcdCluster etcd : report.status().all()) {
             String name = etcd.etcd() + " of " + etcd.cluster();
             if (isSkew && hasVolume(etcd, problem.resource()) && hasStarted(etcd)) {
                 return note(problem, "the member has older data, and catches up from the leader");

@@ -3,6 +3,8 @@ package report;
 import cluster.EtcdCluster;
 import cluster.Verdict;
 
+import report.RecoverySection.WayStep;
+
 import sets.RecoveryPoint;
 
 import java.util.ArrayList;
@@ -22,14 +24,14 @@ record NextRows(Report report, boolean isVerbose) {
     private Rows recommended() {
         return new Rows(
                 "Recover (shows a plan first), or take the steps below by hand",
-                report.recoverCommands().stream().map(Row::command).toList());
+                report.recovery().recoverCommands().stream().map(Row::command).toList());
     }
 
     private String title() {
-        List<EtcdCluster> etcds = report.etcdClusters();
+        List<EtcdCluster> etcds = report.status().all();
         boolean isHealthy =
                 !etcds.isEmpty() && etcds.stream().allMatch(e -> e.verdict() == Verdict.HEALTHY);
-        return report.way().isEmpty() || isHealthy ? "Next" : "Recovery steps";
+        return report.recovery().steps().isEmpty() || isHealthy ? "Next" : "Recovery steps";
     }
 
     /** The warning comes before the commands. */
@@ -37,22 +39,26 @@ record NextRows(Report report, boolean isVerbose) {
         List<Row> rows = new ArrayList<>();
         report.danger().ifPresent(danger -> rows.add(Row.comment("WARNING: " + danger.hint())));
         rows.addAll(steps());
-        report.rechecks().forEach(line -> rows.add(Row.commentedOut("After each step: " + line)));
+        report.recovery()
+                .rechecks()
+                .forEach(line -> rows.add(Row.commentedOut("After each step: " + line)));
         List<String> other = new ArrayList<>(report.next());
         other.removeAll(report.undo());
-        report.way().forEach(step -> other.remove(step.line()));
+        report.recovery().steps().forEach(step -> other.remove(step.line()));
         other.forEach(line -> rows.add(Row.line(line)));
-        report.followUp().ifPresent(text -> rows.add(Row.comment(text)));
+        report.recovery().followUp().ifPresent(text -> rows.add(Row.comment(text)));
         return rows;
     }
 
     private List<Row> steps() {
         List<Row> rows = new ArrayList<>();
         Set<List<String>> described = new HashSet<>();
-        report.recovery().forEach(point -> described.add(List.of(point.cluster(), point.etcd())));
+        report.recovery()
+                .points()
+                .forEach(point -> described.add(List.of(point.cluster(), point.etcd())));
         int shown = shownSteps();
         for (int n = 0; n < shown; n++) {
-            Report.WayStep step = report.way().get(n);
+            WayStep step = report.recovery().steps().get(n);
             boolean isForPerson = step.line().startsWith("# ");
             String takes = step.takes().isZero() ? "" : ", " + step.takesInWords();
             String does =
@@ -70,16 +76,20 @@ record NextRows(Report report, boolean isVerbose) {
                 rows.add(Row.later(step.line()));
             }
         }
-        if (shown < report.way().size()) {
-            rows.add(Row.comment("Add --verbose to see all " + report.way().size() + " steps."));
+        if (shown < report.recovery().steps().size()) {
+            rows.add(
+                    Row.comment(
+                            "Add --verbose to see all "
+                                    + report.recovery().steps().size()
+                                    + " steps."));
         }
         return rows;
     }
 
     /** Beside recover, only the commands that are due or can lose data fit on one screen. */
     private int shownSteps() {
-        List<Report.WayStep> steps = report.way();
-        if (isVerbose || report.recoverCommands().isEmpty()) {
+        List<WayStep> steps = report.recovery().steps();
+        if (isVerbose || report.recovery().recoverCommands().isEmpty()) {
             return steps.size();
         }
         int shown = Math.min(1, steps.size());
@@ -96,7 +106,7 @@ record NextRows(Report report, boolean isVerbose) {
     }
 
     /** The second stage of a restore loses nothing, and needs no description after the first. */
-    private List<Row> recovery(Report.WayStep step, Set<List<String>> described) {
+    private List<Row> recovery(WayStep step, Set<List<String>> described) {
         List<Row> rows = new ArrayList<>();
         for (RecoveryPoint point : step.recovery()) {
             boolean isFirst = described.add(List.of(point.cluster(), point.etcd()));

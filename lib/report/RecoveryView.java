@@ -34,7 +34,7 @@ record RecoveryView(Report report, RecoveryPoint point) {
     /** The first rows of a restore. etcd clusters with the same result share their rows. */
     static List<Rows> ofPlan(Report report) {
         Map<List<Row>, List<String>> etcdsByRows = new LinkedHashMap<>();
-        for (RecoveryPoint point : report.recovery()) {
+        for (RecoveryPoint point : report.recovery().points()) {
             etcdsByRows
                     .computeIfAbsent(new RecoveryView(report, point).rows(), r -> new ArrayList<>())
                     .add(point.etcd());
@@ -150,7 +150,7 @@ record RecoveryView(Report report, RecoveryPoint point) {
         if (point.loss() == DataLoss.NONE) {
             return Backup.NOT_NEEDED;
         }
-        if (!report.hasReadBackups(point.cluster(), point.etcd())) {
+        if (!report.recovery().hasReadBackups(point.cluster(), point.etcd())) {
             String unread = ProblemCode.STORE_UNREAD.word();
             boolean hasFailed = report.problems().stream().anyMatch(p -> p.code().equals(unread));
             return hasFailed ? Backup.UNREADABLE : Backup.NOT_CHECKED;
@@ -168,13 +168,14 @@ record RecoveryView(Report report, RecoveryPoint point) {
         if (backupAt().isEmpty()) {
             return Backup.NONE;
         }
-        return report.isBackupAhead(point.etcd())
+        return report.recovery()
+                .isBackupAhead(point.etcd())
                 .map(isAhead -> isAhead ? Backup.NEWER : Backup.OLDER)
                 .orElse(Backup.NOT_CHECKED);
     }
 
     private Optional<Instant> backupAt() {
-        return report.newestBackup(point.cluster(), point.etcd());
+        return report.recovery().newestBackup(point.cluster(), point.etcd());
     }
 
     private String s3Backup() {
@@ -224,9 +225,9 @@ record RecoveryView(Report report, RecoveryPoint point) {
 
     /** The recovery points of the report's own restore, or else those of its recovery steps. */
     private static List<RecoveryPoint> worstFirst(Report report) {
-        List<RecoveryPoint> points = new ArrayList<>(report.recovery());
+        List<RecoveryPoint> points = new ArrayList<>(report.recovery().points());
         if (points.isEmpty()) {
-            report.way().forEach(step -> points.addAll(step.recovery()));
+            report.recovery().steps().forEach(step -> points.addAll(step.recovery()));
         }
         points.sort(Comparator.comparing(RecoveryPoint::loss).reversed());
         return points;

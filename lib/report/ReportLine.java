@@ -18,7 +18,7 @@ public final class ReportLine {
     private ReportLine() {}
 
     public static String of(Report report) {
-        String where = report.answeredFor();
+        String where = ReportView.answeredFor(report);
         StringBuilder line =
                 new StringBuilder(report.outcome().word().toUpperCase(Locale.ROOT))
                         .append(' ')
@@ -53,7 +53,7 @@ public final class ReportLine {
     private static List<String> counts(Report report) {
         boolean areMany = report.clusters().size() > 1;
         List<String> counts = new ArrayList<>();
-        for (SnapshotSet set : report.sets()) {
+        for (SnapshotSet set : report.sets().all()) {
             if (!areMany || set.verdict() != SnapshotSet.Verdict.RESTORABLE) {
                 counts.add(set.etcd() + " " + set.verdict().word());
             }
@@ -61,7 +61,7 @@ public final class ReportLine {
         if (!counts.isEmpty()) {
             return counts;
         }
-        List<EtcdCluster> worstFirst = new ArrayList<>(report.etcdClusters());
+        List<EtcdCluster> worstFirst = new ArrayList<>(report.status().all());
         if (areMany) {
             worstFirst.sort(Comparator.comparing(EtcdCluster::verdict).reversed());
         }

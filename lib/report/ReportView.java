@@ -39,6 +39,40 @@ public record ReportView(Report report, boolean isVerbose) {
     private static final Set<SnapshotSet.Verdict> SOUND =
             EnumSet.of(SnapshotSet.Verdict.RESTORABLE, SnapshotSet.Verdict.PENDING);
 
+    /** How many clusters are named in one line. */
+    private static final int MOST_NAMES = 5;
+
+    /** The names of the clusters, or their number if one line cannot hold them. */
+    public static String inWords(List<String> names) {
+        return names.size() > MOST_NAMES ? names.size() + " clusters" : String.join(", ", names);
+    }
+
+    /** What the outcome is about. Of several clusters, how many have caused it. */
+    public static String answeredFor(Report report) {
+        List<String> all = report.clusters();
+        int sick = sick(report).size();
+        return all.size() < 2 || sick == 0
+                ? inWords(all)
+                : sick + " of " + all.size() + " clusters";
+    }
+
+    /** The names that {@link #answeredFor} only counts, if one line can hold them. */
+    static String sickInWords(Report report) {
+        List<String> sick = sick(report);
+        return report.clusters().size() < 2 || sick.size() > MOST_NAMES ? "" : inWords(sick);
+    }
+
+    private static List<String> sick(Report report) {
+        return report.status().all().stream()
+                .filter(
+                        etcd ->
+                                etcd.verdict() != Verdict.HEALTHY
+                                        && Outcome.of(etcd.verdict()) == report.outcome())
+                .map(EtcdCluster::cluster)
+                .distinct()
+                .toList();
+    }
+
     /** The answer of a restore must fit the screen, and it has the most to say. */
     private boolean isShort() {
         return !isVerbose && report.command().equals("restore-volume");
@@ -66,11 +100,12 @@ public record ReportView(Report report, boolean isVerbose) {
     public List<Rows> found() {
         List<Rows> found = new ArrayList<>();
         Set<String> changed = new TreeSet<>();
-        report.changes().forEach(change -> changed.add(change.etcd()));
+        report.changes().all().forEach(change -> changed.add(change.etcd()));
         Map<SnapshotSet.Verdict, Integer> counted = new EnumMap<>(SnapshotSet.Verdict.class);
-        boolean isOneSet = report.sets().stream().map(SnapshotSet::set).distinct().count() == 1;
+        boolean isOneSet =
+                report.sets().all().stream().map(SnapshotSet::set).distinct().count() == 1;
         String headed = "";
-        for (SnapshotSet set : report.sets()) {
+        for (SnapshotSet set : report.sets().all()) {
             boolean isCounted = areMany() && !isVerbose && SOUND.contains(set.verdict());
             if (!isShort() && (isOneSet || !isCounted) && !set.set().equals(headed)) {
                 headed = set.set();
@@ -89,7 +124,7 @@ public record ReportView(Report report, boolean isVerbose) {
         found.addAll(clusters());
         add(found, planned(), changes());
         found.addAll(problems());
-        if (!isShort() && !report.etcdClusters().isEmpty() && report.sets().isEmpty()) {
+        if (!isShort() && !report.status().all().isEmpty() && report.sets().all().isEmpty()) {
             cannotProve(found);
         }
         return found;
@@ -98,7 +133,8 @@ public record ReportView(Report report, boolean isVerbose) {
     /** The recovery point already names the snapshot set of a restore. */
     private boolean isWorthARow(SnapshotSet set, Set<String> changed) {
         boolean isNamed =
-                !report.recovery().isEmpty() && set.verdict() == SnapshotSet.Verdict.RESTORABLE;
+                !report.recovery().points().isEmpty()
+                        && set.verdict() == SnapshotSet.Verdict.RESTORABLE;
         return !isNamed && (changed.isEmpty() || changed.contains(set.etcd()));
     }
 
@@ -113,7 +149,7 @@ public record ReportView(Report report, boolean isVerbose) {
     /** Shows the time of the oldest snapshot, so that a reused set does not look new. */
     private Rows heading(String name) {
         List<Snapshot> snapshots =
-                report.sets().stream()
+                report.sets().all().stream()
                         .filter(set -> set.set().equals(name))
                         .flatMap(set -> set.snapshots().stream())
                         .toList();
@@ -132,7 +168,7 @@ public record ReportView(Report report, boolean isVerbose) {
     public List<Rows> clusters() {
         List<Rows> found = new ArrayList<>();
         Map<String, List<EtcdCluster>> byCluster = new LinkedHashMap<>();
-        for (EtcdCluster etcd : report.etcdClusters()) {
+        for (EtcdCluster etcd : report.status().all()) {
             byCluster.computeIfAbsent(etcd.cluster(), name -> new ArrayList<>()).add(etcd);
         }
         List<List<EtcdCluster>> sick = new ArrayList<>(byCluster.values());
@@ -142,7 +178,7 @@ public record ReportView(Report report, boolean isVerbose) {
         }
         for (List<EtcdCluster> etcds : sick) {
             for (EtcdCluster etcd : etcds) {
-                if (report.sets().isEmpty() || etcd.verdict() != Verdict.HEALTHY) {
+                if (report.sets().all().isEmpty() || etcd.verdict() != Verdict.HEALTHY) {
                     found.add(Rows.of(etcdCluster(etcd, worst(etcds))));
                 }
             }
@@ -168,7 +204,7 @@ public record ReportView(Report report, boolean isVerbose) {
     }
 
     private Row etcdCluster(EtcdCluster etcd, Verdict worst) {
-        String label = report.sets().isEmpty() ? "" : "volumes: ";
+        String label = report.sets().all().isEmpty() ? "" : "volumes: ";
         Row head =
                 Row.of(etcd.etcd())
                         .and(Tone.of(etcd.verdict()), word(etcd.verdict().word()))
@@ -200,7 +236,7 @@ public record ReportView(Report report, boolean isVerbose) {
     }
 
     private String ofCluster(String cluster) {
-        boolean isNamedAbove = report.sickInWords().equals(cluster);
+        boolean isNamedAbove = ReportView.sickInWords(report).equals(cluster);
         return areMany() && !isNamedAbove ? "of " + cluster : "";
     }
 
@@ -258,16 +294,19 @@ public record ReportView(Report report, boolean isVerbose) {
     // ---- changes and problems
 
     private String planned() {
-        return "Changes" + (report.planId().isEmpty() ? "" : "  (plan " + report.planId() + ")");
+        return "Changes"
+                + (report.changes().planId().isEmpty()
+                        ? ""
+                        : "  (plan " + report.changes().planId() + ")");
     }
 
     private List<Row> changes() {
-        if (report.planId().isEmpty()) {
-            return ChangeRows.open(report.changes());
+        if (report.changes().planId().isEmpty()) {
+            return ChangeRows.open(report.changes().all());
         }
         return isShort()
-                ? ChangeRows.inShort(report.changes())
-                : ChangeRows.planned(report.changes());
+                ? ChangeRows.inShort(report.changes().all())
+                : ChangeRows.planned(report.changes().all());
     }
 
     /** The problems, without the warning that precedes the next commands. */
@@ -285,7 +324,7 @@ public record ReportView(Report report, boolean isVerbose) {
             // The member's own line says that it has no volume.
             problems.removeIf(p -> p.code().equals(Reason.Code.NO_VOLUME.word()));
         }
-        if (isShort() && !report.recovery().isEmpty()) {
+        if (isShort() && !report.recovery().points().isEmpty()) {
             // The row "Data loss" names each member whose volume is discarded.
             String overridden = ProblemCode.OVERRIDDEN.word();
             problems.removeIf(p -> p.code().equals(overridden) && !p.resource().isEmpty());
@@ -316,7 +355,7 @@ public record ReportView(Report report, boolean isVerbose) {
     private void cannotProve(List<Rows> found) {
         if (isVerbose) {
             List<Row> open = new ArrayList<>();
-            QuorumJudgement.cannotProve(report.etcdClusters())
+            QuorumJudgement.cannotProve(report.status().all())
                     .forEach(what -> open.add(Row.prose("- " + what.replace("`", ""))));
             add(found, "Not verifiable through the EC2 API", open);
         } else if (report.outcome() == Outcome.HEALTHY) {

@@ -37,9 +37,9 @@ public final class RowText {
 
     /** The verdict, and what it is about. */
     public void headline(Report report) {
-        String about = report.answeredFor();
+        String about = ReportView.answeredFor(report);
         String region = report.region().isEmpty() ? "" : " in " + report.region();
-        String names = report.sickInWords();
+        String names = ReportView.sickInWords(report);
         Row row =
                 Row.of(Tone.of(report.outcome()), report.outcome().word().toUpperCase(Locale.ROOT));
         row =

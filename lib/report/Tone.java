@@ -3,6 +3,8 @@ package report;
 import cluster.Problem;
 import cluster.Verdict;
 
+import report.ChangeSection.Change;
+
 import sets.SnapshotSet;
 
 import java.util.Locale;
@@ -57,7 +59,7 @@ public enum Tone {
         };
     }
 
-    static Tone of(Report.Change.Status status) {
+    static Tone of(Change.Status status) {
         return switch (status) {
             case DONE, ALREADY -> GOOD;
             case PLANNED, UNDONE, NOT_REACHED -> DOUBTFUL;

@@ -1,4 +1,5 @@
 //SOURCES ChangeRows.java
+//SOURCES ChangeSection.java
 //SOURCES CommandWords.java
 //SOURCES Console.java
 //SOURCES ExpectedProblems.java
@@ -10,6 +11,7 @@
 //SOURCES Outcome.java
 //SOURCES ProblemRows.java
 //SOURCES ProgressBar.java
+//SOURCES RecoverySection.java
 //SOURCES RecoveryView.java
 //SOURCES Report.java
 //SOURCES ReportLine.java
@@ -17,6 +19,8 @@
 //SOURCES Row.java
 //SOURCES RowText.java
 //SOURCES Rows.java
+//SOURCES SetSection.java
+//SOURCES StatusSection.java
 //SOURCES Table.java
 //SOURCES TerminalText.java
 //SOURCES TimeText.java

@@ -9,9 +9,10 @@ import cluster.Verdict;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import report.ChangeSection.Change;
+import report.ChangeSection.Change.Status;
 import report.CommandWords;
 import report.Report;
-import report.Report.Change.Status;
 import report.ReportView;
 import report.Row;
 import report.RowText;
@@ -32,11 +33,11 @@ public record RetentionView(Retention retention, Report report, boolean isVerbos
     public void print(RowText text) {
         ReportView common = new ReportView(report, isVerbose);
         text.headline(report);
-        if (report.etcdClusters().stream().anyMatch(etcd -> etcd.verdict() != Verdict.HEALTHY)) {
+        if (report.status().all().stream().anyMatch(etcd -> etcd.verdict() != Verdict.HEALTHY)) {
             common.clusters().forEach(text::print);
         }
         Map<String, Status> deletions = new HashMap<>();
-        for (Report.Change change : report.changes()) {
+        for (Change change : report.changes().all()) {
             if (change.action().equals(PlannedChange.Action.DELETE_SNAPSHOT.word())) {
                 deletions.put(change.resource(), change.status());
             }

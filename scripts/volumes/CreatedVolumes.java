@@ -6,8 +6,8 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Volume;
 
+import report.ChangeSection.Change;
 import report.Report;
-import report.Report.Change;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class CreatedVolumes {
     public static Set<String> report(Report report, Facts now) {
         Set<String> encrypted = new TreeSet<>();
         List<Change> changes = new ArrayList<>();
-        for (Change change : report.changes()) {
+        for (Change change : report.changes().all()) {
             Optional<Volume> created = created(change, now);
             changes.add(created.map(volume -> asCreated(change, volume)).orElse(change));
             boolean isEncrypted = created.filter(Volume::encrypted).isPresent();
@@ -38,7 +38,7 @@ public final class CreatedVolumes {
                 report.add(warning(change));
             }
         }
-        report.changes(changes);
+        report.changes().replace(changes);
         return encrypted;
     }
 

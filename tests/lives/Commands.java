@@ -541,6 +541,7 @@ final class Commands {
                                 Optional.empty(),
                                 options.containsKey("--inspect"),
                                 this::known,
+                                Map.of(),
                                 account.now),
                         done,
                         1)) {

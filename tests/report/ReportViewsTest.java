@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import picocli.CommandLine.Command;
 
-import report.Report.WayStep;
+import report.RecoverySection.WayStep;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -71,13 +71,15 @@ class ReportViewsTest {
 
     @Test
     void the_way_is_in_every_view() throws Exception {
-        JsonNode json = new ObjectMapper().readTree(shown("json", report -> report.way(WAY)));
+        JsonNode json =
+                new ObjectMapper()
+                        .readTree(shown("json", report -> report.recovery().addSteps(WAY)));
         assertEquals(
                 "[{\"line\":\"./jbang snapshot-all --cluster c\",\"does\":\"save what is left\","
                         + "\"takes_s\":40},{\"line\":\"./jbang fix-tags --cluster c --yes\","
                         + "\"does\":\"fix 2 tags\",\"takes_s\":61}]",
                 json.get("way").toString());
-        String table = shown("table", report -> report.way(WAY));
+        String table = shown("table", report -> report.recovery().addSteps(WAY));
         String steps =
                 """
                 Recovery steps
@@ -86,7 +88,7 @@ class ReportViewsTest {
                   # 2. Fix 2 tags, 1 min
                 """;
         assertTrue(table.contains(steps), table);
-        Shown command = new Shown(report -> report.way(WAY));
+        Shown command = new Shown(report -> report.recovery().addSteps(WAY));
         run(command, "json");
         String above = command.page.substring(0, command.page.indexOf("</section>"));
         assertTrue(
@@ -99,7 +101,7 @@ class ReportViewsTest {
         for (int length = 1; length < 130; length++) {
             WayStep step =
                     new WayStep("./jbang snapshot-all", "x".repeat(length), Duration.ofMinutes(2));
-            String table = shown("table", report -> report.way(List.of(step)));
+            String table = shown("table", report -> report.recovery().addSteps(List.of(step)));
             assertTrue(table.contains(" 2 min\n"), table);
         }
     }

@@ -47,20 +47,21 @@ public record RecoverReport(RecoveryRun run) {
         RecoveryPlan plan = run.plan();
         Observation now = plan.now();
         Strategy strategy = plan.strategy();
-        report.judged(now.etcds());
+        report.status().add(now.etcds());
         for (BackupStore backups : now.stores()) {
             EtcdRecord record = now.record().of(backups.etcd());
             Optional<Instant> newest =
                     record.hasNewData() ? record.backupBefore() : plan.newestBackup(backups);
-            report.backups(now.cluster(), backups.etcd(), newest);
+            report.recovery().backups(now.cluster(), backups.etcd(), newest);
         }
-        report.backupsCompared(comparedBackups());
-        report.recovery(plan.recoveryPoints());
+        report.recovery().backupsCompared(comparedBackups());
+        report.recovery().addPoints(plan.recoveryPoints());
         List<VolumeSummary> volumes = strategy.onVolumes().inQuestion();
-        report.way(steps.describe(strategy.volumeSteps(), volumes, now.cluster(), store));
-        report.changes(run.changes());
+        report.recovery()
+                .addSteps(steps.describe(strategy.volumeSteps(), volumes, now.cluster(), store));
+        report.changes().replace(run.changes());
         if (plan.hasWork()) {
-            report.planId(plan.id());
+            report.changes().planId(plan.id());
             Workers.forecast(plan.recoveryPoints()).ifPresent(report::add);
         }
         if (!run.isApplying()) {

@@ -1,0 +1,85 @@
+package report;
+
+import static report.Report.emptyAsNull;
+
+import cluster.EtcdCluster;
+import cluster.Reader;
+import cluster.Reason;
+import cluster.Volume;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The status of the volumes of each etcd cluster: the field {@code etcd_clusters}. */
+public final class StatusSection {
+    private final List<EtcdCluster> etcdClusters = new ArrayList<>();
+
+    StatusSection() {}
+
+    public synchronized void add(List<EtcdCluster> judged) {
+        etcdClusters.addAll(judged);
+    }
+
+    public synchronized List<EtcdCluster> all() {
+        return List.copyOf(etcdClusters);
+    }
+
+    void write(ObjectNode json) {
+        ArrayNode list = json.putArray("etcd_clusters");
+        for (EtcdCluster etcd : all()) {
+            ObjectNode node =
+                    list.addObject()
+                            .put("cluster", etcd.cluster())
+                            .put("etcd", etcd.etcd())
+                            .put("verdict", etcd.verdict().word())
+                            .put("generation", etcd.generation().word());
+            etcd.membersExpected().forEach(node.putArray("members_expected")::add);
+            node.put("quorum", etcd.quorum()).put("counted", etcd.counted());
+            ArrayNode members = node.putArray("members");
+            etcd.members().forEach(m -> fill(members.addObject(), m));
+            ArrayNode nearMisses = node.putArray("near_misses");
+            etcd.nearMisses().forEach(c -> fill(nearMisses.addObject(), c));
+            etcd.cannotProve().forEach(node.putArray("cannot_prove")::add);
+        }
+    }
+
+    private static void fill(ObjectNode node, EtcdCluster.Member member) {
+        node.put("member", member.name())
+                .put("counted", member.counted())
+                .put("zone", emptyAsNull(member.zone()));
+        ArrayNode volumes = node.putArray("volumes");
+        member.claims().forEach(c -> volumes.add(c.volume().id()));
+        ObjectNode readers = node.putObject("readers");
+        for (Reader reader : Reader.values()) {
+            readers.put(reader.word(), member.satisfies(reader));
+        }
+        reasons(node, member.reasons());
+        ArrayNode claims = node.putArray("claims");
+        member.claims().forEach(c -> fill(claims.addObject(), c));
+    }
+
+    private static void fill(ObjectNode node, EtcdCluster.Claim claim) {
+        Volume volume = claim.volume();
+        node.put("volume", volume.id());
+        reasons(node, claim.reasons());
+        ObjectNode readers = node.putObject("readers");
+        for (Reader reader : Reader.values()) {
+            readers.put(reader.word(), claim.satisfied().contains(reader));
+        }
+        node.put("state", volume.state())
+                .put("zone", volume.zone())
+                .put("attached_to", volume.attachedTo().orElse(null))
+                .put("snapshot", emptyAsNull(volume.snapshot()))
+                .put("created_at", String.valueOf(volume.createdAt()))
+                .put("size_gib", volume.sizeGib())
+                .put("encrypted", volume.encrypted());
+    }
+
+    private static void reasons(ObjectNode node, List<Reason> reasons) {
+        ArrayNode list = node.putArray("reasons");
+        reasons.forEach(r -> list.add(r.toString()));
+    }
+}
