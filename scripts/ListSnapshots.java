@@ -31,6 +31,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import command.ClusterOptions;
 import command.OpsCommand;
 
+import inventory.Protection;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,7 +47,6 @@ import scripts.listing.Backup;
 import scripts.listing.BackupList;
 import scripts.listing.Inventory;
 
-import inventory.Protection;
 import sets.SnapshotSets;
 
 import store.BackupStores;

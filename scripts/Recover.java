@@ -21,6 +21,8 @@ package scripts;
 import aws.AwsFailure;
 import aws.Connection;
 
+import change.PlanOptions;
+
 import cluster.Facts;
 import cluster.NameOptions;
 import cluster.ProblemCode;
@@ -30,13 +32,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.ClusterOptions;
 import command.OpsCommand;
-import change.PlanOptions;
 import command.ReportingCommand;
 import command.TextForm;
 
 import ec2.Ec2Writer;
 
 import guide.RecoverySteps;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -4,7 +4,7 @@
 //SOURCES Protection.java
 
 /**
- * Checks the stored snapshot sets: which is the newest restorable one,
- * which are copies, and which are protected. Pure.
+ * Checks the stored snapshot sets: which is the newest restorable one, which are copies, and which
+ * are protected. Pure.
  */
 package inventory;

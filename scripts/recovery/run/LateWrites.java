@@ -1,6 +1,7 @@
 package scripts.recovery.run;
 
 import cluster.ProblemCode;
+import cluster.RaftPosition;
 
 import image.Log;
 
@@ -8,15 +9,12 @@ import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
-import scripts.recovery.state.Position;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Salvage;
 import scripts.recovery.state.StagedData;
-import scripts.recovery.state.WalEnd;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Looks for writes that members acknowledged after their files were read. A member can serve for
@@ -25,7 +23,7 @@ import java.util.OptionalLong;
 record LateWrites(Watch seen, Rebuild rebuild) {
     /** Throws if a member whose data is given up has gained writes that no kept member has. */
     void checkDiscardedMembers() throws Halt {
-        Map<String, WalEnd> planned = record().walEnds();
+        Map<String, RaftPosition> planned = record().walEnds();
         for (MemberDisk disk : seen.disks(rebuild)) {
             if (!planned.containsKey(disk.member())
                     || isKept(disk)
@@ -34,7 +32,7 @@ record LateWrites(Watch seen, Rebuild rebuild) {
             }
             Optional<Log> wal = walOf(disk);
             if (wal.isEmpty()
-                    || !planned.get(disk.member()).isEndOf(wal.get())
+                    || !planned.get(disk.member()).isSameAs(wal.get().end())
                             && !isKeptElsewhere(wal.get())) {
                 seen.record().abandon(rebuild);
                 throw new Halt(
@@ -55,7 +53,7 @@ record LateWrites(Watch seen, Rebuild rebuild) {
     private boolean isKeptElsewhere(Log wal) throws Halt {
         for (MemberDisk disk : seen.disks(rebuild)) {
             Optional<Log> kept = isKept(disk) ? walOf(disk) : Optional.empty();
-            if (kept.isPresent() && !end(wal).isAfter(end(kept.get()))) {
+            if (kept.isPresent() && !wal.end().isAfter(kept.get().end())) {
                 return true;
             }
         }
@@ -69,17 +67,17 @@ record LateWrites(Watch seen, Rebuild rebuild) {
             return false;
         }
         Salvage salvage = rebuild.salvage().orElseThrow();
-        WalEnd staged =
-                record().staged().map(StagedData::end).orElse(new WalEnd(0, salvage.index()));
-        return walOf(source.get()).map(wal -> !staged.isEndOf(wal)).orElse(salvage.isWhole());
+        RaftPosition staged =
+                record().staged()
+                        .map(StagedData::end)
+                        .orElse(RaftPosition.withUnknownTerm(salvage.index()));
+        return walOf(source.get())
+                .map(wal -> !staged.isSameAs(wal.end()))
+                .orElse(salvage.isWhole());
     }
 
     private Optional<Log> walOf(MemberDisk disk) throws Halt {
         return seen.readings().rereadWal(rebuild.etcd(), disk);
-    }
-
-    private static Position end(Log wal) {
-        return Position.of(wal, OptionalLong.empty());
     }
 
     private EtcdRecord record() {

@@ -4,7 +4,7 @@ import cluster.ProblemCode;
 
 import process.Clock;
 
-import report.Report;
+import report.ChangeSection.Change;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.nodes.NodeLocks;
@@ -314,7 +314,7 @@ public final class RecoveryRun {
         return progress.taken();
     }
 
-    public List<Report.Change> changes() {
+    public List<Change> changes() {
         return volumes.changes();
     }
 

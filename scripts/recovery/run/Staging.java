@@ -2,6 +2,7 @@ package scripts.recovery.run;
 
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.RaftPosition;
 
 import image.Flaw;
 
@@ -23,7 +24,6 @@ import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.StagedData;
 import scripts.recovery.state.Switchover;
 import scripts.recovery.state.UnusableCopy;
-import scripts.recovery.state.WalEnd;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,10 +99,10 @@ record Staging(
 
     private void stageSource(Target target) throws Halt, UnusableCopy {
         Path database = database(target);
-        WalEnd end =
+        RaftPosition end =
                 rebuild.salvage().isEmpty()
                         ? null
-                        : WalEnd.of(seen.sources().salvage(rebuild, seen.now()).position());
+                        : seen.sources().salvage(rebuild, seen.now()).position().end();
         stage(database, target, end);
     }
 
@@ -196,7 +196,7 @@ record Staging(
     /**
      * @param end of the WAL from which the database was made; null if it is from none
      */
-    private void stage(Path database, Target target, WalEnd end) throws Halt {
+    private void stage(Path database, Target target, RaftPosition end) throws Halt {
         Observation now = seen.now();
         long known =
                 Math.max(

@@ -42,7 +42,7 @@ record Switches(
             List<MemberDisk> intact =
                     seen.now().disks(etcd).stream().filter(disk -> disk.is(Kind.MEMBER)).toList();
             for (MemberDisk disk : intact) {
-                if (report.sets().stream().noneMatch(set -> hasSnapshot(set, disk))) {
+                if (report.sets().all().stream().noneMatch(set -> hasSnapshot(set, disk))) {
                     throw new Halt(
                             ProblemCode.STEP_FAILED,
                             "%s (%s/%s) was not snapshotted."

@@ -7,6 +7,7 @@ import cluster.Snapshot;
 
 import process.Stop;
 
+import report.ChangeSection.Change;
 import report.Outcome;
 import report.Report;
 
@@ -57,7 +58,7 @@ public final class VolumeActions {
     private final Journal journal;
     private final Evidence evidence;
     private final Progress progress;
-    private final List<Report.Change> changes = new ArrayList<>();
+    private final List<Change> changes = new ArrayList<>();
 
     VolumeActions(Wiring tools, Watch seen, Journal journal, Evidence evidence, Progress progress) {
         this.tools = tools;
@@ -67,7 +68,7 @@ public final class VolumeActions {
         this.progress = progress;
     }
 
-    List<Report.Change> changes() {
+    List<Change> changes() {
         return List.copyOf(changes);
     }
 
@@ -105,7 +106,7 @@ public final class VolumeActions {
         etcds.forEach(etcd -> options.add("--etcd=" + etcd));
         Report report = run(new CommandStep.Save(seen.now().cluster(), ""), options);
         haltOn(report, FAILURES);
-        for (SnapshotSet set : report.sets()) {
+        for (SnapshotSet set : report.sets().all()) {
             if (set.etcd().equals("main") && !set.snapshots().isEmpty()) {
                 seen.record().savedMain(set.set());
             }
@@ -147,7 +148,7 @@ public final class VolumeActions {
     /** Returns the name of the new snapshot set, if it is restorable. */
     Optional<String> takeSet() {
         List<SnapshotSet> sets =
-                run(new CommandStep.Save(seen.now().cluster(), ""), List.of()).sets();
+                run(new CommandStep.Save(seen.now().cluster(), ""), List.of()).sets().all();
         boolean isRestorable =
                 sets.stream().allMatch(set -> set.verdict() == SnapshotSet.Verdict.RESTORABLE);
         return isRestorable ? sets.stream().map(SnapshotSet::set).findFirst() : Optional.empty();
@@ -188,9 +189,9 @@ public final class VolumeActions {
 
     private static List<PlannedChange> done(Report report) {
         List<PlannedChange> done = new ArrayList<>();
-        for (Report.Change c : report.changes()) {
+        for (Change c : report.changes().all()) {
             boolean isOfVolume = Set.of("create_volume", "tag", "untag").contains(c.action());
-            if (isOfVolume && c.status() == Report.Change.Status.DONE) {
+            if (isOfVolume && c.status() == Change.Status.DONE) {
                 done.add(
                         new PlannedChange(
                                 PlannedChange.Action.valueOf(c.action().toUpperCase(Locale.ROOT)),
@@ -218,7 +219,7 @@ public final class VolumeActions {
         PrintStream stderr = new PrintStream(new Lines(this::show), true, StandardCharsets.UTF_8);
         Report report =
                 tools.commands().run(step.command(), arguments, seen.now().stateStore(), stderr);
-        changes.addAll(report.changes());
+        changes.addAll(report.changes().all());
         return report;
     }
 
