@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 import etcd.EtcdProgram;
-import etcd.EtcdImages;
+import inspect.EtcdImages;
 
 /**
  * Damages the structures of a real image: file system, journal, log and database. Whatever was damaged, reading the image ends in

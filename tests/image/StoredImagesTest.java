@@ -20,7 +20,7 @@ import java.util.List;
  * nobody has to build this etcd. With one on the PATH, {@code InspectImagesTest} compares more.
  */
 class StoredImagesTest {
-    private static final Path IMAGES = Checkout.root().resolve("tests/images");
+    private static final Path IMAGES = Checkout.root().resolve("tests/image/stored");
 
     @TempDir private Path folder;
 

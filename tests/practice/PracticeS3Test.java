@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import etcd.EtcdManagers;
 import referee.RefereeEndpoint;
 import referee.RefereeReply;
+import support.EtcdManagers;
 
 /** The S3 of the practice cloud, used by programs that this project did not write. */
 @Tag("slow")

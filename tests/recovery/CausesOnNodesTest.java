@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import etcd.EtcdManagers;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 import practice.Worlds;
 
 import support.Checkout;
+import support.EtcdManagers;
 import support.Harness;
 
 import java.nio.file.Files;

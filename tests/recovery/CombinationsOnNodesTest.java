@@ -2,8 +2,6 @@ package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import etcd.EtcdManagers;
-
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -12,6 +10,7 @@ import practice.Worlds;
 import recovery.Combination.Condition;
 import recovery.Combination.Damage;
 
+import support.EtcdManagers;
 import support.Harness;
 
 import java.nio.file.Files;

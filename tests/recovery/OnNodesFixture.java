@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import etcd.EtcdManagers;
 import etcd.EtcdProgram;
 
 import node.PracticeCluster;
@@ -23,6 +22,7 @@ import practice.Worlds;
 
 import support.BootedCluster;
 import support.Checkout;
+import support.EtcdManagers;
 import support.Harness;
 import support.Processes;
 import support.RecoveryRules;

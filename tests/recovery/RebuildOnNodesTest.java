@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import etcd.EtcdManagers;
-
 import node.PracticeCluster;
 
 import org.junit.jupiter.api.Test;
 
+import support.EtcdManagers;
 import support.Harness;
 import support.Processes;
 

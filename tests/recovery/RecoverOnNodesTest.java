@@ -3,10 +3,9 @@ package recovery;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import etcd.EtcdManagers;
-
 import org.junit.jupiter.api.Test;
 
+import support.EtcdManagers;
 import support.Harness;
 import support.Processes;
 

@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import etcd.EtcdManagers;
-
 import org.junit.jupiter.api.Test;
 
+import support.EtcdManagers;
 import support.Harness;
 
 import java.util.ArrayList;

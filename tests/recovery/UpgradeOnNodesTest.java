@@ -3,11 +3,10 @@ package recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import etcd.EtcdManagers;
-
 import org.junit.jupiter.api.Test;
 
 import support.Checkout;
+import support.EtcdManagers;
 import support.Harness;
 
 import java.nio.file.Files;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import etcd.EtcdManagers;
 import etcd.EtcdProgram;
 
 import node.PracticeCluster;
@@ -28,6 +27,7 @@ import practice.Worlds;
 
 import support.BootedCluster;
 import support.Checkout;
+import support.EtcdManagers;
 import support.Processes;
 
 import java.io.IOException;

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import docs.OutputExcerpt;
 import docs.RepositoryTest;
 
-import etcd.EtcdManagers;
 import etcd.EtcdProgram;
 
 import node.PracticeCluster;
@@ -33,6 +32,7 @@ import practice.Worlds;
 
 import support.BootedCluster;
 import support.Checkout;
+import support.EtcdManagers;
 import support.Processes;
 import support.RecoveryRules;
 

@@ -1,4 +1,4 @@
-package etcd;
+package runbooks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,9 +17,8 @@ import practice.CommandRunner;
 import practice.PracticeFixture;
 import practice.Worlds;
 
-import runbooks.RunbookShell;
-
 import support.Checkout;
+import support.EtcdManagers;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package etcd;
+package gameday;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,8 +18,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import gameday.Scenario;
-import gameday.Scenarios;
 import node.PracticeCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +34,7 @@ import docs.RepositoryTest;
 import runbooks.RunbookShell;
 import scripts.GameDay;
 import support.Checkout;
+import support.EtcdManagers;
 import support.Harness;
 
 /**

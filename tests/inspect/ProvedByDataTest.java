@@ -1,4 +1,4 @@
-package etcd;
+package inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,6 +13,7 @@ import java.util.stream.StreamSupport;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import disk.Tier;
+import etcd.EtcdProgram;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import software.amazon.awssdk.services.ec2.model.SnapshotState;
 import disk.DiskTest;
 import support.Await;
 import support.Harness;
+import support.Incident;
 import support.Processes;
 
 /** With --inspect, the data in snapshots decides where tags and times only suggest. */

@@ -1,4 +1,4 @@
-package etcd;
+package inspect;
 
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,6 +25,11 @@ import java.util.zip.GZIPOutputStream;
 
 import disk.Disks;
 import disk.Tier;
+import etcd.EtcdProgram;
+import etcd.PeerNames;
+import etcd.PrivateFolder;
+import etcd.RunCertificate;
+import etcd.RunningEtcd;
 import node.EtcdClient;
 import node.EtcdState;
 import node.Ports;

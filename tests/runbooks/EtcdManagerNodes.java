@@ -1,9 +1,11 @@
-package etcd;
+package runbooks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import etcd.EtcdProgram;
 
 import node.Nodes;
 import node.PracticeCluster;
@@ -20,6 +22,8 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.VolumeState;
+
+import support.EtcdManagers;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

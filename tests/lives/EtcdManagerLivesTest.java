@@ -1,10 +1,11 @@
-package etcd;
+package lives;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import lives.Replay;
+import etcd.EtcdProgram;
+
 import lives.Replay.Disk;
 import lives.Replay.Restarted;
 
@@ -32,6 +33,7 @@ import software.amazon.awssdk.services.ec2.model.Volume;
 import software.amazon.awssdk.services.ec2.model.VolumeState;
 
 import support.BootedCluster;
+import support.EtcdManagers;
 
 import java.io.IOException;
 import java.nio.file.Path;

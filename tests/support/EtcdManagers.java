@@ -1,4 +1,4 @@
-package etcd;
+package support;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,13 +16,13 @@ public final class EtcdManagers {
     /** Of kops 1.34.3 and 1.35.1. It is the last one that does not replace an empty member by itself. */
     public static final String WITHOUT_REPLACEMENT = "20260512";
     /** Of kops 1.33; it does not replace an empty member by itself, and cannot restore a backup of etcd 3.6. */
-    static final String OLDER = "20250803";
+    public static final String OLDER = "20250803";
 
     private EtcdManagers() {
     }
 
     /** The line of etcd that the kops of this etcd-manager runs; empty for the newest. */
-    static String etcd(String version) {
+    public static String etcd(String version) {
         return version.equals(OLDER) ? "3.5" : "";
     }
 
@@ -34,7 +34,7 @@ public final class EtcdManagers {
     }
 
     /** A folder with {@code etcd-manager-ctl} of this version, for the PATH. */
-    static Path ctl(String version, Path folder) throws IOException {
+    public static Path ctl(String version, Path folder) throws IOException {
         Path program = program("etcd-manager-ctl-" + version);
         Path tools = Files.createDirectories(folder.resolve("ctl-" + version));
         Files.deleteIfExists(tools.resolve("etcd-manager-ctl"));

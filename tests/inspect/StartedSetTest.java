@@ -1,4 +1,4 @@
-package etcd;
+package inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import disk.DiskTest;
 import disk.Disks;
 import disk.Tier;
+
+import etcd.EtcdProgram;
 
 import image.Image;
 import image.ImageFile;

@@ -1,7 +1,9 @@
-package etcd;
+package inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import etcd.EtcdProgram;
 
 import node.EtcdClient;
 import node.Ports;

@@ -1,4 +1,4 @@
-package etcd;
+package incidents;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 import disk.Tiers;
+import etcd.EtcdProgram;
 import node.PracticeCluster;
 import node.Writer;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import practice.World;
 import practice.Worlds;
 import support.Harness;
+import support.Incident;
 import support.RestoreFixture;
 
 /** Real etcd on volumes that outlived the loss of quorum, beside the newest snapshots of lost members. */

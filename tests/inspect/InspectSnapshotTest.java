@@ -1,4 +1,4 @@
-package etcd;
+package inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +17,7 @@ import java.util.stream.StreamSupport;
 import com.fasterxml.jackson.databind.JsonNode;
 import disk.Disks;
 import disk.Tier;
+import etcd.EtcdProgram;
 import node.Writer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import practice.Worlds;
 import disk.DiskTest;
 import support.Await;
 import support.Harness;
+import support.Incident;
 import support.RestoreFixture;
 
 /** Snapshots are read through the EBS direct APIs, with nothing made from them. */

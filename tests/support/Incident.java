@@ -1,4 +1,4 @@
-package etcd;
+package support;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import disk.Disks;
+import etcd.EtcdProgram;
 import node.EtcdClient;
 import node.PracticeCluster;
 import node.Writer;
@@ -35,26 +36,26 @@ import software.amazon.awssdk.services.ec2.model.TagSpecification;
 import software.amazon.awssdk.services.ec2.model.VolumeState;
 
 /** A cluster of three members with real etcd on practice volumes, and what an operator can do to it through EC2. */
-final class Incident implements AutoCloseable {
-    static final Duration SOON = Duration.ofMinutes(5);
-    static final List<String> MAIN = List.of("etcd-a", "etcd-b", "etcd-c");
+public final class Incident implements AutoCloseable {
+    public static final Duration SOON = Duration.ofMinutes(5);
+    public static final List<String> MAIN = List.of("etcd-a", "etcd-b", "etcd-c");
     private static final String CLUSTER = Worlds.CLUSTER;
     private static final World THREE = Worlds.named("three-masters");
 
     private final World world;
-    final PracticeCluster cluster;
-    final Ec2Client ec2;
+    public final PracticeCluster cluster;
+    public final Ec2Client ec2;
 
     /** Opens the disks. */
-    interface Opening {
+    public interface Opening {
         Disks open(Path folder) throws IOException;
     }
 
-    Incident(Opening opening, EtcdProgram etcd, Path folder) throws IOException {
+    public Incident(Opening opening, EtcdProgram etcd, Path folder) throws IOException {
         this(opening, etcd, folder, THREE);
     }
 
-    Incident(Opening opening, EtcdProgram etcd, Path folder, World world) throws IOException {
+    public Incident(Opening opening, EtcdProgram etcd, Path folder, World world) throws IOException {
         this.world = world;
         Disks disks = opening.open(Files.createDirectory(folder.resolve("disks")));
         this.cluster = PracticeCluster.open(world, Settings.defaults().snapshotTakes(Duration.ofSeconds(1))
@@ -67,11 +68,11 @@ final class Incident implements AutoCloseable {
     }
 
     /** Writes 50 keys a second. A writer without pauses would take the processors from every other test. */
-    static Writer write(String prefix, List<String> urls) {
+    public static Writer write(String prefix, List<String> urls) {
         return Writer.start(prefix, urls, 4, Duration.ofMillis(80));
     }
 
-    void mustServe(List<String> etcdNames) {
+    public void mustServe(List<String> etcdNames) {
         assertTrue(cluster.serve(CLUSTER, etcdNames, SOON), () -> etcdNames + " do not serve:\n" + logs());
         try {
             cluster.sync();
@@ -80,20 +81,20 @@ final class Incident implements AutoCloseable {
         }
     }
 
-    EtcdClient etcd(String name) {
+    public EtcdClient etcd(String name) {
         return new EtcdClient(cluster.nodes().clientUrl(CLUSTER, name), Duration.ofSeconds(30));
     }
 
-    List<String> mainUrls() {
+    public List<String> mainUrls() {
         return urls(MAIN);
     }
 
-    List<String> urls(List<String> etcdNames) {
+    public List<String> urls(List<String> etcdNames) {
         return etcdNames.stream().map(name -> cluster.nodes().clientUrl(CLUSTER, name)).toList();
     }
 
     /** The member that is the leader of main now. */
-    String leader() throws IOException {
+    public String leader() throws IOException {
         for (String name : MAIN) {
             try {
                 EtcdClient.Status status = etcd(name).status();
@@ -108,7 +109,7 @@ final class Incident implements AutoCloseable {
     }
 
     /** By member, the newest snapshot of its main volume. */
-    Map<String, Snapshot> newestOfMain() {
+    public Map<String, Snapshot> newestOfMain() {
         Map<String, Snapshot> newest = new TreeMap<>();
         ec2.describeSnapshots(r -> r.ownerIds("self").filters(f -> f.name("tag-key").values("k8s.io/etcd/main")))
                 .snapshots().stream().sorted(Comparator.comparing(Snapshot::startTime))
@@ -117,7 +118,7 @@ final class Incident implements AutoCloseable {
     }
 
     /** A snapshot of one volume with the tags of the volume, as the console or an old script takes it. */
-    Snapshot snapshot(String volume) {
+    public Snapshot snapshot(String volume) {
         Map<String, String> tags = ec2.describeVolumes(r -> r.volumeIds(volume)).volumes().get(0).tags().stream()
                 .collect(Collectors.toMap(Tag::key, Tag::value));
         String id = ec2.createSnapshot(r -> r.volumeId(volume).tagSpecifications(specified("snapshot", tags)))
@@ -131,28 +132,28 @@ final class Incident implements AutoCloseable {
     }
 
     /** Terminates every node and deletes the main volumes of these members. */
-    void destroy(List<String> members) {
+    public void destroy(List<String> members) {
         ec2.terminateInstances(r -> r.instanceIds(ec2.describeInstances().reservations().stream()
                 .flatMap(reservation -> reservation.instances().stream()).map(i -> i.instanceId()).toList()));
         members.forEach(member -> deleteVolume(Worlds.volumeId(CLUSTER, "main", member)));
     }
 
-    void deleteVolume(String volume) {
+    public void deleteVolume(String volume) {
         assertTrue(PracticeCluster.until(SOON, () -> volumeState(volume) == VolumeState.AVAILABLE), volume + " is still in use");
         ec2.deleteVolume(r -> r.volumeId(volume));
     }
 
-    void terminate(String member) {
+    public void terminate(String member) {
         ec2.terminateInstances(r -> r.instanceIds(Worlds.instanceId(CLUSTER, member)));
     }
 
     /** A volume with all kops tags of the snapshot: every program that reads tags takes it for the lost one. */
-    String restore(Snapshot snapshot, String zone) {
+    public String restore(Snapshot snapshot, String zone) {
         return volume(snapshot, zone, r -> r.snapshotId(snapshot.snapshotId()));
     }
 
     /** A blank volume with the tags of the lost one, as kops update makes it. */
-    String blank(Snapshot lost, String zone) {
+    public String blank(Snapshot lost, String zone) {
         return volume(lost, zone, r -> r.size(lost.volumeSize()));
     }
 
@@ -165,20 +166,20 @@ final class Incident implements AutoCloseable {
         return id;
     }
 
-    String state(String instance) {
+    public String state(String instance) {
         return ec2.describeInstances(r -> r.instanceIds(instance)).reservations().get(0).instances().get(0).state()
                 .nameAsString();
     }
 
     /** A new control-plane node in the zone of a member, as its Auto Scaling group would launch it. */
-    String node(String member) {
+    public String node(String member) {
         World.Instance like = world.instance(Worlds.instanceId(CLUSTER, member));
         return ec2.runInstances(r -> r.imageId("ami-0123456789abcdef0").minCount(1).maxCount(1)
                 .placement(p -> p.availabilityZone(like.zone())).tagSpecifications(specified("instance", like.tags())))
                 .instances().get(0).instanceId();
     }
 
-    String logOf(String instance) {
+    public String logOf(String instance) {
         try {
             return Files.readString(cluster.nodes().log(instance, "main"));
         } catch (IOException none) {
@@ -200,7 +201,7 @@ final class Incident implements AutoCloseable {
     }
 
     /** The last lines of every node's log of main. */
-    String logs() {
+    public String logs() {
         return cluster.nodes().members().stream().filter(m -> m.etcd().equals("main")).map(m -> {
             List<String> lines = logOf(m.instance()).lines().toList();
             return m + "\n  " + String.join("\n  ", lines.subList(Math.max(0, lines.size() - 8), lines.size()));
@@ -208,7 +209,7 @@ final class Incident implements AutoCloseable {
     }
 
     /** The instant at which the newest of some snapshots began. */
-    static Instant newestStart(List<Snapshot> snapshots) {
+    public static Instant newestStart(List<Snapshot> snapshots) {
         return snapshots.stream().map(Snapshot::startTime).max(Comparator.naturalOrder()).orElseThrow();
     }
 

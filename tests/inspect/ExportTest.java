@@ -1,4 +1,4 @@
-package etcd;
+package inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import disk.Disks;
+
+import etcd.EtcdProgram;
 
 import node.EtcdClient;
 

@@ -1,4 +1,4 @@
-package etcd;
+package incidents;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import disk.Disks;
 import disk.Tier;
 import disk.Tiers;
+import etcd.EtcdProgram;
 import node.EtcdClient;
 import node.PracticeCluster;
 import node.Writer;
@@ -41,6 +42,7 @@ import practice.Worlds;
 import software.amazon.awssdk.services.ec2.model.Snapshot;
 import software.amazon.awssdk.services.ec2.model.Volume;
 import support.Harness;
+import support.Incident;
 
 /** Real etcd on practice volumes: what a set of snapshots brings back, and the known ways in which this goes wrong. */
 @Tag("slow")
