@@ -38,7 +38,7 @@ class CatalogTest {
     private static final String INSTALLED = """
             #!/bin/sh
             export JBANG_LAUNCH_CMD="$0"
-            output=$(java -cp '%s' dev.jbang.Main "$@")
+            output=$(java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' dev.jbang.Main "$@")
             code=$?
             [ $code != 255 ] || eval "exec $output"
             printf '%%s\\n' "$output"

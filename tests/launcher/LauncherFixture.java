@@ -161,7 +161,7 @@ public final class LauncherFixture {
                 """
                 #!/bin/sh
                 [ "$1" != --version ] || { echo %s >&2; exit; }
-                output=$(JBANG_RUNTIME_SHELL=bash java -cp '%s' dev.jbang.Main "$@")
+                output=$(JBANG_RUNTIME_SHELL=bash java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' dev.jbang.Main "$@")
                 code=$?
                 [ $code != 255 ] || eval "exec $output"
                 [ -z "$output" ] || echo "$output"
