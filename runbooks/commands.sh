@@ -473,7 +473,7 @@ is_restored() { # backup store, cluster ids before, node...
 }
 
 # Repeats a command until it succeeds, and shows why it failed. After the time, shows all of the last failure. `recover` sets
-# ETCD_OPS_WAITED to the seconds that it has waited so far. The wait then returns 2 after 20 s more, so that it can look at the nodes.
+# ETCD_OPS_WAITED to the seconds that it has waited so far. The wait then returns 75 after 20 s more, so that it can look at the nodes.
 wait_until() { # seconds, command...
     begin=$(($(date +%s) - ${ETCD_OPS_WAITED:-0})) limit=$1 shown='' shown_at=0 && shift
     until said=$("$@" 2>&1); do
@@ -483,7 +483,7 @@ wait_until() { # seconds, command...
         if [ "$reason" != "$shown" ] || [ $((waited - shown_at)) -ge 15 ]; then
             echo "$waited s of $limit s: $reason" >&2 && shown=$reason shown_at=$waited
         fi
-        [ -z "${ETCD_OPS_WAITED:-}" ] || [ $waited -lt $((ETCD_OPS_WAITED + 20)) ] || { echo etcd-ops-still-waiting && return 2; }
+        [ -z "${ETCD_OPS_WAITED:-}" ] || [ $waited -lt $((ETCD_OPS_WAITED + 20)) ] || return 75
         # Most waits are short. In a long one, the command should not keep AWS or a node busy.
         sleep $((waited < 60 ? 1 : 5))
     done
@@ -494,7 +494,7 @@ wait_until() { # seconds, command...
 wait_for_etcd() ( # seconds, check, node...
     seconds=$1 check=$2 && shift 2
     until wait_until "$seconds" $check "$@"; do
-        [ $? = 1 ] || exit 2
+        [ $? = 1 ] || exit 75
         progress=$(on_nodes report_loading "$@")
         case $progress in *'still loading'*) printf '%s\n' "$progress" >&2 ;; *) exit 1 ;; esac
     done
@@ -646,7 +646,7 @@ start_quorum() { # node...
 
 start_and_join() { # node...
     start_etcd "$@" || return
-    wait_for_etcd 300 'check_or_replace has_leader' "$@" || { [ $? = 1 ] && report_no_leader "$@"; }
+    wait_for_etcd 300 'check_or_replace has_leader' "$@" || explain_failed_wait $? "$@"
 }
 
 # Fails if these nodes cannot form a quorum, even together with the other nodes that hold a volume. The members are listed in the tags.
@@ -669,7 +669,12 @@ check_quorum() ( # node...
 )
 
 wait_for_leader() { # node...
-    wait_for_etcd 300 has_leader "$@" || { [ $? = 1 ] && report_no_leader "$@"; }
+    wait_for_etcd 300 has_leader "$@" || explain_failed_wait $? "$@"
+}
+
+explain_failed_wait() { # exit status of wait_for_etcd, node...
+    [ "$1" = 1 ] || return "$1"
+    shift && report_no_leader "$@"
 }
 
 report_no_leader() { # node...
@@ -731,8 +736,10 @@ wait_for_members() { # node...
     are_named "$@" && wait_for_etcd 600 'check_or_replace same_data' "$@"
 }
 
+# `recover` removes members only in a step of its own, so its waits change nothing.
 check_or_replace() ( # check, node...
     "$@" && exit
+    [ -z "${ETCD_OPS_RUN:-}" ] || exit 1
     shift
     [ -n "$(on_nodes empty_volumes "$@" 2>/dev/null)" ] || exit 1
     for node; do remove_lost_member "$node"; done

@@ -761,14 +761,15 @@ replay_inbox() ( # volume, version, [seconds]
     gzip -1 <db
 )
 
-# `recover` gives up a copy only for the last of these messages. Go exits 1 or 2 by itself, and a full volume may have no room for the log.
+# Under `recover`, it exits 65 if the copy is at fault. Go exits 1 or 2 by itself, and a full volume may have no room for the log.
 explain_failed_replay() ( # exit status of etcd
     why=$(grep -E -m 1 '^(panic|fatal error)|"level":"(panic|fatal)"' log || tail -n 1 log)
     of_node=$(grep -Eio -m 1 'no space left|out of memory|cannot allocate memory|input/output error|too many open files|read-only file system' log)
     [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -gt 1024 ] || of_node='no space left'
     [ "$1" -le 2 ] || of_node="etcd was killed, or could not be run (exit status $1)"
     [ -z "$of_node" ] || fail "the node could not replay the copy: $(echo "$of_node" | head -n 1)" || exit
-    fail "etcd does not start from the copy: $(printf %.300s "$why")"
+    fail "etcd does not start from the copy: $(printf %.300s "$why")" || [ -n "${RUN:-}" ] || exit 1
+    exit 65
 )
 
 # A member that has run since it was copied is replayed again, after the container of etcd-manager has ended.

@@ -26,21 +26,21 @@ class CancelledGoBackTest extends RebuildFixture {
     @Test
     void a_later_outage_is_recovered_from_the_survivor() {
         String[] command = interruptAfter("pause_etcd");
-        disks.rebootAll();
+        nodes.rebootAll();
         loseMain("b", "c");
         recover(command).mustEnd("refused", 20);
         assertTrue(recover("--yes").code() >= 20);
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(List.of("survivors"), ran.texts("rebuilds", "from"));
-        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
+        assertEquals(Set.of(OLD), tokensOfMain());
     }
 
     @Test
     void without_the_same_option_the_stopped_cluster_returns_to_its_old_data() {
         interruptAfter("pause_etcd");
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
-        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
-        assertEquals(Set.of(), disks.stoppedApiServers);
+        assertEquals(Set.of(OLD), tokensOfMain());
+        assertEquals(Set.of(), stoppedApiServers());
         assertTrue(ran.warnings().contains("GO_BACK_CANCELLED"), ran.shown());
     }
 
@@ -49,7 +49,7 @@ class CancelledGoBackTest extends RebuildFixture {
     void after_the_first_switch_it_asks_again_only_if_the_old_data_has_served(boolean hasServed) {
         interruptAfter("switch_member");
         if (hasServed) {
-            disks.rebootAll();
+            nodes.rebootAll();
             assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes").errors());
         }
         recover(hasServed ? confirming() : new String[] {"--yes"}).mustEnd("done", 0);

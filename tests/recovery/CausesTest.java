@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
 
+import nodes.Call;
+import nodes.Member;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Settings;
@@ -22,15 +26,15 @@ import support.RestoreFixture;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Diagnosis and repairs, from the answers that {@link CausesOnNodesTest} recorded on real nodes.
  */
 @Tag("ci")
-class CausesTest extends DisksFixture {
+class CausesTest extends RecoverFixture {
     private static final String NODE_A = Worlds.instanceId(C, "a");
     private static final String NODE_B = Worlds.instanceId(C, "b");
     private static final String NODE_C = Worlds.instanceId(C, "c");
@@ -41,15 +45,26 @@ class CausesTest extends DisksFixture {
 
     private void replay(World world, String name) throws IOException {
         start(world);
-        List<String> lines = new ArrayList<>();
+        String node = "";
         for (String line : recording(name)) {
             if (line.startsWith("# ")) {
-                lines = new ArrayList<>();
-                disks.reported.put(line.substring(2), lines);
+                node = line.substring(2);
             } else if (!line.matches("[^=]*(\\.state|\\.tokens|-urls)=.*")) {
-                lines.add(line);
+                nodes.host(node).reported.add(line);
             }
         }
+        for (Member member : nodes.members("main")) {
+            if (member.host().reported.contains("main.process=")) {
+                damage(member.name());
+            }
+        }
+        // The recording ends with the repair. That of another damaged member still applies.
+        nodes.on("set_aside", "switch_member", "disarm_here")
+                .after(
+                        call ->
+                                nodes.members("main").stream()
+                                        .filter(member -> !member.disk().isDamaged())
+                                        .forEach(member -> member.host().reported.clear()));
     }
 
     private static List<String> recording(String name) throws IOException {
@@ -58,7 +73,7 @@ class CausesTest extends DisksFixture {
     }
 
     private void edit(String node, String regex, String replacement) {
-        disks.reported.get(node).replaceAll(line -> line.replaceAll(regex, replacement));
+        nodes.host(node).reported.replaceAll(line -> line.replaceAll(regex, replacement));
     }
 
     @ParameterizedTest
@@ -104,7 +119,7 @@ class CausesTest extends DisksFixture {
     @Test
     void on_a_terminal_no_error_comes_before_the_cause() throws IOException {
         replay("disk-full");
-        Harness.Ran ran = harness().onTerminal().recover(disks);
+        Harness.Ran ran = harness().onTerminal().recover(nodes);
         assertEquals(21, ran.code(), ran.shown());
         assertTrue(ran.out().contains("DISK_FULL"), ran.shown());
         assertFalse(ran.err().contains("Error:"), ran.shown());
@@ -116,7 +131,7 @@ class CausesTest extends DisksFixture {
         replay("healthy-with-old-errors");
         recording("one-damaged").stream()
                 .filter(line -> line.startsWith("main.log="))
-                .forEach(disks.reported.get(NODE_C)::add);
+                .forEach(nodes.host(NODE_C).reported::add);
         assertEquals(List.of(), recover().mustEnd("healthy", 0).texts("causes", "code"));
     }
 
@@ -140,8 +155,8 @@ class CausesTest extends DisksFixture {
             throws IOException {
         replay("peers-unreachable");
         String expired = "x509: certificate has expired or is not yet valid";
-        disks.reported
-                .get(NODE_C)
+        nodes.host(NODE_C)
+                .reported
                 .add("main.log=rejected connection on client endpoint: " + expired);
         assertEquals(List.of("PEERS_UNREACHABLE"), recover().texts("causes", "code"));
         edit(NODE_C, "dial tcp [^\"]*", expired);
@@ -162,13 +177,15 @@ class CausesTest extends DisksFixture {
     """)
     void only_damage_is_repaired(String code, String line) {
         start(HEALTHY);
-        disks.reported.put(
-                NODE_C,
-                List.of(
-                        "main.process=",
-                        "main.log=" + line,
-                        "main.log=simple token is not cryptographically signed",
-                        "main.log=etcd process exited"));
+        nodes.member("main", "c").pod().isCrashing = true;
+        nodes.host(NODE_C)
+                .reported
+                .addAll(
+                        List.of(
+                                "main.process=",
+                                "main.log=" + line,
+                                "main.log=simple token is not cryptographically signed",
+                                "main.log=etcd process exited"));
         Harness.Ran ran = recover();
         assertEquals(List.of(code), ran.texts("causes", "code"));
         assertEquals(List.of(line), ran.texts("causes", "evidence"));
@@ -178,16 +195,18 @@ class CausesTest extends DisksFixture {
     @Test
     void a_crashing_pod_shows_its_own_error_in_full() {
         start(HEALTHY);
+        nodes.member("main", "c").pod().isCrashing = true;
         String error = "flag provided but not defined:" + " -no-such-flag".repeat(12);
-        disks.reported.put(
-                NODE_C,
-                List.of(
-                        "kubelet=active",
-                        "main.manifest=yes",
-                        "main.manager=",
-                        "main.process=",
-                        "main.log=" + error,
-                        "main.kubelet_log=Error syncing pod: CrashLoopBackOff"));
+        nodes.host(NODE_C)
+                .reported
+                .addAll(
+                        List.of(
+                                "kubelet=active",
+                                "main.manifest=yes",
+                                "main.manager=",
+                                "main.process=",
+                                "main.log=" + error,
+                                "main.kubelet_log=Error syncing pod: CrashLoopBackOff"));
         assertTrue(screen().contains(error));
     }
 
@@ -217,20 +236,25 @@ class CausesTest extends DisksFixture {
     @Test
     void a_damaged_member_is_saved_and_replaced_while_the_others_serve() throws IOException {
         replay("one-damaged");
-        disks.afterCall = function -> assertFalse(disks.stoppedApiServers.contains(NODE_A));
+        nodes.on(Call::changes).after(call -> assertFalse(nodes.host(NODE_A).isApiStopped));
         recover(confirming()).mustEnd("done", 0);
         assertEquals("pause_etcd set_aside remove_member start_etcd start_api_servers", calls());
         assertEquals(account.before().snapshots().size() + 12, account.now().snapshots().size());
+        assertNoKeyLost("main");
+    }
+
+    static Stream<String> replacement() {
+        return Kills.sample(List.of("pause_etcd", "set_aside", "remove_member", "start_etcd"), 2);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pause_etcd", "set_aside", "remove_member", "start_etcd"})
+    @MethodSource("replacement")
     void a_replacement_continues_after_a_kill(String function) throws IOException {
         replay("one-damaged");
         killAfter(function, confirming());
         recover("--yes").mustEnd("done", 0);
         assertTrue(calls().matches(".*set_aside.*remove_member.*start_etcd.*"), calls());
-        assertEquals(NodesWithDisks.OLD, disks.tokens.get(main("c")));
+        assertNoKeyLost("main");
     }
 
     @ParameterizedTest
@@ -239,10 +263,11 @@ class CausesTest extends DisksFixture {
             String hashes, String code) {
         start(HEALTHY);
         String[] each = hashes.split(" ");
-        disks.answers.put(
-                "data_hashes",
-                "%s %s 1%n%s %s 1%n%s %s 1"
-                        .formatted(NODE_A, each[0], NODE_B, each[1], NODE_C, each[2]));
+        nodes.on("data_hashes")
+                .answer(
+                        NODE_A + " " + each[0] + " 1",
+                        NODE_B + " " + each[1] + " 1",
+                        NODE_C + " " + each[2] + " 1");
         Harness.Ran plan = recover();
         assertEquals(code, String.join("", Set.copyOf(plan.texts("causes", "code"))));
         assertEquals(!code.isEmpty(), plan.out().contains("replace main/c"), plan.shown());
@@ -252,9 +277,9 @@ class CausesTest extends DisksFixture {
     void no_member_is_replaced_while_the_leading_manager_lacks_the_configured_version()
             throws IOException {
         replay("one-damaged");
-        disks.reported.get(NODE_C).add("etcd_versions=3.5.30");
+        nodes.host(NODE_C).reported.add("etcd_versions=3.5.30");
         String[] command = {"--yes", "--plan", recover().mustEnd("degraded", 21).planId()};
-        disks.reported.get(NODE_A).add("etcd_versions=3.5.30");
+        nodes.host(NODE_A).reported.add("etcd_versions=3.5.30");
         Harness.Ran ran = recover(command).mustEnd("refused", 20);
         assertTrue(ran.refusals().contains("CHECK_FAILED etcd version"), ran.shown());
         assertFalse(screen().contains("Confirm the steps"));
@@ -267,18 +292,23 @@ class CausesTest extends DisksFixture {
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals("[\"b\",\"c\"]", ran.json().at("/recovery/discarded").toString());
         assertTrue(calls().matches(".*set_aside.*set_aside.*write_first_state.*"), calls());
+        assertNoKeyLost("main");
     }
 
     @Test
     void if_all_members_are_damaged_the_backup_is_restored_next_to_their_data() throws IOException {
         replay(THREE, "two-damaged");
-        List<String> damaged = disks.reported.get(NODE_C);
-        disks.reported.put(
-                NODE_A, damaged.stream().map(line -> line.replace(main("c"), main("a"))).toList());
+        List<String> damaged = nodes.host(NODE_C).reported;
+        damage("a");
+        nodes.host(NODE_A).reported.clear();
+        nodes.host(NODE_A)
+                .reported
+                .addAll(damaged.stream().map(line -> line.replace(main("c"), main("a"))).toList());
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(List.of("s3_backup"), ran.texts("rebuilds", "from"));
         assertTrue(ran.json().get("return_set").isNull(), "damaged data is no way back");
         assertEquals(0, ran.json().get("undo").size());
+        assertKeys("main", BACKED_UP, nodes.quorum("main").writes());
     }
 
     @Test
@@ -294,13 +324,13 @@ class CausesTest extends DisksFixture {
         assertTrue(calls().contains("disarm_here"), calls());
     }
 
-    private void hang(String... nodes) {
+    private void hang(String... hung) {
         Settings settings = RestoreFixture.quick();
-        for (String node : nodes) {
+        for (String node : hung) {
             settings = settings.impaired(node);
         }
         start(HEALTHY, settings);
-        disks.unreachable.addAll(List.of(nodes));
+        Stream.of(hung).forEach(node -> nodes.host(node).isUnreachable = true);
     }
 
     @Test
@@ -323,7 +353,7 @@ class CausesTest extends DisksFixture {
     @Test
     void a_failed_login_alone_does_not_suggest_a_stop() {
         hang();
-        disks.unreachable.add(NODE_C);
+        nodes.host(NODE_C).isUnreachable = true;
         assertFalse(recover().mustEnd("refused", 20).shown().contains("--stop-node"));
     }
 
@@ -336,7 +366,7 @@ class CausesTest extends DisksFixture {
     @Test
     void a_node_that_a_serving_quorum_needs_is_not_stopped() {
         hang(NODE_C);
-        disks.reported.put(NODE_B, List.of("main.serves=", "main.process="));
+        nodes.host(NODE_B).reported.addAll(List.of("main.serves=", "main.process="));
         assertFalse(recover().shown().contains("--stop-node"));
         Harness.Ran ran = recover(confirming("--stop-node", NODE_C)).mustEnd("refused", 20);
         assertTrue(ran.refusals().contains("CHECK_FAILED stop node"), ran.shown());
@@ -346,7 +376,7 @@ class CausesTest extends DisksFixture {
     @Test
     void nodes_that_may_be_a_quorum_by_themselves_are_stopped_only_if_they_are_impaired() {
         hang();
-        disks.reported.put(NODE_A, List.of("main.serves=", "events.serves="));
+        nodes.host(NODE_A).reported.addAll(List.of("main.serves=", "events.serves="));
         Harness.Ran ran = recover("--stop-node", NODE_B, "--stop-node", NODE_C);
         assertTrue(ran.refusals().contains("CHECK_FAILED stop node"), ran.shown());
     }

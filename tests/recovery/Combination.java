@@ -1,10 +1,13 @@
 package recovery;
 
+import nodes.EtcdData;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -45,7 +48,13 @@ record Combination(List<Condition> members, Age set, Age backup, Damage damage) 
     enum Damage {
         DATABASE,
         WAL,
-        BOTH
+        BOTH;
+
+        Set<EtcdData.Part> parts() {
+            return this == BOTH
+                    ? Set.of(EtcdData.Part.values())
+                    : Set.of(EtcdData.Part.valueOf(name()));
+        }
     }
 
     /** In every order of the members. The kind of damage varies with the combination. */

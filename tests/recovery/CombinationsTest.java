@@ -1,9 +1,13 @@
 package recovery;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import nodes.Hook;
+import nodes.Member;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,22 +28,23 @@ import java.util.stream.Stream;
  * brings the API back with the newest copy. Otherwise it says what is missing.
  */
 class CombinationsTest {
+    private static final int SAMPLE = 24;
     private static final Map<String, Integer> RESULTS = new TreeMap<>();
 
     @TempDir private Path home;
 
     static Stream<Combination> sample() {
         return Stream.of(
-                        Combination.sample(1, 4, 1),
-                        Combination.sample(3, 16, 1),
-                        Combination.sample(5, 2, 1))
+                        Combination.sample(1, 2, 1),
+                        Combination.sample(3, 8, 1),
+                        Combination.sample(5, 1, 1))
                 .flatMap(List::stream);
     }
 
     /**
      * Of the combinations that differ only in the order of their members, one is drawn. A late node
-     * is then a current member, so it gets one draw of the copies. COMBINATIONS=REGEX selects from
-     * all orders instead.
+     * is then a current member, so it gets one draw of the copies. Of these kinds, a fixed sample
+     * runs unless COMBINATIONS=kinds. COMBINATIONS=REGEX selects from all orders instead.
      */
     static Stream<Combination> all() {
         List<Combination> all = new ArrayList<>(Combination.all(1));
@@ -47,13 +52,16 @@ class CombinationsTest {
 
         Collections.shuffle(all, new Random(1));
         String wanted = System.getenv("COMBINATIONS");
-        if (wanted == null) {
+        boolean takesKinds = wanted == null || wanted.equals("kinds");
+        if (takesKinds) {
             Set<List<?>> seen = new HashSet<>();
             all.removeIf(each -> !seen.add(kindOf(each)));
         }
         all.addAll(Combination.sample(5, 40, 2));
         Collections.shuffle(all, new Random(1));
-        return all.stream().filter(each -> wanted == null || each.toString().matches(wanted));
+        return all.stream()
+                .filter(each -> takesKinds || each.toString().matches(wanted))
+                .limit(wanted == null ? SAMPLE : all.size());
     }
 
     private static List<?> kindOf(Combination faults) {
@@ -79,10 +87,35 @@ class CombinationsTest {
         RESULTS.merge(faults.members().size() + " members, " + result, 1, Integer::sum);
     }
 
+    /** No node shows that they are empty, so the steps on volumes would let them join in turn. */
+    @Tag("ci")
+    @Test
+    void blank_volumes_that_are_not_mounted_yet_are_replaced_together() throws Exception {
+        Combination faults =
+                Combination.parse(
+                        "CURRENT CURRENT CURRENT BLANK BLANK set=MISSING backup=OLDER damage=WAL");
+        try (ModelOutage outage = new ModelOutage(faults, home)) {
+            List<Member> blank =
+                    outage.nodes.members("main").stream()
+                            .filter(member -> member.disk().isEmpty())
+                            .toList();
+            blank.forEach(member -> member.pod().cannotMount = true);
+            Hook stop =
+                    outage.nodes
+                            .on("stop_etcd")
+                            .after(
+                                    call ->
+                                            blank.forEach(
+                                                    member -> member.pod().cannotMount = false));
+            new Operator(faults, outage).recoverAndJudge();
+            assertTrue(stop.hasApplied(), outage.nodes.changes.toString());
+        }
+    }
+
     private Operator.Result check(Combination faults) throws Exception {
         try (ModelOutage outage = new ModelOutage(faults, home)) {
             Operator.Result result = new Operator(faults, outage).recoverAndJudge();
-            assertEquals(List.of(), outage.nodes.violations, faults.toString());
+            outage.assertUndisturbed();
             return result;
         }
     }

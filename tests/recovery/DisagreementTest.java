@@ -3,6 +3,9 @@ package recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import nodes.Disk;
+import nodes.Member;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,27 +13,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import support.Harness;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /** The leader of main has a wrong value. */
 @Tag("ci")
 class DisagreementTest extends ModelFixture {
     private static final String A = RecoverFixture.main("a");
-    private static final String B = RecoverFixture.main("b");
-    private static final String C = RecoverFixture.main("c");
 
     private void startWithWrongLeader(String third) {
         start("CURRENT CURRENT " + third, "MISSING", "OLDER");
-        outage.nodes.faults.leader = B;
-        outage.nodes.faults.wrong.add(B);
+        disk("b").hasWrongValue = true;
+    }
+
+    private List<String> wrongMembers() {
+        return outage.nodes.members("main").stream()
+                .filter(member -> member.disk().hasWrongValue)
+                .map(Member::name)
+                .toList();
     }
 
     private void assertAsks(Harness.Ran ran) {
         assertTrue(ran.mustEnd("degraded", 21).errors().contains("MEMBERS_DISAGREE"), ran.shown());
-        assertTrue(ran.err().contains(ModelFaults.WRONG_VALUE), "it names the key: " + ran.err());
+        assertTrue(ran.err().contains(Disk.WRONG_VALUE), "it names the key: " + ran.err());
         assertTrue(ran.next().toString().contains("--to " + A), ran.shown());
         assertEquals(List.of(), ran.texts("steps", "does"));
     }
@@ -41,14 +45,14 @@ class DisagreementTest extends ModelFixture {
         startWithWrongLeader(third);
         assertAsks(outage.recover());
         assertAsks(outage.recover("--yes"));
-        assertEquals(Set.of(B), outage.nodes.faults.wrong);
+        assertEquals(List.of("b"), wrongMembers());
     }
 
     @Test
     void a_copy_of_the_leader_is_no_second_vote() {
         startWithWrongLeader("CURRENT");
-        outage.nodes.faults.wrong.add(C);
-        outage.nodes.faults.filledLater.add(C);
+        disk("c").hasWrongValue = true;
+        disk("c").isFilledLater = true;
         assertAsks(outage.recover());
     }
 
@@ -57,32 +61,30 @@ class DisagreementTest extends ModelFixture {
         startWithWrongLeader("CURRENT");
         assertEquals(List.of("MEMBER_DIFFERS"), outage.recover().texts("causes", "code"));
         assertRecovers(Combination.ALL);
-        assertEquals(Set.of(), outage.nodes.faults.wrong);
+        assertEquals(List.of(), wrongMembers());
     }
 
     @Test
     void members_whose_hashes_are_unknown_are_compared_before_one_is_added() {
         startWithWrongLeader("DAMAGED");
-        outage.nodes.faults.failures.putAll(Map.of("data_hashes", 1000, "wait_for_members", 1));
+        outage.nodes.on("data_hashes").fail();
+        outage.nodes.on("wait_for_members").nth(1).fail();
         confirm().mustEnd("partial", 21);
-        assertTrue(outage.disks.data.get(C).damage().isPresent(), "the third member is untouched");
+        assertTrue(disk("c").isDamaged(), "the third member is untouched");
     }
 
     @Test
     void the_chosen_member_is_restored_with_the_writes_since_the_plan() {
         startWithWrongLeader("DAMAGED");
-        outage.nodes.mayStopApi = true;
-        List<String> keys = new ArrayList<>(outage.nodes.keys());
-        keys.add("/k/during-the-staging");
-        outage.nodes.afterChange =
-                function -> {
-                    if (function.equals("stage_database") && outage.nodes.mayStopApi) {
-                        outage.nodes.acknowledge(keys);
-                    }
-                    outage.backUpWhenDue(function);
-                };
+        outage.mayStopApi = true;
+        outage.nodes
+                .on("stage_database")
+                .nth(1)
+                .after(call -> outage.main().put("/k/during-the-staging"));
         confirm("--to", A).mustEnd("done", 0);
-        assertEquals(keys, outage.keys());
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+        assertTrue(outage.main().writes().contains("/k/during-the-staging"));
+        assertTrue(outage.main().keys().containsAll(outage.main().writes()), "no write is lost");
         assertEquals(3, outage.readyApiServers());
     }
 }

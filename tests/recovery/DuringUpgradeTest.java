@@ -14,7 +14,6 @@ import practice.World;
 import support.Harness;
 
 import java.util.Collections;
-import java.util.Set;
 
 /** Rebuilds while the state store, the nodes and the data have different etcd versions. */
 @Tag("ci")
@@ -26,18 +25,22 @@ class DuringUpgradeTest extends RebuildFixture {
     void the_data_starts_with_a_version_that_fits_it_and_the_nodes(String written, String started) {
         World.StoredObject meta = object("/main/.*meta");
         start(with(NO_VOLUME, meta, meta.text().replace(StateStore.ETCD_VERSION, written)));
-        disks.reportOnAllNodes(OLDER_NODE);
+        reportOnAllNodes(OLDER_NODE);
         recover(confirming()).mustEnd("done", 0);
-        assertEquals(Set.of(started), disks.switchedVersions);
+        nodes.members("main")
+                .forEach(
+                        member ->
+                                assertEquals(started, member.disk().state.orElseThrow().version()));
+        assertWentBack("main");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {OLDER_NODE, "main.client-urls=https://api.internal.example.com:4001"})
     void a_rejoin_does_not_leave_its_last_member_to_a_leader_that_cannot_add_it(String line) {
         start(SURVIVOR);
-        disks.reportOnAllNodes(line);
+        reportOnAllNodes(line);
         recover(confirming()).mustEnd("done", 0);
-        assertEquals(2, Collections.frequency(disks.calls, "write_first_state"), calls());
+        assertEquals(2, Collections.frequency(nodes.changes, "write_first_state"), calls());
         assertNoKeyLost("main");
     }
 
@@ -49,7 +52,7 @@ class DuringUpgradeTest extends RebuildFixture {
     })
     void the_readiness_check_warns_of_what_would_prevent_a_rebuild(String line, String warning) {
         start(HEALTHY);
-        disks.reportOnAllNodes(line);
+        reportOnAllNodes(line);
         Harness.Ran ran = recover().mustEnd("healthy", 0);
         assertTrue(ran.out().contains(warning), ran.shown());
     }

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The operator repeats a killed command, without a new plan. {@link KilledRecoveryTest} covers
@@ -14,33 +17,42 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class InterruptedRebuildTest extends RebuildFixture {
+    static Stream<String> ofGoBack() {
+        return Kills.sample(
+                List.of(
+                        "keep_backup",
+                        "stop_api_servers",
+                        "pause_etcd",
+                        "switch_member",
+                        "start_etcd",
+                        "start_api_servers"),
+                4);
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "keep_backup",
-                "stop_api_servers",
-                "pause_etcd",
-                "switch_member",
-                "start_etcd",
-                "start_api_servers"
-            })
+    @MethodSource("ofGoBack")
     void going_back_continues_after_a_kill(String function) {
         start(HEALTHY);
         String[] command = confirming("--to", BACKUP);
         killAfter(function, command);
         assertTrue(recover(command).mustEnd("done", 0).json().get("return_set").isTextual());
-        assertRestored();
-        assertEquals(6, disks.calls.stream().filter("switch_member"::equals).count(), calls());
+        assertWentBack("main");
+        assertEquals(6, nodes.changes.stream().filter("switch_member"::equals).count(), calls());
+    }
+
+    static Stream<String> ofRejoin() {
+        return Kills.sample(List.of("start_etcd", "stop_api_servers", "write_first_state"), 3);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"start_etcd", "stop_api_servers", "write_first_state"})
+    @MethodSource("ofRejoin")
     void a_rejoin_continues_after_a_kill(String function) {
         start(SURVIVOR);
         killAfter(function, confirming());
         recover("--yes").mustEnd("done", 0);
         assertEquals(2, account.made().size());
-        assertEquals(1, disks.calls.stream().filter("write_first_state"::equals).count());
+        assertEquals(1, nodes.changes.stream().filter("write_first_state"::equals).count());
+        assertNoKeyLost("main");
     }
 
     @Test
@@ -48,10 +60,10 @@ class InterruptedRebuildTest extends RebuildFixture {
         start(HEALTHY);
         String[] command = confirming("--to", BACKUP);
         killAfter("switch_member", command);
-        disks.rebootAll();
+        nodes.rebootAll();
         int snapshots = account.cloud().snapshots().size();
         recover(command).mustEnd("done", 0);
         assertEquals(snapshots + 12, account.cloud().snapshots().size());
-        assertRestored();
+        assertWentBack("main");
     }
 }

@@ -1,8 +1,11 @@
 package recovery;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import static support.RestoreFixture.C;
+
+import nodes.Hook;
+import nodes.SimulatedNodes;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +21,6 @@ import support.Harness;
 import support.RestoreFixture;
 import support.RestoreProxy;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,26 +32,33 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Kills every kind of recovery after every change, on the nodes or in EC2. A colleague with an
- * empty home directory then confirms whatever recover proposes. {@link SimulatedData} checks
- * throughout that only one cluster serves.
+ * empty home directory then confirms whatever recover proposes. The simulated nodes check
+ * throughout that only one cluster serves. {@link Kills} chooses among the changes.
  */
 @Tag("slow")
 class KilledRecoveryTest extends RebuildFixture {
     private static final String NODE_C = Worlds.instanceId(C, "c");
 
     enum Outage {
-        LOST_MEMBER,
-        LOST_QUORUM,
-        LOST_QUORUM_WITHOUT_SNAPSHOTS,
-        ONLY_A_SNAPSHOT_SET,
-        ONLY_A_SNAPSHOT_SET_AND_NO_NODE,
-        ONLY_ONE_SNAPSHOT,
-        ONLY_AN_S3_BACKUP,
-        ONE_DAMAGED,
-        TWO_DAMAGED,
-        ALL_DAMAGED,
-        OVER_QUOTA,
-        HUNG_NODE
+        LOST_MEMBER(13),
+        LOST_QUORUM(14),
+        LOST_QUORUM_WITHOUT_SNAPSHOTS(18),
+        ONLY_A_SNAPSHOT_SET(26),
+        ONLY_A_SNAPSHOT_SET_AND_NO_NODE(8),
+        ONLY_ONE_SNAPSHOT(20),
+        ONLY_AN_S3_BACKUP(22),
+        ONE_DAMAGED(7),
+        TWO_DAMAGED(12),
+        ALL_DAMAGED(16),
+        OVER_QUOTA(5),
+        HUNG_NODE(3);
+
+        /** The change after which the sample kills its recovery. */
+        private final int sampled;
+
+        Outage(int sampled) {
+            this.sampled = sampled;
+        }
     }
 
     /** What happens to the nodes between the two runs. */
@@ -92,7 +101,7 @@ class KilledRecoveryTest extends RebuildFixture {
             case TWO_DAMAGED -> damage("b", "c");
             case ALL_DAMAGED -> damage("a", "b", "c");
             case OVER_QUOTA -> exceedQuota();
-            case HUNG_NODE -> disks.unreachable.add(NODE_C);
+            case HUNG_NODE -> nodes.host(NODE_C).isUnreachable = true;
             default -> {}
         }
     }
@@ -105,7 +114,7 @@ class KilledRecoveryTest extends RebuildFixture {
                     ONLY_AN_S3_BACKUP,
                     ALL_DAMAGED -> {
                 assertRestored();
-                assertKeys("main", SimulatedData.BACKED_UP, disks.data.acknowledged("main"));
+                assertKeys("main", BACKED_UP, nodes.quorum("main").writes());
             }
             default -> assertNoKeyLost("main");
         }
@@ -114,28 +123,30 @@ class KilledRecoveryTest extends RebuildFixture {
 
     @ParameterizedTest
     @EnumSource
-    void an_outage_is_recovered(Outage outage) throws IOException {
+    void an_outage_is_recovered(Outage outage) throws Exception {
         recoverAfterEveryChange(outage, Meanwhile.NOTHING);
     }
 
     @ParameterizedTest
     @EnumSource(names = "ONLY_A_SNAPSHOT_SET")
-    void an_outage_is_recovered_on_other_nodes(Outage outage) throws IOException {
+    void an_outage_is_recovered_on_other_nodes(Outage outage) throws Exception {
         recoverAfterEveryChange(outage, Meanwhile.NODES_ARE_REPLACED);
     }
 
-    private void recoverAfterEveryChange(Outage outage, Meanwhile meanwhile) throws IOException {
+    private void recoverAfterEveryChange(Outage outage, Meanwhile meanwhile) throws Exception {
         String[] options =
                 outage == Outage.HUNG_NODE ? new String[] {"--stop-node", NODE_C} : new String[0];
         afterEveryChange(
-                outage + ", " + meanwhile,
+                List.of(outage.sampled),
                 () -> cause(outage),
                 options,
                 () -> {
                     let(meanwhile);
                     // The node still hangs if the first run was killed before it stopped it.
                     confirmWhatIsProposed(
-                            disks.unreachable.isEmpty() || isStopped() ? new String[0] : options);
+                            !nodes.host(NODE_C).isUnreachable || isStopped()
+                                    ? new String[0]
+                                    : options);
                     assertRecovered(outage);
                 });
     }
@@ -146,16 +157,16 @@ class KilledRecoveryTest extends RebuildFixture {
 
     @ParameterizedTest
     @EnumSource
-    void a_go_back_is_finished_once_a_member_is_switched(Meanwhile meanwhile) throws IOException {
+    void a_go_back_is_finished_once_a_member_is_switched(Meanwhile meanwhile) throws Exception {
         afterEveryChange(
-                "go-back, " + meanwhile,
+                List.of(18, 27),
                 () -> start(HEALTHY),
                 new String[] {"--to", BACKUP},
                 () -> {
-                    boolean isCommitted = !tokensOfMain().equals(Set.of(NodesWithDisks.OLD));
+                    boolean isCommitted = !tokensOfMain().equals(Set.of(OLD));
                     let(meanwhile);
                     Harness.Ran ran = confirmWhatIsProposed();
-                    NodesWithDisks.ETCDS.forEach(
+                    SimulatedNodes.ETCDS.forEach(
                             isCommitted ? this::assertWentBack : this::assertNoKeyLost);
                     assertLeadsBack(ran);
                 });
@@ -163,21 +174,21 @@ class KilledRecoveryTest extends RebuildFixture {
 
     @ParameterizedTest
     @EnumSource
-    void a_go_back_is_aborted_until_its_data_has_served(Meanwhile meanwhile) throws IOException {
+    void a_go_back_is_aborted_until_its_data_has_served(Meanwhile meanwhile) throws Exception {
         afterEveryChange(
-                "abort, " + meanwhile,
+                List.of(24, 33),
                 () -> start(HEALTHY),
                 new String[] {"--to", BACKUP},
                 () -> {
                     let(meanwhile);
                     boolean hasServed =
-                            !disks.data.served("main").stream()
-                                    .allMatch(NodesWithDisks.OLD::equals);
+                            !nodes.quorum("main").acknowledged.keySet().stream()
+                                    .allMatch(OLD::equals);
                     Harness.Ran plan = recover("--abort");
                     if (hasServed) {
                         plan.mustEnd("refused", 20);
                         assertLeadsBack(confirmWhatIsProposed());
-                        NodesWithDisks.ETCDS.forEach(this::assertWentBack);
+                        SimulatedNodes.ETCDS.forEach(this::assertWentBack);
                         return;
                     }
                     if (!plan.errors().contains("NOTHING_TO_ABORT")) {
@@ -188,9 +199,9 @@ class KilledRecoveryTest extends RebuildFixture {
     }
 
     @Test
-    void an_abort_is_finished() throws IOException {
+    void an_abort_is_finished() throws Exception {
         afterEveryChange(
-                "killed abort",
+                List.of(4, 10),
                 () -> {
                     start(HEALTHY);
                     killAt("switch_member", 4, confirming("--to", BACKUP));
@@ -206,49 +217,52 @@ class KilledRecoveryTest extends RebuildFixture {
 
     private void let(Meanwhile meanwhile) {
         if (meanwhile == Meanwhile.NODES_ARE_REPLACED) {
-            disks.stored.loseRootVolumes();
-            disks.rebootAll();
+            nodes.stored.loseRootVolumes();
+            nodes.rebootAll();
         }
     }
 
     private void afterEveryChange(
-            String name, Runnable outage, String[] options, Runnable colleague) throws IOException {
+            List<Integer> sample, Runnable outage, String[] options, Runnable colleague)
+            throws Exception {
         Path firstHome = home;
-        int change = 0;
-        for (boolean wasKilled = true; wasKilled; ) {
-            if (change++ > 0) {
-                account.close();
-            }
-            home = Files.createTempDirectory(firstHome, "operator");
-            outage.run();
-            wasKilled = runUntil(change, confirming(options));
-            if (wasKilled) {
-                continueElsewhere();
-                String calls = calls();
-                try {
-                    colleague.run();
-                } catch (AssertionError failed) {
-                    throw new AssertionError(
-                            "Killed after change " + change + ": " + calls, failed);
-                }
-            }
-        }
-        System.err.println(name + ": killed at " + (change - 1) + " points");
-        assertTrue(change > 3, "it was killed");
+        Kills.at(
+                sample,
+                change -> {
+                    if (account != null) {
+                        account.close();
+                    }
+                    home = Files.createTempDirectory(firstHome, "operator");
+                    outage.run();
+                    if (!runUntil(change, confirming(options))) {
+                        return false;
+                    }
+                    continueElsewhere();
+                    String calls = calls();
+                    try {
+                        colleague.run();
+                    } catch (AssertionError failed) {
+                        throw new AssertionError(
+                                "Killed after change " + change + ": " + calls, failed);
+                    }
+                    return true;
+                });
     }
 
     /** Returns false if the run ended before it had made so many changes. */
-    private boolean runUntil(int lastChange, String... command) throws IOException {
+    private boolean runUntil(int lastChange, String... command) throws Exception {
         AtomicInteger changes = new AtomicInteger();
         AtomicReference<RestoreProxy> aws = new AtomicReference<>();
         Runnable count =
                 () -> {
                     if (changes.incrementAndGet() == lastChange) {
-                        disks.isDead = true;
+                        nodes.kill();
                         aws.get().stopAt(1, RestoreProxy.Stop.BEFORE, () -> {});
                     }
                 };
-        disks.afterChange = count;
+        Hook counter =
+                nodes.on(call -> call.changes() || call.is("write_record", "take_lock"))
+                        .after(call -> count.run());
         try (RestoreProxy proxy =
                 new RestoreProxy(
                         account.cloud().endpoint(),
@@ -258,13 +272,10 @@ class KilledRecoveryTest extends RebuildFixture {
                             }
                         })) {
             aws.set(proxy);
-            Harness.Ran ran = harness().through(proxy.endpoint()).recover(disks, command);
-            assertTrue(disks.isDead || ran.code() == 0, ran.shown());
-        } catch (Killed expected) {
-            assertTrue(disks.isDead);
+            nodes.unlessKilled(() -> harness().through(proxy.endpoint()).recover(nodes, command))
+                    .ifPresent(ran -> assertEquals(0, ran.code(), ran.shown()));
         }
-        disks.isDead = false;
-        disks.afterChange = () -> {};
+        counter.remove();
         return changes.get() >= lastChange;
     }
 

@@ -50,7 +50,7 @@ class ManifestKindsTest extends RebuildFixture {
         String read = Processes.run(Checkout.root(), "sh", "-c", script, folder.toString()).out();
         assertEquals(flags, read.replaceAll("(?m)^main[.]", "--").lines().toList());
         start(SURVIVOR);
-        disks.reportOnAllNodes(read.split("\n"));
+        reportOnAllNodes(read.split("\n"));
         assertEquals(
                 List.of("survivors"), recover().mustEnd("planned", 0).texts("rebuilds", "from"));
     }

@@ -2,6 +2,10 @@ package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import nodes.ControlPlane;
+import nodes.Disk;
+import nodes.EtcdData;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,8 +38,8 @@ abstract class ModelFixture {
         }
     }
 
-    void backUp(ModelData data, Instant at) {
-        Stream.of(ModelOutage.backup(data, at)).forEach(outage.account.cloud()::put);
+    void backUp(EtcdData data, Instant at) {
+        Stream.of(ControlPlane.backup(data, at)).forEach(outage.account.cloud()::put);
     }
 
     String[] confirming(String... options) {
@@ -56,7 +60,11 @@ abstract class ModelFixture {
         return outage.recover("-o", "table").out().replaceAll("\\s+", " ");
     }
 
-    void change(String member, UnaryOperator<ModelData> edit) {
-        outage.disks.data.compute(RecoverFixture.main(member), (volume, data) -> edit.apply(data));
+    void change(String member, UnaryOperator<EtcdData> edit) {
+        disk(member).change(edit);
+    }
+
+    Disk disk(String member) {
+        return outage.volumes.disk(RecoverFixture.main(member));
     }
 }

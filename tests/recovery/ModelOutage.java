@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import nodes.ControlPlane;
+import nodes.EtcdData;
+import nodes.Quorum;
+import nodes.SimulatedNodes;
+import nodes.Volumes;
+
 import practice.PracticeFixture;
 import practice.StateStore;
 import practice.World;
@@ -19,24 +25,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
-/** A simulated account and {@link ModelNodes} with one combination of faults. */
+/** A simulated account and its nodes, with one combination of faults. */
 final class ModelOutage implements Operator.Cluster, AutoCloseable {
     static final Instant BEGUN =
             Instant.now().truncatedTo(ChronoUnit.SECONDS).minus(Duration.ofHours(12));
     private static final String C = Worlds.CLUSTER;
 
     final RestoreFixture account;
-    final ModelDisks disks;
-    final ModelNodes nodes;
+    final Volumes volumes = new Volumes();
+    final SimulatedNodes nodes;
     final Map<String, String> variables = new HashMap<>();
+
+    /**
+     * Whether a recovery replaces the data of a serving cluster, for which it stops the API once.
+     */
+    boolean mayStopApi;
+
     private final Combination faults;
 
     private final World healthy;
@@ -56,7 +65,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
                         StateStore.URL,
                         "HOME",
                         home.toString()));
-        disks = new ModelDisks(home);
+
         healthy = RecoverFixture.withFullSpec(Worlds.named(faults.world()), "");
         World world = withCopies(healthy);
         for (String member : faults.names()) {
@@ -64,20 +73,19 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
         }
         account =
                 RestoreFixture.start(
-                        edit.apply(world), RestoreFixture.quick().disks(disks.forCloud()));
-        nodes = new ModelNodes(account, disks, faults.names());
-        nodes.launchable.addAll(instances(Condition.LATE_NODE));
-        nodes.afterChange = this::backUpWhenDue;
+                        edit.apply(world),
+                        RestoreFixture.quick().disks(volumes.readAsImages(home)));
+        nodes = new SimulatedNodes(account, volumes);
+        instances(Condition.LATE_NODE).forEach(nodes::allowLaunch);
     }
 
-    ModelData data(String token, String member, int keys) {
-        return new ModelData(
+    EtcdData data(String token, String member, int keys) {
+        return new EtcdData(
                 token.equals("events") ? token : "main",
                 token,
                 member,
                 faults.names(),
-                Combination.keys(keys),
-                Optional.empty());
+                Combination.keys(keys));
     }
 
     /** One key is written per hour. */
@@ -93,7 +101,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
         if (faults.backup() != Age.MISSING) {
             world =
                     world.plus(
-                            backup(
+                            ControlPlane.backup(
                                     data("main", "", faults.keysInBackup()),
                                     timeOf(faults.keysInBackup())));
         }
@@ -104,7 +112,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
         for (World.Snapshot snapshot : set) {
             String member = snapshot.tags().get("etcd-ops/member");
             int most = faults.of(member) == Condition.BEHIND ? Combination.BEHIND : Combination.ALL;
-            disks.data.put(
+            volumes.put(
                     snapshot.id(),
                     data(
                             snapshot.tags().get("etcd-ops/etcd"),
@@ -114,52 +122,19 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
         return world.plus(set);
     }
 
-    static World.StoredObject[] backup(ModelData data, Instant at) {
-        String folder = C + "/backups/etcd/main/" + at.truncatedTo(ChronoUnit.SECONDS) + "-000001/";
-        return new World.StoredObject[] {
-            new World.StoredObject(
-                    "my-kops-state",
-                    folder + "etcd.backup.gz",
-                    Base64.getEncoder().encodeToString(data.backup()),
-                    at),
-            new World.StoredObject(
-                    "my-kops-state",
-                    folder + "_etcd_backup.meta",
-                    "{\"etcdVersion\":\"" + StateStore.ETCD_VERSION + "\"}",
-                    at)
-        };
-    }
-
-    /** etcd-manager takes a backup soon after all members are up. */
-    void backUpWhenDue(String function) {
-        if (function.equals("start_api_servers")
-                && nodes.readyApiServers() == faults.members().size()) {
-            account.cloud().clock().advance(Duration.ofSeconds(2));
-            Stream.of(backup(nodes.leader(), account.cloud().clock().now()))
-                    .forEach(account.cloud()::put);
-        }
-    }
-
     private World withFault(World world, String member) {
         String volume = RecoverFixture.main(member);
         String events = Worlds.volumeId(C, "events", member);
-        ModelData current = data("main", member, Combination.ALL);
-        disks.data.put(events, data("events", member, Combination.ALL));
-        disks.data.put(
+        EtcdData current = data("main", member, Combination.ALL);
+        volumes.put(events, data("events", member, Combination.ALL));
+        volumes.put(
                 volume,
                 switch (faults.of(member)) {
                     case BEHIND -> data("main", member, Combination.BEHIND);
                     case FOREIGN ->
                             data("foreign-" + member, member, 0)
                                     .with(List.of(Combination.FOREIGN_KEY));
-                    case DAMAGED ->
-                            new ModelData(
-                                    "main",
-                                    "main",
-                                    member,
-                                    faults.names(),
-                                    current.keys(),
-                                    Optional.of(faults.damage()));
+                    case DAMAGED -> current.damaged(faults.damage().parts());
                     default -> current;
                 });
         return switch (faults.of(member)) {
@@ -191,23 +166,40 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
         return Harness.in(account.cloud()).with(variables).recover(nodes, options);
     }
 
+    Quorum main() {
+        return nodes.quorum("main");
+    }
+
     @Override
     public List<String> keys() {
-        assertEquals(List.of(), nodes.violations);
+        assertUndisturbed();
         assertTrue(
-                nodes.keys().containsAll(nodes.acknowledged),
+                main().keys().containsAll(nodes.plane().latestWrites()),
                 "the writes since the API came back are kept");
-        return nodes.keys().stream().filter(key -> !nodes.acknowledged.contains(key)).toList();
+        return main().keys().stream().filter(key -> !main().writes().contains(key)).toList();
+    }
+
+    /** Only the start of an empty member may end before it is up. The next step replaces it. */
+    void assertUndisturbed() {
+        assertEquals(
+                List.of(),
+                nodes.waits.unfulfilled().stream()
+                        .filter(function -> !function.equals("start_all"))
+                        .toList(),
+                faults + " has waited in vain");
+        assertTrue(
+                nodes.plane().apiOutages() <= (mayStopApi ? 1 : 0),
+                faults + " has stopped the API again");
     }
 
     @Override
     public long readyApiServers() {
-        return nodes.readyApiServers();
+        return nodes.plane().readyApiServers();
     }
 
     @Override
     public void returnNodes() {
-        nodes.launchable.addAll(instances(Condition.NO_NODE));
+        instances(Condition.NO_NODE).forEach(nodes::allowLaunch);
         instances(Condition.NO_NODE).forEach(node -> nodes.launch(node.zone()));
     }
 

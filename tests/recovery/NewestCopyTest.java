@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import nodes.Call;
+import nodes.Hook;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,11 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import practice.World;
 import practice.Worlds;
 
+import scripts.recovery.nodes.NodeCommands.Exit;
+
 import support.Harness;
 
 import java.nio.file.Files;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -58,7 +62,7 @@ class NewestCopyTest extends ModelFixture {
                         Combination.parse(ALL_LOST + " set=MISSING backup=NEWER damage=WAL"),
                         home,
                         world -> world.plus(stale));
-        outage.disks.data.put(stale.id(), outage.data("main", "a", 1));
+        outage.volumes.put(stale.id(), outage.data("main", "a", 1));
         assertRecovers(5);
     }
 
@@ -148,7 +152,7 @@ class NewestCopyTest extends ModelFixture {
     @Test
     void after_a_failed_replay_the_next_best_copy_needs_a_new_confirmation() {
         start("DAMAGED", "MISSING", "OLDER");
-        outage.nodes.crashesOnReplay = true;
+        outage.nodes.on("replay_member").instead(call -> Exit.COPY_UNUSABLE);
         String[] command = {"--yes", "--plan", outage.recover().planId()};
         outage.recover(command).mustEnd("partial", 21);
         assertTrue(
@@ -172,34 +176,30 @@ class NewestCopyTest extends ModelFixture {
             throws Exception {
         Combination faults =
                 Combination.parse(members + " set=MISSING backup=OLDER damage=DATABASE");
-        for (int changes = 1; ; changes++) {
-            close();
-            outage = new ModelOutage(faults, Files.createTempDirectory(home, "operator"));
-            if (!isKilledAfter(changes, faults)) {
-                assertTrue(changes > 3, "it was killed");
-                return;
-            }
-            outage.nodes.isDead = false;
-            outage.nodes.afterChange = outage::backUpWhenDue;
-            new Operator(faults, outage).recoverAndJudge();
-        }
+        Kills.at(
+                List.of(5),
+                changes -> {
+                    close();
+                    outage = new ModelOutage(faults, Files.createTempDirectory(home, "operator"));
+                    boolean wasKilled = isKilledAfter(changes, faults);
+                    if (wasKilled) {
+                        new Operator(faults, outage).recoverAndJudge();
+                    }
+                    return wasKilled;
+                });
     }
 
     /**
      * The absent node does not return in this run, so that the next one begins in the same outage.
      */
     private boolean isKilledAfter(int changes, Combination faults) {
-        AtomicInteger left = new AtomicInteger(changes);
-        outage.nodes.afterChange = function -> outage.nodes.isDead |= left.decrementAndGet() == 0;
-        try {
-            for (int run = 0;
-                    run <= faults.count(Combination.Condition.NO_NODE) && !outage.nodes.isDead;
-                    run++) {
-                confirm();
-            }
-        } catch (RecoverFixture.Killed expected) {
-            assertTrue(outage.nodes.isDead);
+        Hook kill = outage.nodes.on(Call::changes).nth(changes).after(call -> outage.nodes.kill());
+        for (int run = 0;
+                run <= faults.count(Combination.Condition.NO_NODE) && !kill.hasApplied();
+                run++) {
+            outage.nodes.unlessKilled(this::confirm);
         }
-        return outage.nodes.isDead;
+        kill.remove();
+        return kill.hasApplied();
     }
 }

@@ -245,20 +245,22 @@ class NodeFilesTest {
             delimiter = '|',
             textBlock =
                     """
-    echo panic: invalid database; exit 2              | etcd does not start from the copy
-    kill -KILL $$                                     | the node could not replay the copy
-    echo panic: no space left on device; exit 2       | the node could not replay the copy
-    echo fatal error: runtime: out of memory; exit 2  | the node could not replay the copy
+    echo panic: invalid database; exit 2              | 65 | etcd does not start from the copy
+    kill -KILL $$                                     | 1  | the node could not replay the copy
+    echo panic: no space left on device; exit 2       | 1  | the node could not replay the copy
+    echo fatal error: runtime: out of memory; exit 2  | 1  | the node could not replay the copy
     """)
-    void only_an_etcd_that_fails_on_the_data_counts_against_the_copy(String etcd, String message)
-            throws Exception {
+    void only_an_etcd_that_fails_on_the_data_counts_against_the_copy(
+            String etcd, int code, String message) throws Exception {
         Files.writeString(folder.resolve("server"), "#!/bin/sh\n" + etcd);
         String script =
                 """
      etcd_program() { if [ $1 = etcd ]; then echo "$HERE/server"; else echo false; fi; }
      chmod +x server && open_inbox vol-1 && replay_inbox vol-1 any
      """;
-        String error = run(script).err();
-        assertTrue(error.contains(message), error);
+        Processes.Ended ended = run("RUN=run-1\n" + script);
+        assertEquals(code, ended.code(), ended.err());
+        assertTrue(ended.err().contains(message), ended.err());
+        assertEquals(1, run(script).code(), "without recover");
     }
 }

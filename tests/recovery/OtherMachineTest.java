@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
 
+import nodes.SimulatedNodes;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import practice.Worlds;
+
+import scripts.recovery.state.ManagerState;
 
 import support.Harness;
 
@@ -38,8 +42,8 @@ class OtherMachineTest extends RebuildFixture {
         goBackUntil("switch_member", 1);
         changeMachine();
         account.cloud().clock().advance(Duration.ofDays(3));
-        disks.stored.loseRootVolumes();
-        disks.rebootAll();
+        nodes.stored.loseRootVolumes();
+        nodes.rebootAll();
 
         Harness.Ran plan = recover("--yes").mustEnd("refused", 20);
         assertEquals(List.of("LOSS_NOT_CONFIRMED"), plan.errors());
@@ -55,7 +59,7 @@ class OtherMachineTest extends RebuildFixture {
             String row = n + ". " + steps.get(n - 1).toLowerCase(Locale.ROOT);
             assertTrue(screen.contains(row), row + " in " + screen);
         }
-        NodesWithDisks.ETCDS.forEach(this::assertWentBack);
+        SimulatedNodes.ETCDS.forEach(this::assertWentBack);
         assertLeadsBack(ran);
     }
 
@@ -63,7 +67,7 @@ class OtherMachineTest extends RebuildFixture {
     void an_abort_keeps_every_key() {
         goBackUntil("switch_member", 5);
         continueElsewhere();
-        disks.calls.clear();
+        nodes.changes.clear();
 
         Harness.Ran plan = recover("--abort").mustEnd("planned", 0);
         assertEquals("", calls());
@@ -76,8 +80,8 @@ class OtherMachineTest extends RebuildFixture {
     @Test
     void once_the_new_data_has_served_an_abort_prints_the_way_back() {
         goBackUntil("switch_member", 2);
-        disks.rebootAll();
-        disks.calls.clear();
+        nodes.rebootAll();
+        nodes.changes.clear();
 
         Harness.Ran ran = recover("--abort", "--yes").mustEnd("refused", 20);
 
@@ -91,7 +95,7 @@ class OtherMachineTest extends RebuildFixture {
     @Test
     void an_abort_is_refused_if_a_lost_volume_may_have_served_the_new_data() {
         goBackUntil("switch_member", 2);
-        disks.data.started(main("a")).add(disks.tokens.get(main("a")));
+        disk(main("a")).started.add(disk(main("a")).token());
         loseMain("b");
 
         assertEquals(List.of("ABORT_REFUSED"), recover("--abort", "--yes").errors());
@@ -117,7 +121,7 @@ class OtherMachineTest extends RebuildFixture {
     void a_second_operator_is_told_who_is_running_until_the_lock_expires() {
         goBackUntil("pause_etcd", 1);
         changeMachine();
-        disks.calls.clear();
+        nodes.changes.clear();
 
         Harness.Ran ran = recover("--abort", "--yes").mustEnd("refused", 20);
         assertEquals(List.of("CHECK_FAILED lock"), ran.refusals());
@@ -132,13 +136,12 @@ class OtherMachineTest extends RebuildFixture {
     void a_run_that_has_lost_its_lock_changes_nothing_more() {
         start(HEALTHY);
         String[] command = confirming("--to", BACKUP);
-        List<String> takeover = List.of("on_nodes", "take_lock 100 run other 1 bob@laptop", NODE_A);
-        disks.afterCall =
-                function -> {
-                    account.cloud().clock().advance(Duration.ofMinutes(2));
-                    disks.stored.run(takeover, node -> List.of());
-                };
-
+        nodes.on("keep_backup")
+                .after(
+                        call -> {
+                            account.cloud().clock().advance(Duration.ofMinutes(2));
+                            nodes.stored.takeLock(NODE_A, 100, "run other 1 bob@laptop");
+                        });
         Harness.Ran ran = recover(command).mustEnd("partial", 21);
 
         assertTrue(ran.err().contains("taken over, run by bob@laptop"), ran.err());
@@ -156,7 +159,7 @@ class OtherMachineTest extends RebuildFixture {
     void a_damaged_record_is_named_and_the_state_files_lead_back() {
         goBackUntil("switch_member", 1);
         continueElsewhere();
-        disks.stored.records.replaceAll(
+        nodes.stored.records.replaceAll(
                 (place, record) -> edited(record, "\"RUNNING\"", "\"FINISHED\""));
 
         Harness.Ran plan = recover("--yes").mustEnd("refused", 20);
@@ -173,9 +176,9 @@ class OtherMachineTest extends RebuildFixture {
     @Test
     void a_record_of_a_later_format_is_left_alone() {
         goBackUntil("pause_etcd", 1);
-        disks.stored.records.replaceAll(
+        nodes.stored.records.replaceAll(
                 (place, record) -> edited(record, "\"format\":1", "\"format\":2"));
-        disks.calls.clear();
+        nodes.changes.clear();
 
         Harness.Ran ran = recover(confirming("--to", BACKUP)).mustEnd("refused", 20);
 
@@ -193,7 +196,7 @@ class OtherMachineTest extends RebuildFixture {
     @Test
     void a_damaged_copy_of_the_old_state_file_is_named() {
         goBackUntil("switch_member", 1);
-        disks.statesBefore.replaceAll((place, token) -> "");
+        disk(main("a")).statesBefore.replaceAll((token, old) -> new ManagerState("", ""));
 
         Harness.Ran ran = recover("--abort", "--yes").mustEnd("refused", 20);
 

@@ -4,12 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import nodes.Hook;
+import nodes.SimulatedNodes;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Fault;
+import practice.Worlds;
 
 import support.Harness;
 
@@ -36,20 +40,24 @@ class PresentStateTest extends RebuildFixture {
         start(HEALTHY);
         exceedQuota();
         killAfter("defragment", confirming());
-        raiseAlarms("alarm:NOSPACE", "alarm:CORRUPT");
+        nodes.quorum("main").alarms.add("CORRUPT");
 
+        Hook disarm = nodes.on("disarm_here");
         recover("--yes").mustEnd("partial", 21);
-
-        assertFalse(calls().contains("disarm_here"), calls());
+        assertFalse(disarm.hasApplied(), calls());
     }
 
     @Test
     void a_rejoin_checks_the_survivor_before_it_stops_the_API_servers() {
         start(SURVIVOR);
-        disks.reportOnAllNodes("lacks_curl=yes");
+        reportOnAllNodes("lacks_curl=yes");
         recover(confirming()).mustEnd("refused", 20);
-        disks.reported.clear();
-        disks.knownMembers = List.of("a", "b");
+        forgetReported();
+        nodes.on("known_members")
+                .answer(
+                        "[{\"peerURLs\":[\"https://etcd-a.internal."
+                                + Worlds.CLUSTER
+                                + ":2380\"]}]");
 
         assertEquals(List.of("STEP_FAILED"), recover(confirming()).errors());
 
@@ -63,14 +71,14 @@ class PresentStateTest extends RebuildFixture {
         String[] command = confirming("--to", BACKUP);
         if (failsToSave) {
             Fault denied = Fault.next(100, "CreateSnapshots", Fault.Kind.SNAPSHOT_FAILS);
-            disks.effects.put("pause_etcd", call -> account.cloud().fault(denied));
+            nodes.on("pause_etcd").before(call -> account.cloud().fault(denied));
         } else {
-            disks.failing.add("switch_member");
+            nodes.on("switch_member").fail();
         }
 
         Harness.Ran ran = recover(command).mustEnd("partial", 21);
 
-        NodesWithDisks.ETCDS.forEach(this::assertNoKeyLost);
+        SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
         assertTrue(ran.json().get("return_set").isNull(), ran.shown());
     }
 
@@ -82,13 +90,13 @@ class PresentStateTest extends RebuildFixture {
         recover(confirming()).mustEnd("done", 0);
 
         assertRestored();
-        assertKeys("main", SimulatedData.BACKED_UP, disks.data.acknowledged("main"));
+        assertKeys("main", BACKED_UP, nodes.quorum("main").writes());
     }
 
     @Test
     void its_own_staged_copy_does_not_fail_the_space_check() {
         start(HEALTHY);
-        disks.stagedKib = disks.freeKib - 1024;
+        nodes.volumes.stagedKib = nodes.volumes.freeKib - 1024;
         String[] command = confirming("--to", BACKUP);
         killAfter("stage_database", command);
 
@@ -111,9 +119,9 @@ class PresentStateTest extends RebuildFixture {
     @Test
     void the_set_of_a_cancelled_go_back_is_not_the_way_back_of_a_later_recovery() {
         start(THREE);
-        disks.failing.add("switch_member");
+        Hook failing = nodes.on("switch_member").fail();
         recover(confirming("--to", BACKUP)).mustEnd("partial", 21);
-        disks.failing.clear();
+        failing.remove();
         damage("b", "c");
 
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);

@@ -3,6 +3,8 @@ package recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import nodes.SimulatedNodes;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -13,8 +15,6 @@ import support.Harness;
 
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 /** One member does not come, and the API does not wait for it. */
 @Tag("ci")
@@ -23,19 +23,19 @@ class QuorumIsEnoughTest extends RebuildFixture {
     private static final Set<String> NONE = Set.of();
 
     private void switchOff(String etcd) {
-        disks.stoppedManagers.add(NODE_C + etcd);
-        disks.withoutManifest.add(NODE_C + etcd);
+        nodes.host(NODE_C).pod(etcd).isStopped = true;
+        nodes.host(NODE_C).pod(etcd).lacksManifest = true;
     }
 
     private void assertUpWithout(String member, Harness.Ran ran) {
         assertTrue(ran.mustEnd("partial", 21).errors().contains("MEMBER_ABSENT"), ran.shown());
         assertTrue(ran.err().contains("up, without " + member + "."), ran.err());
-        assertEquals(NONE, disks.stoppedApiServers);
-        assertTrue(disks.longestWait <= 100, "it waited " + disks.longestWait + " s");
+        assertEquals(NONE, stoppedApiServers());
+        assertTrue(nodes.waits.longest() <= 100, "it waited " + nodes.waits.longest() + " s");
     }
 
     private void assertHasBackedUpKeys(String etcd, String member) {
-        Set<String> keys = disks.keys(Worlds.volumeId(Worlds.CLUSTER, etcd, member));
+        List<String> keys = nodes.member(etcd, member).disk().keys();
         assertTrue(keys.contains("/early") && !keys.contains("/late"), keys.toString());
     }
 
@@ -59,8 +59,7 @@ class QuorumIsEnoughTest extends RebuildFixture {
         assertUpWithout("events/c", recover(confirming("--to", BACKUP)));
         assertHasBackedUpKeys("events", "a");
 
-        disks.withoutManifest.clear();
-        disks.rebootAll();
+        nodes.rebootAll();
         confirmWhatIsProposed();
         assertWentBack("events");
     }
@@ -68,7 +67,7 @@ class QuorumIsEnoughTest extends RebuildFixture {
     @Test
     void a_member_that_has_long_been_cut_off_is_not_waited_for() {
         start(SURVIVOR);
-        disks.isolated.add(NODE_C + "events");
+        nodes.host(NODE_C).pod("events").isIsolated = true;
         assertUpWithout("events/c", recover(confirming()));
     }
 
@@ -76,26 +75,13 @@ class QuorumIsEnoughTest extends RebuildFixture {
     void stopped_API_servers_are_started_although_a_member_is_off() {
         start(HEALTHY);
         switchOff("events");
-        account.cloud().instances().forEach(node -> disks.stoppedApiServers.add(node.id()));
+        nodes.hosts().forEach(host -> host.isApiStopped = true);
         recover().mustEnd("degraded", 21);
         assertUpWithout("events/c", recover("--yes"));
     }
 
     private void damageAtTheStart(String... members) {
-        disks.effects.put(
-                "start_etcd",
-                call -> {
-                    disks.effects.remove("start_etcd");
-                    // etcd-manager writes the keys of a member before it starts etcd.
-                    Stream.of(members)
-                            .map(RecoverFixture::main)
-                            .forEach(
-                                    volume ->
-                                            disks.data
-                                                    .started(volume)
-                                                    .add(disks.tokens.get(volume)));
-                    damage(members);
-                });
+        nodes.on("start_etcd").nth(1).before(call -> damage(members));
     }
 
     @Test
@@ -104,26 +90,15 @@ class QuorumIsEnoughTest extends RebuildFixture {
         damageAtTheStart("c");
         recover(confirming("--to", BACKUP)).mustEnd("done", 0);
         assertTrue(calls().matches(".*switch_member.*start_api_servers.*set_aside.*"), calls());
-        assertTrue(disks.longestWait <= 20, "it waited " + disks.longestWait + " s");
+        assertTrue(nodes.waits.longest() <= 20, "it waited " + nodes.waits.longest() + " s");
         assertWentBack("main");
     }
 
     @Test
     void it_is_replaced_whatever_its_etcd_logs() {
         start(THREE);
-        List<String> crash =
-                List.of(
-                        "main.process=",
-                        "main.status=",
-                        "main.serves=",
-                        "main.log=fatal error: fault",
-                        "main.log=etcd process exited");
-        disks.effects.put(
-                "start_etcd",
-                call -> {
-                    disks.effects.remove("start_etcd");
-                    disks.reported.put(NODE_C, crash);
-                });
+        damageAtTheStart("c");
+        nodes.host(NODE_C).pod("main").damageLog = "fatal error: fault";
         recover(confirming("--to", BACKUP)).mustEnd("done", 0);
         assertWentBack("main");
     }
@@ -146,7 +121,7 @@ class QuorumIsEnoughTest extends RebuildFixture {
                         .mustEnd("partial", 21)
                         .err()
                         .contains("Too few members of main can start"));
-        assertTrue(disks.longestWait <= 40, "it waited " + disks.longestWait + " s");
+        assertTrue(nodes.waits.longest() <= 40, "it waited " + nodes.waits.longest() + " s");
         confirmWhatIsProposed();
         assertWentBack("main");
     }
@@ -154,9 +129,11 @@ class QuorumIsEnoughTest extends RebuildFixture {
     @Test
     void a_third_volume_that_cannot_be_restored_delays_neither_the_bump_nor_the_API() {
         startWithOnlyASnapshotSet();
-        disks.effects.put(
-                "start_quorum",
-                call -> account.cloud().fault(Fault.next(100, "CreateVolume", Fault.Kind.DENIED)));
+        nodes.on("start_quorum")
+                .before(
+                        call ->
+                                account.cloud()
+                                        .fault(Fault.next(100, "CreateVolume", Fault.Kind.DENIED)));
         recover("--yes").mustEnd("partial", 21);
         assertTrue(calls().matches(".*switch_member.*start_api_servers"), calls());
     }
@@ -164,15 +141,10 @@ class QuorumIsEnoughTest extends RebuildFixture {
     @Test
     void a_node_that_is_lost_after_the_switch_does_not_keep_the_API_off() {
         start(THREE);
-        AtomicInteger waits = new AtomicInteger();
-        disks.effects.put(
-                "wait_for_members",
-                call -> {
-                    if (waits.incrementAndGet() == NodesWithDisks.ETCDS.size()) {
-                        disks.unreachable.add(NODE_C);
-                    }
-                });
+        nodes.on("wait_for_members")
+                .nth(SimulatedNodes.ETCDS.size())
+                .after(call -> nodes.host(NODE_C).isUnreachable = true);
         recover(confirming("--to", BACKUP)).mustEnd("partial", 21);
-        assertEquals(Set.of(NODE_C), disks.stoppedApiServers);
+        assertEquals(Set.of(NODE_C), stoppedApiServers());
     }
 }

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import nodes.Disk;
+import nodes.SimulatedNodes;
+
 import practice.World;
 import practice.Worlds;
 
@@ -13,16 +16,15 @@ import support.Harness;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Outages that only a rebuild ends, and the checks of its result. */
-abstract class RebuildFixture extends DisksFixture {
+abstract class RebuildFixture extends RecoverFixture {
     static final World SURVIVOR = THREE.without(main("b")).without(main("c"));
     static final World NO_VOLUME = SURVIVOR.without(main("a"));
     static final World.StoredObject DATA = object("/main/.*/etcd.backup.gz");
@@ -32,21 +34,16 @@ abstract class RebuildFixture extends DisksFixture {
         return THREE.objects().stream().filter(o -> o.key().matches(".*" + keyEnd)).findAny().get();
     }
 
-    static World with(World world, World.StoredObject old, String text) {
-        return world.withoutObjects(old.url())
-                .plus(new World.StoredObject(old.bucket(), old.key(), text, old.at()));
-    }
-
     Set<String> tokensOfMain() {
-        return disks.volumes("main").stream()
-                .map(volume -> disks.tokens.get(volume.id()))
+        return nodes.members("main").stream()
+                .map(member -> member.disk().token())
                 .collect(Collectors.toSet());
     }
 
     void assertRestored() {
         assertEquals(1, tokensOfMain().size());
-        assertNotEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
-        assertEquals(Set.of(), disks.stoppedApiServers);
+        assertNotEquals(Set.of(OLD), tokensOfMain());
+        assertEquals(Set.of(), stoppedApiServers());
     }
 
     void startWithOnlyASnapshotSet() {
@@ -64,56 +61,43 @@ abstract class RebuildFixture extends DisksFixture {
         return lone;
     }
 
-    /** Every member has exactly these keys, and every program runs. */
-    void assertKeys(String etcd, Set<String> first, Set<String> more) {
-        Set<String> expected = new TreeSet<>(first);
-        expected.addAll(more);
-        assertEquals(3, disks.volumes(etcd).size());
-        for (World.Volume volume : disks.volumes(etcd)) {
-            assertEquals(expected, new TreeSet<>(disks.keys(volume.id())), etcd + " " + calls());
-        }
-        assertEquals(Set.of(), disks.stoppedManagers);
-        assertEquals(Set.of(), disks.stoppedApiServers);
-    }
-
-    void assertNoKeyLost(String etcd) {
-        assertKeys(etcd, NodesWithDisks.ALL_KEYS, disks.data.acknowledged(etcd));
-    }
-
     void assertAborted() {
-        NodesWithDisks.ETCDS.forEach(this::assertNoKeyLost);
-        account.cloud().volumes().forEach(v -> assertEquals(Set.of(), disks.staged(v.id())));
+        SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
+        account.cloud()
+                .volumes()
+                .forEach(v -> assertEquals(Set.of(), disk(v.id()).staged.keySet()));
     }
 
     /** It has the keys of the backup, and all that were written since the new data first served. */
     void assertWentBack(String etcd) {
-        String token = disks.tokens.get(disks.volumes(etcd).get(0).id());
-        assertNotEquals(NodesWithDisks.OLD, token);
-        Set<String> later = disks.data.acknowledged(etcd);
-        later.removeAll(disks.data.acknowledged(etcd, NodesWithDisks.OLD));
-        assertKeys(etcd, SimulatedData.BACKED_UP, later);
+        assertNotEquals(OLD, nodes.quorum(etcd).leader().orElseThrow().token());
+        List<String> later = new ArrayList<>(nodes.quorum(etcd).writes());
+        later.removeAll(oldWrites(etcd));
+        assertKeys(etcd, BACKED_UP, later);
+    }
+
+    private List<String> oldWrites(String etcd) {
+        return nodes.quorum(etcd).acknowledged.getOrDefault(OLD, List.of());
     }
 
     /** The set that the report offers has one etcd cluster, with all that the old data accepted. */
     void assertLeadsBack(Harness.Ran ran) {
-        disks.noteSnapshots();
+
         for (JsonNode rebuild : ran.json().get("rebuilds")) {
             String etcd = rebuild.get("etcd").asText();
             String set = rebuild.get("return_set").asText();
-            Set<String> keys = new HashSet<>(NodesWithDisks.ALL_KEYS);
-            keys.addAll(disks.data.acknowledged(etcd, NodesWithDisks.OLD));
-            List<Map.Entry<String, Set<String>>> saved =
+            Set<String> keys = new HashSet<>(ALL_KEYS);
+            keys.addAll(oldWrites(etcd));
+            List<Disk> saved =
                     account.cloud().snapshots().stream()
                             .filter(snapshot -> set.equals(snapshot.tags().get("etcd-ops/set")))
                             .filter(snapshot -> etcd.equals(snapshot.tags().get("etcd-ops/etcd")))
-                            .map(snapshot -> disks.snapshots.get(snapshot.id()))
+                            .map(snapshot -> disk(snapshot.id()))
                             .toList();
-            assertEquals(
-                    List.of(NodesWithDisks.OLD),
-                    saved.stream().map(Map.Entry::getKey).distinct().toList());
+            assertEquals(List.of(OLD), saved.stream().map(Disk::token).distinct().toList());
             assertTrue(
-                    saved.stream().anyMatch(each -> each.getValue().equals(keys)),
-                    saved + " " + keys);
+                    saved.stream().anyMatch(each -> Set.copyOf(each.keys()).equals(keys)),
+                    saved.stream().map(Disk::keys).toList() + " " + keys);
             assertTrue(ran.json().get("undo").toString().contains("--to " + set), ran.shown());
         }
     }

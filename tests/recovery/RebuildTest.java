@@ -1,10 +1,13 @@
 package recovery;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
+
+import nodes.EtcdData;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,17 +20,29 @@ import practice.Worlds;
 
 import support.Harness;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** recover without a snapshot set, recover --to and the revision bump, with simulated nodes. */
 @Tag("ci")
 class RebuildTest extends RebuildFixture {
     private static final String NODE_A = Worlds.instanceId(C, "a");
+
+    private void loseWalOfSurvivor() {
+        nodes.on("fetch_wal")
+                .after(
+                        call ->
+                                assertDoesNotThrow(
+                                        () ->
+                                                Files.write(
+                                                        Path.of(call.argument(0), "1.gz"),
+                                                        EtcdData.gzip(new byte[0]))));
+    }
 
     @Test
     void exactly_a_quorum_joins_the_survivor_while_the_API_servers_are_off() {
@@ -40,19 +55,22 @@ class RebuildTest extends RebuildFixture {
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(
                 "keep_backup start_etcd stop_api_servers write_first_state"
-                        + " start_api_servers start_api_servers",
+                        + " start_api_servers pause_etcd set_aside remove_member start_etcd"
+                        + " start_api_servers",
                 calls());
-        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
+        assertNoKeyLost("main");
+        assertEquals(Set.of(OLD), tokensOfMain());
         assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asText());
     }
 
     @Test
     void blank_volumes_that_look_healthy_to_EC2_are_joined_too() {
         start(THREE);
-        disks.tokens.keySet().removeAll(List.of(main("b"), main("c")));
+        List.of("b", "c").forEach(member -> disk(main(member)).setAside());
         recover(confirming()).mustEnd("done", 0);
         assertEquals(List.of(), account.made());
-        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
+        assertEquals(Set.of(OLD), tokensOfMain());
+        assertNoKeyLost("main");
     }
 
     @Test
@@ -79,7 +97,8 @@ class RebuildTest extends RebuildFixture {
     @Test
     void a_backup_that_is_ahead_of_the_survivor_is_offered_first() {
         start(SURVIVOR);
-        disks.revision = 0;
+        disk(main("a")).change(data -> data.with(List.of()));
+        loseWalOfSurvivor();
         Harness.Ran plan = recover().mustEnd("planned", 0);
         assertTrue(plan.warnings().contains("BACKUP_NEWER"), plan.shown());
         assertTrue(plan.next().get(0).contains("--to " + BACKUP), plan.shown());
@@ -90,8 +109,8 @@ class RebuildTest extends RebuildFixture {
     @Test
     void a_survivor_that_cannot_be_compared_with_the_backup_gets_a_bump() {
         start(SURVIVOR);
-        disks.reported.put(NODE_A, List.of("main.status="));
-        disks.effects.put("write_first_state", call -> disks.reported.clear());
+        nodes.host(NODE_A).pod("main").hasServed = false;
+        loseWalOfSurvivor();
         assertTrue(recover().warnings().contains("BACKUP_NOT_COMPARED"));
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals("not_checked", ran.json().at("/recovery/s3_backup").asText());
@@ -102,7 +121,7 @@ class RebuildTest extends RebuildFixture {
     void no_id_is_reused_while_an_old_volume_could_be_mounted() {
         World.Volume old = THREE.volume(main("b"));
         start(THREE.without(main("c")).withVolume(main("b"), v -> v.untag("k8s.io/etcd/main")));
-        disks.tokens.remove(old.id());
+        disk(old.id()).setAside();
         assertEquals(0, recover().json().get("rebuilds").size());
     }
 
@@ -158,8 +177,8 @@ class RebuildTest extends RebuildFixture {
         World.StoredObject meta = object("/main/.*meta");
         String version = reason.startsWith("from") ? reason.split(" ")[2] : "3.5.1";
         start(with(HEALTHY, meta, meta.text().replace(StateStore.ETCD_VERSION, version)));
-        disks.answers.put("restore_support", reason.contains("lacks") ? "nothing" : "bump");
-        disks.freeKib = reason.contains("free") ? 1000 : disks.freeKib;
+        nodes.on("restore_support").answer(reason.contains("lacks") ? "nothing" : "bump");
+        nodes.volumes.freeKib = reason.contains("free") ? 1000 : nodes.volumes.freeKib;
         String name = reason.contains("read") ? "s1" : BACKUP;
         Harness.Ran ran = recover("--to", name).mustEnd("refused", 20);
         assertTrue(ran.err().contains(reason), ran.shown());
@@ -201,26 +220,27 @@ class RebuildTest extends RebuildFixture {
     @Test
     void going_back_again_needs_a_new_plan_and_raises_the_revision_again() {
         start(HEALTHY);
-        disks.revision = 4_000_000_000_000_000L;
+        nodes.members("main")
+                .forEach(
+                        member ->
+                                member.disk()
+                                        .change(data -> data.bumpedTo(4_000_000_000_000_000L)));
         String[] command = confirming("--to", BACKUP);
         recover(command).mustEnd("done", 0);
-        long first = disks.revision;
+        long first = nodes.quorum("main").leader().orElseThrow().revision();
         assertTrue(first > 4_000_000_000_000_000L);
         assertEquals(List.of("PLAN_DIFFERS"), recover(command).errors());
         recover(confirming("--to", BACKUP)).mustEnd("done", 0);
-        assertTrue(disks.revision > first);
+        assertTrue(nodes.quorum("main").leader().orElseThrow().revision() > first);
     }
 
     @Test
     void a_restored_snapshot_set_is_bumped_before_an_API_server_starts() {
         startWithOnlyASnapshotSet();
-        disks.reportOnAllNodes("api_server="); // in CrashLoopBackOff
-        disks.afterCall =
-                function -> {
-                    if (function.equals("start_quorum") || function.equals("start_all")) {
-                        assertEquals(3, disks.stoppedApiServers.size(), calls());
-                    }
-                };
+        reportOnAllNodes("api_server="); // in CrashLoopBackOff
+        nodes.on("switch_member").after(call -> forgetReported());
+        nodes.on("start_quorum", "start_all")
+                .after(call -> assertEquals(3, stoppedApiServers().size(), calls()));
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertFalse(ran.json().at("/recovery/revision_goes_back").asBoolean());
         assertRestored();
@@ -230,20 +250,30 @@ class RebuildTest extends RebuildFixture {
     @ValueSource(booleans = {false, true})
     void a_bump_keeps_the_writes_of_a_client_that_goes_on(boolean writesUntilTheLastStop) {
         startWithOnlyASnapshotSet();
-        AtomicInteger uncopied = new AtomicInteger();
-        disks.effects.put("fetch_database", call -> uncopied.set(0));
-        disks.effects.put(
-                "pause_etcd",
-                call -> {
-                    if (writesUntilTheLastStop || disks.acceptsWrites()) {
-                        disks.revision++;
-                        uncopied.incrementAndGet();
-                    }
-                });
-        disks.effects.put("switch_member", call -> assertEquals(0, uncopied.get(), "lost writes"));
+        nodes.on("pause_etcd")
+                .before(
+                        call -> {
+                            if (nodes.quorum("main").leader().isPresent()) {
+                                nodes.quorum("main").put("/during-the-bump");
+                            } else if (writesUntilTheLastStop) {
+                                nodes.members("main").stream()
+                                        .filter(member -> call.nodes().contains(member.node()))
+                                        .forEach(
+                                                member ->
+                                                        member.disk()
+                                                                .change(
+                                                                        data ->
+                                                                                data.bumpedTo(
+                                                                                        data
+                                                                                                        .revision()
+                                                                                                + 1)));
+                            }
+                        });
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertEquals(
                 writesUntilTheLastStop, ran.json().at("/recovery/revision_goes_back").asBoolean());
+        assertTrue(nodes.quorum("main").writes().contains("/during-the-bump"));
+        assertKeys("main", BACKED_UP, nodes.quorum("main").writes());
     }
 
     @Test
@@ -251,8 +281,7 @@ class RebuildTest extends RebuildFixture {
         World.StoredObject newest = backupOfNow();
         start(THREE.plus(newest));
         Set<String> kept = new HashSet<>();
-        disks.effects.put(
-                "keep_backup", call -> kept.add(String.join("/", call.subList(1, call.size()))));
+        nodes.on("keep_backup").before(call -> kept.add(String.join("/", call.arguments())));
         killAfter("stop_api_servers", confirming("--to", BACKUP));
         assertTrue(kept.contains(STORE + "/" + BACKUP), kept.toString());
         assertTrue(kept.contains(newest.url().replace("/_etcd_backup.meta", "")), kept.toString());
@@ -278,17 +307,17 @@ class RebuildTest extends RebuildFixture {
     @Test
     void without_a_program_for_the_bump_the_plan_says_so() {
         startWithOnlyASnapshotSet();
-        disks.answers.put("restore_support", "restore");
+        nodes.on("restore_support").answer("restore");
         assertTrue(screen().contains("The nodes cannot bump it"));
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertTrue(ran.next().toString().contains("restart the API servers"), ran.shown());
-        assertEquals(Set.of(NodesWithDisks.OLD), tokensOfMain());
+        assertEquals(Set.of(OLD), tokensOfMain());
     }
 
     @Test
     void a_bump_that_cannot_be_staged_does_not_keep_the_API_down() {
         startWithOnlyASnapshotSet();
-        disks.failing.add("stage_database");
+        nodes.on("stage_database").fail();
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertTrue(ran.warnings().contains("REVISION"), ran.shown());
         assertTrue(ran.json().at("/recovery/revision_goes_back").asBoolean());

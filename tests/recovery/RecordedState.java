@@ -2,21 +2,31 @@ package recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import nodes.Disk;
+import nodes.RecordsAndLocks;
+import nodes.SimulatedNodes;
+import nodes.Volumes;
+
+import practice.StateStore;
 import practice.World;
+
+import scripts.recovery.state.ManagerState;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Puts the nodes into a state of {@code tests/released/recoveries} that has a recovery record. It
- * uses no class of the product, so the record stays as the released version stored it.
+ * Puts the nodes into a state of {@code tests/released/recoveries} that has a recovery record. The
+ * record stays as the released version stored it.
  */
 final class RecordedState {
     private final List<JsonNode> changes;
@@ -60,58 +70,119 @@ final class RecordedState {
         return world;
     }
 
-    /** Whether this volume's data was damaged and has not been set aside. */
-    boolean isDamaged(String volume) {
-        boolean isDamaged = false;
-        for (JsonNode change : changes) {
-            JsonNode disk = change.path("disks").path(volume);
-            isDamaged = disk.isMissingNode() ? isDamaged : disk.path("damaged").asBoolean();
-        }
-        return isDamaged;
-    }
-
     /**
      * @param elapsed since the state was recorded
      */
-    void loadInto(NodesWithDisks nodes, Duration elapsed) {
-        each(latest("acknowledged"), (etcd, tokens) -> loadWrites(nodes.data, etcd, tokens));
+    void loadInto(SimulatedNodes nodes, World world, Duration elapsed) {
+        each(
+                latest("acknowledged"),
+                (etcd, tokens) ->
+                        each(tokens, (token, keys) -> nodes.assumeServed(etcd, token, keys(keys))));
         for (JsonNode change : changes) {
-            each(change.path("disks"), (volume, disk) -> loadDisk(nodes, volume, disk));
-            each(change.path("snapshot_data"), (id, data) -> loadSnapshot(nodes, id, data));
+            each(
+                    change.path("disks"),
+                    (id, disk) -> {
+                        if (world.volumes().stream().anyMatch(volume -> volume.id().equals(id))) {
+                            loadDisk(
+                                    nodes,
+                                    world.volume(id),
+                                    disk,
+                                    token ->
+                                            Optional.ofNullable(disk.get("keys").get(token))
+                                                    .map(RecordedState::keys));
+                        }
+                    });
+            each(
+                    change.path("snapshot_data"),
+                    (id, data) ->
+                            nodes.volumes.put(
+                                    id,
+                                    RecoverFixture.data(
+                                            "",
+                                            data.get("state").asText(),
+                                            "",
+                                            keys(data.get("keys")))));
             change.path("records").forEach(record -> loadRecord(nodes.stored, record));
         }
+        world.volumes().forEach(volume -> fillIfRestored(nodes.volumes, volume));
         each(latest("locks"), (node, lock) -> loadLock(nodes.stored, node, lock, elapsed));
-        nodes.revision = latest("revision").asLong();
-        latest("staged_revisions").forEach(each -> nodes.stagedRevisions.add(each.asLong()));
-        latest("stopped_managers").forEach(each -> nodes.stoppedManagers.add(each.asText()));
-        latest("stopped_api_servers").forEach(each -> nodes.stoppedApiServers.add(each.asText()));
+        loadStopped(nodes, latest("stopped_managers"), latest("stopped_api_servers"));
     }
 
-    private static void loadWrites(SimulatedData data, String etcd, JsonNode tokens) {
+    /** The data of a restored volume was recorded only once a node had attached it. */
+    private static void fillIfRestored(Volumes volumes, World.Volume volume) {
+        if (!volume.snapshotId().isEmpty()
+                && volumes.disk(volume.id()).isEmpty()
+                && volume.attachedTo().isEmpty()) {
+            Disk saved = volumes.disk(volume.snapshotId());
+            volumes.put(
+                    volume.id(),
+                    RecoverFixture.data(
+                            volume.tags().get("etcd-ops/etcd"),
+                            saved.token(),
+                            volume.tags().get("etcd-ops/member"),
+                            saved.keys()));
+        }
+    }
+
+    static void loadStopped(SimulatedNodes nodes, JsonNode managers, JsonNode apiServers) {
+        for (JsonNode manager : managers) {
+            for (String etcd : SimulatedNodes.ETCDS) {
+                if (manager.asText().endsWith(etcd)) {
+                    nodes.host(manager.asText().replace(etcd, "")).pod(etcd).isStopped = true;
+                }
+            }
+        }
+        apiServers.forEach(node -> nodes.host(node.asText()).isApiStopped = true);
+    }
+
+    /**
+     * @param keysOf by token; empty if the volume has no such data
+     */
+    static void loadDisk(
+            SimulatedNodes nodes,
+            World.Volume volume,
+            JsonNode recorded,
+            Function<String, Optional<List<String>>> keysOf) {
+        Optional<String> etcd =
+                SimulatedNodes.ETCDS.stream()
+                        .filter(name -> volume.tags().containsKey("k8s.io/etcd/" + name))
+                        .findAny();
+        if (etcd.isEmpty()) {
+            return;
+        }
+        String member = volume.tags().get("k8s.io/etcd/" + etcd.get()).split("/")[0];
+        String state = recorded.get("state").asText();
+        Disk disk = nodes.volumes.disk(volume.id());
+        disk.setAside();
+        List.of(disk.staged.keySet(), disk.started, disk.statesBefore.keySet()).forEach(Set::clear);
+        recorded.get("started").forEach(token -> disk.started.add(token.asText()));
+        Set<String> tokens = new TreeSet<>(disk.started);
+        tokens.add(state);
+        recorded.path("staged").forEach(token -> tokens.add(token.asText()));
+        each(recorded.path("keys"), (token, keys) -> tokens.add(token));
+        for (String token : tokens) {
+            boolean isInPlace = token.equals(state) || disk.started.contains(token);
+            keysOf.apply(token)
+                    .ifPresent(
+                            keys ->
+                                    (isInPlace ? disk.data : disk.staged)
+                                            .put(
+                                                    token,
+                                                    RecoverFixture.data(
+                                                            etcd.get(), token, member, keys)));
+        }
+        disk.state = Optional.of(state(state)).filter(any -> !state.isEmpty());
         each(
-                tokens,
-                (token, keys) -> {
-                    // Only the order in which the tokens served matters here, not their volumes.
-                    data.serve(etcd, token, List.of("no volume"), false);
-                    data.acknowledged(etcd, token).addAll(keys(keys));
-                });
+                recorded.path("state_before"),
+                (token, old) -> disk.statesBefore.put(token, state(old.asText())));
+        if (recorded.path("damaged").asBoolean() && !state.isEmpty()) {
+            disk.change(data -> data.damaged(Combination.Damage.BOTH.parts()));
+        }
     }
 
-    private static void loadDisk(NodesWithDisks nodes, String volume, JsonNode disk) {
-        String state = disk.get("state").asText();
-        nodes.tokens.compute(volume, (id, old) -> state.isEmpty() ? null : state);
-        nodes.data.started(volume).clear();
-        disk.get("started").forEach(token -> nodes.data.started(volume).add(token.asText()));
-        nodes.data.of(volume).clear();
-        each(disk.get("keys"), (token, keys) -> nodes.data.put(volume, token, keys(keys)));
-        nodes.statesBefore.keySet().removeIf(place -> place.get(0).equals(volume));
-        each(
-                disk.path("state_before"),
-                (token, old) -> nodes.statesBefore.put(List.of(volume, token), old.asText()));
-    }
-
-    private static void loadSnapshot(NodesWithDisks nodes, String id, JsonNode data) {
-        nodes.snapshots.put(id, Map.entry(data.get("state").asText(), keys(data.get("keys"))));
+    static ManagerState state(String token) {
+        return new ManagerState(token, StateStore.ETCD_VERSION);
     }
 
     private static void loadRecord(RecordsAndLocks stored, JsonNode record) {
@@ -124,14 +195,11 @@ final class RecordedState {
             RecordsAndLocks stored, String node, JsonNode lock, Duration elapsed) {
         String[] words = lock.asText().split(" ", 2);
         long left = Long.parseLong(words[0]) - elapsed.toSeconds();
-        String function = "take_lock " + left + " " + words[1];
-        stored.run(List.of("on_nodes", function, node), any -> List.of());
+        stored.takeLock(node, left, words[1]);
     }
 
-    private static Set<String> keys(JsonNode words) {
-        Set<String> keys = new TreeSet<>(List.of(words.asText().split(" ")));
-        keys.remove("");
-        return keys;
+    private static List<String> keys(JsonNode words) {
+        return Stream.of(words.asText().split(" ")).filter(key -> !key.isEmpty()).toList();
     }
 
     private static void each(JsonNode object, BiConsumer<String, JsonNode> action) {

@@ -1,27 +1,45 @@
 package recovery;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import static support.RestoreFixture.C;
 
+import disk.Disks;
 import disk.NoDisks;
+
+import nodes.Disk;
+import nodes.EtcdData;
+import nodes.Member;
+import nodes.SimulatedNodes;
+import nodes.Volumes;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 import practice.Settings;
+import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
 import support.Harness;
 import support.RestoreFixture;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** An account with simulated nodes, in which recover runs. */
 abstract class RecoverFixture {
@@ -30,14 +48,17 @@ abstract class RecoverFixture {
     static final World LOST = HEALTHY.without(main("b")).without(main("c"));
     static final String STORE = "s3://my-kops-state/" + C + "/backups/etcd/main";
 
+    /** The token of the data before the outage. */
+    static final String OLD = "old";
+
+    static final List<String> ALL_KEYS = List.of("/early", "/late");
+
+    /** What the snapshots and the S3 backups have. */
+    static final List<String> BACKED_UP = List.of("/early");
+
     @TempDir Path home;
     RestoreFixture account;
     SimulatedNodes nodes;
-
-    /** Ends a run without any clean-up that could report or decide something. */
-    static final class Killed extends Error {
-        private static final long serialVersionUID = 1L;
-    }
 
     static String main(String member) {
         return Worlds.volumeId(C, "main", member);
@@ -51,8 +72,7 @@ abstract class RecoverFixture {
                 spec.text()
                         .replace("control-plane-", "control-plane-" + world.region())
                         .replace("      name:", ofEachMember + "      name:");
-        return world.withoutObjects(spec.url())
-                .plus(new World.StoredObject(spec.bucket(), spec.key(), text, spec.at()));
+        return with(world, spec, text);
     }
 
     static World.StoredObject backupOfNow() {
@@ -70,8 +90,52 @@ abstract class RecoverFixture {
     }
 
     void start(World world, Settings settings) {
-        account = RestoreFixture.start(world, settings.disks(NoDisks.unreadable()));
-        nodes = new SimulatedNodes(account);
+        start(world, settings, NoDisks.unreadable());
+    }
+
+    /** The members were serving until the outage. */
+    void start(World world, Settings settings, Disks snapshotBlocks) {
+        Volumes volumes = new Volumes();
+        account =
+                RestoreFixture.start(
+                        withKeysInBackups(world), settings.disks(volumes.readFrom(snapshotBlocks)));
+        nodes = new SimulatedNodes(account, volumes);
+        for (String etcd : SimulatedNodes.ETCDS) {
+            for (String member : List.of("a", "b", "c")) {
+                volumes.put(Worlds.volumeId(C, etcd, member), data(etcd, OLD, member, ALL_KEYS));
+            }
+            nodes.members(etcd).forEach(member -> member.pod().hasServed = true);
+        }
+        world.snapshots()
+                .forEach(
+                        snapshot ->
+                                volumes.put(
+                                        snapshot.id(),
+                                        data(
+                                                snapshot.tags().get("etcd-ops/etcd"),
+                                                OLD,
+                                                snapshot.tags().get("etcd-ops/member"),
+                                                BACKED_UP)));
+    }
+
+    static EtcdData data(String etcd, String token, String member, List<String> keys) {
+        return new EtcdData(etcd, token, member, List.of("a", "b", "c"), keys);
+    }
+
+    private static World withKeysInBackups(World before) {
+        World world = before;
+        for (World.StoredObject file : before.objects()) {
+            if (file.text().equals(StateStore.BACKUP)) {
+                byte[] backup = data(file.key().split("/")[3], OLD, "", BACKED_UP).backup();
+                world = with(world, file, Base64.getEncoder().encodeToString(backup));
+            }
+        }
+        return world;
+    }
+
+    static World with(World world, World.StoredObject old, String text) {
+        return world.withoutObjects(old.url())
+                .plus(new World.StoredObject(old.bucket(), old.key(), text, old.at()));
     }
 
     @AfterEach
@@ -79,13 +143,35 @@ abstract class RecoverFixture {
         account.close();
     }
 
-    Harness.Ran recover(String... options) {
+    Harness harness() {
         Map<String, String> env = Map.of("KOPS_CLUSTER_NAME", C, "HOME", home.toString());
-        return Harness.in(account.cloud()).with(env).recover(nodes, options);
+        return Harness.in(account.cloud()).with(env);
+    }
+
+    Harness.Ran recover(String... options) {
+        return harness().recover(nodes, options);
+    }
+
+    /** The options that apply the plan which these options show. */
+    String[] confirming(String... options) {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.addAll(List.of("--yes", "--plan", recover(options).planId()));
+        return words.toArray(String[]::new);
+    }
+
+    /** The table, with its wrapped lines joined. */
+    String screen(String... options) {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.addAll(List.of("-o", "table"));
+        return recover(words.toArray(String[]::new)).out().replaceAll("\\s+", " ");
+    }
+
+    String calls() {
+        return String.join(" ", nodes.changes);
     }
 
     void assertNothingChanged() {
-        assertEquals(List.of(), nodes.calls);
+        assertEquals(List.of(), nodes.changes);
         assertEquals(List.of(), account.made());
         assertEquals(account.before().snapshots().size(), account.now().snapshots().size());
         assertEquals(0, home.toFile().list().length);
@@ -95,23 +181,101 @@ abstract class RecoverFixture {
         account.cloud().put(object);
     }
 
-    /** Runs recover, and kills it after this function. */
     void killAfter(String function, String... options) {
-        after(
-                function,
-                () -> {
-                    throw new Killed();
-                });
-        assertThrows(Killed.class, () -> recover(options));
-        nodes.afterCall = called -> {};
+        killAt(function, 1, options);
     }
 
-    void after(String function, Runnable event) {
-        nodes.afterCall =
-                called -> {
-                    if (called.equals(function)) {
-                        event.run();
-                    }
-                };
+    /** Runs recover, and kills it once it has called this function so often. */
+    void killAt(String function, int times, String... options) {
+        nodes.on(function).nth(times).after(call -> nodes.kill());
+        nodes.unlessKilled(() -> recover(options)).ifPresent(ran -> fail(ran.shown()));
+    }
+
+    /** Reads the plan and confirms it, if there is one. No recovery is unfinished afterwards. */
+    Harness.Ran confirmWhatIsProposed(String... options) {
+        Harness.Ran ran = recover(options);
+        if (ran.next().toString().contains("--yes --plan")) {
+            ran = recover(RestoreFixture.with(options, "--yes", "--plan", ran.planId()));
+            ran.mustEnd("done", 0);
+        }
+        assertTrue(ran.json().get("unfinished").isNull(), ran.shown());
+        assertEquals(List.of(), ran.texts("planned_steps", "does"), ran.shown());
+        assertEquals(List.of(), ran.texts("causes", "code"), ran.shown());
+        return ran;
+    }
+
+    void exceedQuota() {
+        nodes.quorum("main").alarms.add("NOSPACE");
+    }
+
+    void reportOnAllNodes(String... lines) {
+        account.cloud()
+                .instances()
+                .forEach(node -> nodes.host(node.id()).reported.addAll(List.of(lines)));
+    }
+
+    void forgetReported() {
+        nodes.hosts().forEach(host -> host.reported.clear());
+    }
+
+    /** The next run is a colleague's, with an empty home directory. */
+    void changeMachine() {
+        home = assertDoesNotThrow(() -> Files.createTempDirectory(home, "colleague"));
+        nodes.stored.changeMachine();
+    }
+
+    /** The same, once the lock of a killed run has expired. */
+    void continueElsewhere() {
+        changeMachine();
+        account.cloud().clock().advance(Duration.ofMinutes(2));
+    }
+
+    /** These members of main keep exiting, and none of their files can be read. */
+    void damage(String... members) {
+        Stream.of(members)
+                .forEach(
+                        member ->
+                                disk(main(member))
+                                        .change(
+                                                data ->
+                                                        data.damaged(
+                                                                Combination.Damage.BOTH.parts())));
+    }
+
+    void loseMain(String... members) {
+        List<String> lost = Stream.of(members).map(RecoverFixture::main).toList();
+        lost.forEach(volume -> account.ec2().detachVolume(r -> r.volumeId(volume)));
+        account.cloud().clock().advance(Duration.ofMinutes(1));
+        account.deleteVolumes(lost);
+    }
+
+    Disk disk(String id) {
+        return nodes.volumes.disk(id);
+    }
+
+    Set<String> stoppedApiServers() {
+        return account.cloud().instances().stream()
+                .map(World.Instance::id)
+                .filter(node -> nodes.host(node).isApiStopped)
+                .collect(Collectors.toSet());
+    }
+
+    /** Every member has exactly these keys, and every program runs. */
+    void assertKeys(String etcd, List<String> first, List<String> more) {
+        Set<String> expected = new TreeSet<>(first);
+        expected.addAll(more);
+        assertEquals(3, nodes.members(etcd).size());
+        for (Member member : nodes.members(etcd)) {
+            assertEquals(expected, new TreeSet<>(member.disk().keys()), etcd + " " + calls());
+            assertTrue(
+                    SimulatedNodes.ETCDS.stream()
+                            .noneMatch(any -> member.host().pod(any).isStopped),
+                    calls());
+        }
+        assertEquals(Set.of(), stoppedApiServers());
+    }
+
+    void assertNoKeyLost(String etcd) {
+        assertKeys(etcd, ALL_KEYS, nodes.quorum(etcd).writes());
     }
 }

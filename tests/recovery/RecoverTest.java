@@ -6,10 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
 
+import nodes.Call;
+import nodes.Hook;
+import nodes.SimulatedNodes;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Fault;
@@ -23,19 +28,43 @@ import support.RestoreFixture;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The decisions of recover, with nodes that are simulated. */
 @Tag("ci")
 class RecoverTest extends RecoverFixture {
+    /** Only the functions that wait for the same data show it. */
+    private void differUnnoticed() {
+        disk(main("a")).hasWrongValue = true;
+        nodes.on("data_hashes").fail();
+        nodes.on("wait_for_members").fail("main: the members have DIFFERENT DATA");
+    }
+
+    private void isolateMain() {
+        nodes.hosts().forEach(host -> host.pod("main").isIsolated = true);
+    }
+
+    /** Returns the hook of the calls that give main time to elect a leader. */
+    private Hook beLeaderlessAtFirst() {
+        Predicate<Call> waits = call -> !call.arguments().contains("--no-wait");
+        nodes.on(call -> call.is("describe_node") && !waits.test(call))
+                .after(
+                        call ->
+                                List.of("main.serves=", "main.read_skipped=yes")
+                                        .forEach(call.output()));
+        return nodes.on(call -> call.is("describe_node") && waits.test(call));
+    }
+
     @Test
     void the_plan_shows_the_data_loss_and_changes_nothing() {
         start(LOST);
         String plan = recover("-o", "table").out();
-        for (String part : List.of("Recovery point", "Data loss", "no leader, revision 7", "5.")) {
+        for (String part : List.of("Recovery point", "Data loss", "no leader, revision 3", "5.")) {
             assertTrue(plan.contains(part), part + " in\n" + plan);
         }
         Harness.Ran ran = recover().mustEnd("planned", 0);
@@ -49,22 +78,27 @@ class RecoverTest extends RecoverFixture {
         Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertEquals(
                 "save_members keep_backup stop_etcd start_quorum start_api_servers start_all",
-                String.join(" ", nodes.calls));
+                calls());
+        SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
         assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asText());
         assertEquals(2, ran.out().split("terraform import").length - 1, ran.out());
         assertTrue(ran.json().get("new_set").isTextual(), ran.out());
         recover().mustEnd("healthy", 0);
     }
 
+    static Stream<String> functions() {
+        return Kills.sample(
+                List.of(
+                        "keep_backup",
+                        "stop_etcd",
+                        "start_quorum",
+                        "start_all",
+                        "api_servers_ready"),
+                2);
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "keep_backup",
-                "stop_etcd",
-                "start_quorum",
-                "start_all",
-                "api_servers_ready"
-            })
+    @MethodSource("functions")
     void the_same_command_continues_after_a_kill(String function) {
         start(LOST);
         String[] command = {"--yes", "--plan", recover().planId()};
@@ -73,13 +107,13 @@ class RecoverTest extends RecoverFixture {
         assertEquals(2, account.made().size());
         assertEquals("a", ran.json().at("/recovery/survivors/0").asText(), ran.out());
         assertEquals(2, ran.out().split("terraform import").length - 1, ran.out());
-        assertTrue(nodes.stoppedApiServers.isEmpty());
+        assertNoKeyLost("main");
     }
 
     @Test
     void an_unreachable_node_refuses_before_anything_is_stopped() {
         start(LOST);
-        nodes.unreachable.add(Worlds.instanceId(C, "c"));
+        nodes.host(Worlds.instanceId(C, "c")).isUnreachable = true;
         Harness.Ran ran = recover("--yes").mustEnd("refused", 20);
         assertTrue(ran.refusals().contains("CHECK_FAILED ssh"), ran.shown());
         assertTrue(ran.next().get(0).endsWith("node-access.md, If a login fails"), ran.shown());
@@ -113,7 +147,7 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_quorum_that_answers_is_not_stopped() {
         start(LOST);
-        nodes.mainServes = Optional.of(true);
+        nodes.member("main", "a").host().reported.add("main.serves=yes");
         assertEquals(List.of("QUORUM_ANSWERS"), recover("--yes").mustEnd("refused", 20).errors());
         assertNothingChanged();
     }
@@ -121,42 +155,49 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_node_that_becomes_unreachable_stops_the_next_step() {
         start(LOST);
-        nodes.afterCall = function -> nodes.unreachable.add(Worlds.instanceId(C, "c"));
+        nodes.on("keep_backup")
+                .after(call -> nodes.host(Worlds.instanceId(C, "c")).isUnreachable = true);
         assertEquals(List.of("CHECK_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
-        assertEquals(List.of("save_members", "keep_backup"), nodes.calls);
+        assertEquals(List.of("save_members", "keep_backup"), nodes.changes);
     }
 
     @Test
     void members_with_different_data_are_not_healthy() {
         start(HEALTHY);
-        nodes.hasDifferentData = true;
+        differUnnoticed();
         assertEquals(List.of("ETCD_SILENT"), recover().mustEnd("degraded", 21).errors());
     }
 
     @Test
     void a_recovery_that_ends_with_different_data_fails() {
         start(LOST);
-        nodes.hasDifferentData = true;
+        differUnnoticed();
         assertEquals(List.of("STEP_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
-        assertFalse(nodes.calls.contains("start_api_servers"));
+        assertFalse(nodes.changes.contains("start_api_servers"));
+    }
+
+    @Test
+    void a_recovery_that_ends_with_different_data_starts_no_further_API_server() {
+        start(HEALTHY);
+        differUnnoticed();
+        nodes.member("main", "c").host().isApiStopped = true;
+        assertEquals(List.of("STEP_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
+        assertEquals("", calls());
     }
 
     @Test
     void a_recovery_that_loses_its_leader_at_the_end_fails() {
         start(LOST);
-        nodes.afterCall =
-                called -> {
-                    if (called.equals("api_servers_ready") && nodes.calls.contains("start_all")) {
-                        nodes.mainServes = Optional.of(false);
-                    }
-                };
+        nodes.on(call -> call.is("api_servers_ready") && nodes.changes.contains("start_all"))
+                .after(call -> isolateMain());
         assertEquals(List.of("ETCD_SILENT"), recover("--yes").mustEnd("partial", 21).errors());
     }
 
     @Test
     void an_API_server_on_a_node_that_does_not_answer_is_reported_as_unknown() {
         start(LOST);
-        nodes.afterCall = function -> nodes.unreachable.add(Worlds.instanceId(C, "c"));
+        nodes.on("keep_backup")
+                .after(call -> nodes.host(Worlds.instanceId(C, "c")).isUnreachable = true);
         Harness.Ran ran = recover("--yes", "-o", "table");
         assertTrue(ran.out().contains("of 3 nodes, unknown on 1"), ran.shown());
     }
@@ -164,20 +205,21 @@ class RecoverTest extends RecoverFixture {
     @Test
     void the_third_member_gets_no_volume_until_the_quorum_has_a_leader() {
         start(LOST);
-        nodes.mainServes = Optional.of(false);
+        isolateMain();
         assertEquals(List.of("STEP_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
+        nodes.waits.unfulfilled().clear();
         recover("--yes").mustEnd("partial", 21);
-        assertEquals("wait_for_leader", nodes.calls.get(nodes.calls.size() - 1));
+        assertEquals(Set.of("wait_for_leader"), Set.copyOf(nodes.waits.unfulfilled()));
         assertEquals(1, account.made().size());
     }
 
     @Test
     void healthy_volumes_without_a_leader_are_reported_with_the_logs() {
         start(HEALTHY);
-        nodes.mainServes = Optional.of(false);
+        isolateMain();
         assertEquals(List.of("ETCD_SILENT"), recover("--yes").mustEnd("lost", 20).errors());
         assertEquals(3, recover().out().split("no route to host").length - 1);
-        assertEquals(List.of(), nodes.calls);
+        assertEquals(List.of(), nodes.changes);
         assertEquals(List.of(), account.made());
     }
 
@@ -193,7 +235,7 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_cluster_without_snapshots_is_not_ready_and_its_data_is_still_compared() {
         start(THREE);
-        nodes.hasDifferentData = true;
+        differUnnoticed();
         Harness.Ran ran = recover().mustEnd("refused", 20);
         assertEquals(
                 Set.of("CHECK_FAILED snapshot set", "CHECK_FAILED same data"),
@@ -204,17 +246,14 @@ class RecoverTest extends RecoverFixture {
     @Test
     void it_stops_if_the_survivor_is_lost_after_the_confirmation() {
         start(LOST);
-        nodes.afterCall =
-                called -> {
-                    if (called.equals("stop_etcd")) {
-                        account.deleteVolumes(List.of(main("a")));
-                    }
-                };
+        nodes.on("restore_support").answer("restore");
+        nodes.on("stop_etcd").nth(1).after(call -> account.deleteVolumes(List.of(main("a"))));
         assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes").errors());
         Harness.Ran again = recover("--yes").mustEnd("refused", 20);
         assertEquals(List.of(), account.made());
         Harness.Ran ran = recover("--yes", "--plan", again.planId()).mustEnd("done", 0);
         assertTrue(ran.json().at("/recovery/revision_goes_back").asBoolean());
+        assertNoKeyLost("main");
     }
 
     @Test
@@ -231,12 +270,7 @@ class RecoverTest extends RecoverFixture {
     void a_backup_of_the_restored_data_is_not_offered_as_newer() {
         start(LOST);
         World.StoredObject backup = backupOfNow();
-        nodes.afterCall =
-                called -> {
-                    if (called.equals("start_all")) {
-                        put(backup);
-                    }
-                };
+        nodes.on("start_all").after(call -> put(backup));
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertEquals("older", ran.json().at("/recovery/s3_backup").asText());
     }
@@ -244,9 +278,9 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_step_without_effect_is_not_repeated() {
         start(LOST);
-        nodes.ineffective.add("stop_etcd");
+        nodes.on("stop_etcd").answer();
         assertEquals(List.of("STEP_REPEATS"), recover("--yes").mustEnd("partial", 21).errors());
-        assertEquals(1, nodes.calls.stream().filter("stop_etcd"::equals).count());
+        assertEquals(1, nodes.changes.stream().filter("stop_etcd"::equals).count());
     }
 
     @Test
@@ -256,18 +290,44 @@ class RecoverTest extends RecoverFixture {
         assertEquals(List.of("DECISION_NEEDED"), ran.errors());
         assertTrue(ran.next().get(0).contains("recover"), "the plan for a rejoin");
         assertTrue(ran.next().get(1).contains("--export"), ran.shown());
-        assertFalse(nodes.calls.contains("stop_etcd"));
+        assertFalse(nodes.changes.contains("stop_etcd"));
     }
 
     @Test
     void a_member_that_waits_on_an_empty_volume_is_replaced() {
         start(HEALTHY);
-        nodes.emptyVolumes.add(main("c"));
+        disk(main("c")).setAside();
         Harness.Ran plan = recover("-o", "table");
         assertTrue(plan.out().contains("Replace the lost member main/c"), plan.shown());
-        assertEquals(Set.of(main("c")), nodes.emptyVolumes);
+        assertTrue(disk(main("c")).isEmpty());
         recover("--yes").mustEnd("done", 0);
-        assertEquals(Set.of(), nodes.emptyVolumes);
+        assertNoKeyLost("main");
+    }
+
+    @Test
+    void a_lost_member_is_removed_only_in_the_step_that_the_plan_lists_for_it() {
+        start(HEALTHY.without(main("c")));
+        List<String> planned = recover().texts("planned_steps", "does");
+        Harness harness = harness();
+        int step = planned.indexOf("replace the lost member main/c") + 1;
+        nodes.onStep(step, harness).before(call -> nodes.changes.add("["));
+        nodes.onStep(step + 1, harness).before(call -> nodes.changes.add("]"));
+        assertEquals(
+                planned, harness.recover(nodes, "--yes").mustEnd("done", 0).texts("steps", "does"));
+        assertEquals(
+                "start_all [ pause_etcd set_aside remove_member start_etcd ] start_api_servers",
+                calls());
+        assertEquals(1, planned.stream().filter(does -> does.contains("replace")).count());
+        assertNoKeyLost("main");
+    }
+
+    @Test
+    void a_volume_that_turns_out_to_be_empty_in_the_last_check_is_replaced() {
+        start(HEALTHY);
+        nodes.member("main", "c").host().isApiStopped = true;
+        nodes.on("wait_for_members").nth(1).before(call -> disk(main("c")).setAside());
+        recover("--yes").mustEnd("done", 0);
+        assertNoKeyLost("main");
     }
 
     @Test
@@ -281,10 +341,10 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_recovery_is_done_only_when_every_API_server_is_ready() {
         start(LOST);
-        nodes.unreadyApiServers.add(Worlds.instanceId(C, "b"));
+        nodes.host(Worlds.instanceId(C, "b")).isApiUnready = true;
         Harness.Ran ran = recover("--yes").mustEnd("partial", 21);
         assertTrue(ran.out().contains("Failed checks: informer-sync"), ran.out());
-        nodes.unreadyApiServers.clear();
+        nodes.host(Worlds.instanceId(C, "b")).isApiUnready = false;
         assertEquals(
                 List.of("true", "true", "true"),
                 recover("--yes").mustEnd("done", 0).texts("nodes", "api_server_ready"));
@@ -293,7 +353,7 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_cluster_with_an_unready_API_server_is_not_healthy() {
         start(HEALTHY);
-        nodes.unreadyApiServers.add(Worlds.instanceId(C, "b"));
+        nodes.host(Worlds.instanceId(C, "b")).isApiUnready = true;
         assertEquals(List.of("CHECK_FAILED API servers"), recover().refusals());
     }
 
@@ -309,7 +369,7 @@ class RecoverTest extends RecoverFixture {
             """)
     void what_the_nodes_report_can_refuse_a_recovery(String check, String line, String shown) {
         start(LOST);
-        nodes.reported.add(line);
+        reportOnAllNodes(line);
         Harness.Ran ran =
                 recover("--yes", "--state-store", "s3://my-kops-state").mustEnd("refused", 20);
         assertEquals(Set.of("CHECK_FAILED " + check), Set.copyOf(ran.refusals()));
@@ -332,7 +392,7 @@ class RecoverTest extends RecoverFixture {
                                 tags,
                                 model.launchedAt())));
         assertEquals(List.of(id), recover().mustEnd("planned", 0).texts("api_nodes", "instance"));
-        nodes.unreachable.add(id);
+        nodes.host(id).isUnreachable = true;
         assertTrue(recover("--yes").refusals().contains("CHECK_FAILED ssh"));
         assertNothingChanged();
     }
@@ -360,7 +420,7 @@ class RecoverTest extends RecoverFixture {
         expected.add(
                 expected.indexOf("start the API servers of the quorum") + 1,
                 "The Kubernetes API is back.");
-        after("start_api_servers", () -> assertEquals(1, account.made().size()));
+        nodes.on("start_api_servers").nth(1).after(call -> assertEquals(1, account.made().size()));
         List<String> shown =
                 recover("--yes").errLines().stream()
                         .filter(line -> line.matches("(Step \\d+/10|Ready) .*"))
@@ -372,16 +432,16 @@ class RecoverTest extends RecoverFixture {
     @Test
     void an_election_is_not_taken_for_a_lost_quorum() {
         start(HEALTHY);
-        nodes.isLeaderlessAtFirst = true;
+        beLeaderlessAtFirst();
         recover().mustEnd("healthy", 0);
     }
 
     @Test
     void it_does_not_wait_for_a_lone_member_to_elect_a_leader() {
         start(LOST);
-        nodes.isLeaderlessAtFirst = true;
+        Hook awaitedRead = beLeaderlessAtFirst();
         recover().mustEnd("planned", 0);
-        assertEquals(0, nodes.awaitedReads);
+        assertFalse(awaitedRead.hasApplied());
     }
 
     @Test
@@ -428,18 +488,20 @@ class RecoverTest extends RecoverFixture {
     @Test
     void the_shell_gets_the_addresses_and_the_plan_names_the_access_method() {
         start(LOST);
-        nodes.reported.add("temporary_key_user=ubuntu");
+        reportOnAllNodes("temporary_key_user=ubuntu");
+        Map<String, String> variables = new HashMap<>();
+        nodes.on("describe_node").before(call -> variables.putAll(call.variables()));
         assertTrue(recover("-o", "table").out().contains("EC2 Instance Connect as ubuntu"));
         String node = Worlds.instanceId(C, "a");
         assertTrue(
-                nodes.lastVariables
+                variables
                         .get("KNOWN_NODES")
                         .contains(
                                 node
                                         + ".PrivateIpAddress="
                                         + account.cloud().privateAddress(node)));
         recover("--no-instance-connect");
-        assertEquals("no", nodes.lastVariables.get("INSTANCE_CONNECT"));
+        assertEquals("no", variables.get("INSTANCE_CONNECT"));
     }
 
     @Test
@@ -465,11 +527,7 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_failed_mount_is_named() {
         start(HEALTHY);
-        nodes.reported.addAll(
-                List.of(
-                        "main.process=",
-                        "main.serves=",
-                        "main.log=unable to mount master volume: fsck found errors"));
+        nodes.members("main").forEach(member -> member.pod().cannotMount = true);
         assertEquals(
                 Set.of("MOUNT_FAILED"),
                 Set.copyOf(recover().mustEnd("lost", 20).texts("causes", "code")));

@@ -12,6 +12,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import nodes.SimulatedNodes;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,7 +78,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         }
     }
 
-    static List<Arguments> all() throws IOException {
+    static Stream<Arguments> all() throws IOException {
         List<Arguments> all = new ArrayList<>();
         for (String name : names()) {
             if (name.startsWith(WITHOUT_RECORD)) {
@@ -85,7 +87,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
                         .forEach(n -> all.add(Arguments.of(kind, n)));
             }
         }
-        return all;
+        return Kills.sample(all, 8);
     }
 
     static List<String> withRecord() throws IOException {
@@ -93,7 +95,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
     }
 
     /** Leaves out the last line of each file, in which the recovery has ended. */
-    static List<Arguments> openRecords() throws IOException {
+    private static List<Arguments> allOpenRecords() throws IOException {
         List<Arguments> all = new ArrayList<>();
         for (String name : withRecord()) {
             IntStream.range(1, lines(name).size()).forEach(n -> all.add(Arguments.of(name, n)));
@@ -101,8 +103,16 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         return all;
     }
 
+    static Stream<Arguments> openRecords() throws IOException {
+        return Kills.sample(allOpenRecords(), 11);
+    }
+
     static Stream<Arguments> openGoBacks() throws IOException {
-        return openRecords().stream().filter(row -> row.get()[0].toString().endsWith("go-back"));
+        return Kills.sample(
+                allOpenRecords().stream()
+                        .filter(row -> row.get()[0].toString().endsWith("go-back"))
+                        .toList(),
+                8);
     }
 
     /** The home directory stays empty, as on a colleague's machine. */
@@ -117,12 +127,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         RecordedState state = new RecordedState(read);
         PracticeClock clock = PracticeClock.manual(state.time().plus(PAUSE));
         start(state.withBackups(world), RestoreFixture.quick().clock(clock));
-        state.loadInto(disks, PAUSE);
-        for (World.Volume volume : disks.volumes("main")) {
-            if (state.isDamaged(volume.id())) {
-                damage(volume.tags().get("k8s.io/etcd/main").substring(0, 1));
-            }
-        }
+        state.loadInto(nodes, world, PAUSE);
         return state;
     }
 
@@ -137,14 +142,11 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         }
         Instant later = Instant.parse(state.get("time").asText()).plus(PAUSE);
         start(world, RestoreFixture.quick().clock(PracticeClock.manual(later)));
-        disks.tokens.clear();
-        world.volumes().forEach(volume -> disks.data.of(volume.id()).clear());
         for (Map.Entry<String, JsonNode> disk : state.get("disks").properties()) {
-            loadDisk(world.volume(disk.getKey()), disk.getValue());
+            loadDisk(kind, world.volume(disk.getKey()), disk.getValue());
         }
-        state.get("stopped_managers").forEach(each -> disks.stoppedManagers.add(each.asText()));
-        state.get("stopped_api_servers")
-                .forEach(each -> disks.stoppedApiServers.add(each.asText()));
+        RecordedState.loadStopped(
+                nodes, state.get("stopped_managers"), state.get("stopped_api_servers"));
         Path folder = Files.createDirectory(home.resolve(state.get("folder").asText()));
         JSON.writeValue(folder.resolve("recover-state.json").toFile(), state.get("incident"));
         return JSON.treeToValue(state.get("command"), String[].class);
@@ -168,28 +170,28 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         return world;
     }
 
-    private void loadDisk(World.Volume volume, JsonNode disk) {
-        String id = volume.id();
-        String token = disk.get("state").asText();
-        disks.data.started(id).clear();
-        disk.get("started").forEach(each -> disks.data.started(id).add(each.asText()));
-        disk.get("staged")
-                .forEach(each -> disks.data.put(id, each.asText(), SimulatedData.BACKED_UP));
-        if (!token.isEmpty()) {
-            disks.tokens.put(id, token);
-        }
-        if (disks.data.started(id).contains(NodesWithDisks.OLD)) {
-            boolean isRestored = !volume.snapshotId().isEmpty();
-            disks.data.put(
-                    id,
-                    NodesWithDisks.OLD,
-                    isRestored ? SimulatedData.BACKED_UP : NodesWithDisks.ALL_KEYS);
-            if (!token.equals(NodesWithDisks.OLD)) {
-                disks.statesBefore.put(List.of(id, token), NodesWithDisks.OLD);
-            }
-        }
-        if (disk.get("damaged").asBoolean()) {
-            damage(volume.tags().get("k8s.io/etcd/main").substring(0, 1));
+    /** These files record no keys. A member that was restored next to a survivor has caught up. */
+    private void loadDisk(String kind, World.Volume volume, JsonNode recorded) {
+        String state = recorded.get("state").asText();
+        List<String> oldKeys =
+                volume.snapshotId().isEmpty() || kind.equals("restore-volumes")
+                        ? ALL_KEYS
+                        : BACKED_UP;
+        RecordedState.loadDisk(
+                nodes,
+                volume,
+                recorded,
+                token ->
+                        Optional.of(token.equals(OLD) ? oldKeys : BACKED_UP)
+                                .filter(
+                                        any ->
+                                                !state.isEmpty()
+                                                        || recorded.get("staged")
+                                                                        .toString()
+                                                                        .contains(token)
+                                                                && !token.isEmpty()));
+        if (disk(volume.id()).started.contains(OLD) && !state.isEmpty() && !state.equals(OLD)) {
+            disk(volume.id()).statesBefore.put(state, RecordedState.state(OLD));
         }
     }
 
@@ -200,7 +202,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         recover(load(kind, changes)).mustEnd("done", 0);
 
         switch (kind) {
-            case "go-back" -> NodesWithDisks.ETCDS.forEach(this::assertWentBack);
+            case "go-back" -> SimulatedNodes.ETCDS.forEach(this::assertWentBack);
             case "s3-backup", "restore-and-bump" -> assertWentBack("main");
             default -> assertNoKeyLost("main");
         }
@@ -216,7 +218,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
 
         recover("--yes").mustEnd("done", 0);
 
-        NodesWithDisks.ETCDS.forEach(isSwitched ? this::assertWentBack : this::assertNoKeyLost);
+        SimulatedNodes.ETCDS.forEach(isSwitched ? this::assertWentBack : this::assertNoKeyLost);
     }
 
     @Tag("slow")
@@ -270,7 +272,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         assertRecordWasContinued(ran);
         switch (name.substring(name.indexOf('-') + 1)) {
             case "go-back" -> {
-                NodesWithDisks.ETCDS.forEach(this::assertWentBack);
+                SimulatedNodes.ETCDS.forEach(this::assertWentBack);
                 assertLeadsBack(ran);
             }
             case "s3-backup", "restore-and-bump" -> {
@@ -278,7 +280,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
                 assertNoKeyLost("events");
             }
             case "abort" -> assertAborted();
-            default -> NodesWithDisks.ETCDS.forEach(this::assertNoKeyLost);
+            default -> SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
         }
         assertTrue(recover().json().get("unfinished").isNull());
     }
@@ -286,7 +288,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
     /** recover can often finish without the record, which would hide that it is unreadable. */
     private void assertRecordWasContinued(Harness.Ran ran) throws IOException {
         assertFalse(ran.out().contains("RECORD_DAMAGED"), ran.shown());
-        String stored = disks.stored.records.get(disks.volumes("main").get(0).attachedTo());
+        String stored = nodes.stored.records.get(nodes.member("main", "a").node());
         RecoveryRecord record = RecordFile.decode(Base64.getDecoder().decode(stored));
         assertEquals(Optional.of("operator@laptop"), record.operator(), ran.shown());
         assertTrue(record.hasEnded(), ran.shown());

@@ -11,7 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import support.Harness;
 
 import java.util.List;
-import java.util.Set;
 
 /** A go-back is interrupted after its data has served. Its record stays open. */
 @Tag("ci")
@@ -23,17 +22,11 @@ class RepeatedGoBackTest extends RebuildFixture {
         start(THREE);
         command = confirming("--to", BACKUP);
         killAt(function, function.equals("start_etcd") ? 2 : 1, command);
-        disks.rebootAll();
+        nodes.rebootAll();
     }
 
     private void deleteTheObjects() {
-        disks.volumes("main")
-                .forEach(
-                        volume ->
-                                disks.data.put(
-                                        volume.id(),
-                                        disks.tokens.get(volume.id()),
-                                        Set.of("/after-the-mistake")));
+        nodes.quorum("main").setKeys(List.of("/after-the-mistake"));
     }
 
     @ParameterizedTest
@@ -47,7 +40,7 @@ class RepeatedGoBackTest extends RebuildFixture {
 
         recover("--to", BACKUP, "--yes", "--plan", plan.planId()).mustEnd("done", 0);
 
-        Set<String> keys = disks.keys(main("a"));
+        List<String> keys = disk(main("a")).keys();
         assertTrue(
                 keys.contains("/early") && !keys.contains("/after-the-mistake"), keys.toString());
     }

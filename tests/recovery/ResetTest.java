@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import nodes.ControlPlane;
+import nodes.Disk;
+import nodes.EtcdData;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import practice.World;
 import practice.Worlds;
@@ -24,14 +28,16 @@ import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** etcd-manager has replaced main, by accident or on request. */
 @Tag("ci")
 class ResetTest extends ModelFixture {
-    private static final String OWN = ModelData.kubeSystem("own", ModelOutage.timeOf(0));
-    private static final String NEW = ModelData.kubeSystem("new", ModelOutage.timeOf(9));
+    private static final String OWN = EtcdData.kubeSystem("own", ModelOutage.timeOf(0));
+    private static final String NEW = EtcdData.kubeSystem("new", ModelOutage.timeOf(9));
     private static final List<String> ALL = List.of("a", "b", "c");
 
     private static List<String> ownKeys(int count) {
@@ -45,31 +51,30 @@ class ResetTest extends ModelFixture {
     void startKubernetesCluster() {
         start("CURRENT CURRENT CURRENT", "MISSING", "MISSING");
         replace("first", ownKeys(7), 0, ALL);
-        outage.nodes.faults.trashcans.clear();
+        emptyTrashcans();
         backUp(outage.data("first", "", 0).with(ownKeys(3)), ModelOutage.timeOf(3));
-        outage.nodes.faults.isReset = data -> !data.keys().contains(OWN);
+        outage.nodes.isReset = data -> !data.keys().contains(OWN);
     }
 
     private void replace(String token, List<String> keys, int hour, List<String> members) {
-        outage.nodes.replaceMain(
-                token,
-                keys,
-                ModelOutage.timeOf(hour),
-                members.stream().map(RecoverFixture::main).toList());
+        outage.mayStopApi = true;
+        outage.nodes.plane().replaceMain(token, keys, ModelOutage.timeOf(hour), members);
+    }
+
+    private void emptyTrashcans() {
+        ALL.forEach(member -> disk(member).trashcan.clear());
     }
 
     /** etcd-manager backs up the new cluster at once. */
     private void reset(String... written) {
         replace("empty", List.of(written), 8, ALL);
-        backUp(outage.nodes.leader(), ModelOutage.timeOf(10));
+        backUp(outage.main().leader().orElseThrow(), ModelOutage.timeOf(10));
     }
 
-    private void changeTrash(String member, UnaryOperator<ModelData> edit) {
-        outage.nodes
-                .faults
-                .trashcan(RecoverFixture.main(member))
-                .replaceAll(
-                        trash -> new ModelFaults.Trash(edit.apply(trash.data()), trash.movedAt()));
+    private void changeTrash(String member, UnaryOperator<EtcdData> edit) {
+        disk(member)
+                .trashcan
+                .replaceAll(trash -> new Disk.Trash(edit.apply(trash.data()), trash.movedAt()));
     }
 
     private void deleteMarker() throws IOException, InterruptedException {
@@ -134,7 +139,7 @@ class ResetTest extends ModelFixture {
         reset(NEW);
         assertTrue(
                 outage.recover("--yes").mustEnd("refused", 20).errors().contains("CLUSTER_RESET"));
-        assertEquals(List.of(NEW), outage.nodes.keys());
+        assertEquals(List.of(NEW), outage.main().keys());
     }
 
     @Test
@@ -161,7 +166,7 @@ class ResetTest extends ModelFixture {
     void damaged_trashcans_give_what_can_be_read_and_never_the_new_backup(
             Combination.Damage damage, int keys) {
         reset(NEW);
-        ALL.forEach(member -> changeTrash(member, data -> data.damaged(damage)));
+        ALL.forEach(member -> changeTrash(member, data -> data.damaged(damage.parts())));
         assertRestores(keys);
     }
 
@@ -182,7 +187,7 @@ class ResetTest extends ModelFixture {
     @Test
     void after_two_resets_the_cluster_in_between_can_be_chosen() {
         reset(NEW);
-        outage.nodes.acknowledge(List.of(NEW, "/k/between"));
+        outage.main().setKeys(List.of(NEW, "/k/between"));
         replace("second", List.of(), 11, ALL);
         String name = RecoverFixture.main("a") + ":empty";
         assertTrue(outage.recover().texts("problems", "hint").toString().contains("--to " + name));
@@ -198,8 +203,10 @@ class ResetTest extends ModelFixture {
     @Test
     void the_blank_clusters_of_a_failing_restore_do_not_replace_data_without_the_namespace() {
         replace("plain", Combination.keys(7), 4, ALL);
-        outage.nodes.faults.trashcans.clear();
-        outage.nodes.faults.isReset = data -> data.keys().isEmpty();
+        emptyTrashcans();
+        outage.nodes.isReset = data -> data.keys().isEmpty();
+        // The clusters stay blank, because no API server writes to them.
+        outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
         replace("first-attempt", List.of(), 7, ALL);
         reset();
         assertRecovers(7);
@@ -208,8 +215,8 @@ class ResetTest extends ModelFixture {
     @Test
     void a_blank_cluster_in_the_trashcan_is_no_loss() {
         replace("first-attempt", List.of(), 7, ALL);
-        outage.nodes.faults.trashcans.clear();
-        backUp(outage.nodes.leader(), ModelOutage.timeOf(7));
+        emptyTrashcans();
+        backUp(outage.main().leader().orElseThrow(), ModelOutage.timeOf(7));
         reset(NEW);
         assertFalse(outage.recover().errors().contains("CLUSTER_RESET"));
     }
@@ -218,13 +225,13 @@ class ResetTest extends ModelFixture {
     void a_trashcan_is_the_last_resort_if_the_restored_cluster_has_no_readable_copy() {
         replace("restored", ownKeys(3), 8, ALL);
         World.StoredObject backup =
-                ModelOutage.backup(outage.nodes.leader(), ModelOutage.timeOf(3))[0];
+                ControlPlane.backup(outage.main().leader().orElseThrow(), ModelOutage.timeOf(3))[0];
         outage.account
                 .cloud()
                 .put(new World.StoredObject(backup.bucket(), backup.key(), "", backup.at()));
-        ALL.forEach(member -> change(member, data -> data.damaged(Combination.Damage.BOTH)));
-        outage.nodes.mayStopApi = true;
-        outage.nodes.settle();
+        ALL.forEach(
+                member -> change(member, data -> data.damaged(Combination.Damage.BOTH.parts())));
+
         Harness.Ran plan = outage.recover();
         outage.recover("--yes", "--plan", plan.planId()).mustEnd("done", 0);
         assertEquals(ownKeys(7), outage.keys());
@@ -233,7 +240,7 @@ class ResetTest extends ModelFixture {
     @Test
     void an_abort_does_not_resolve_the_reset() {
         reset(NEW);
-        outage.nodes.faults.failures.put("switch_member", 1);
+        outage.nodes.on("switch_member").times(1).fail();
         confirm().mustEnd("partial", 21);
         assertTrue(confirm("--abort").mustEnd("partial", 21).errors().contains("CLUSTER_RESET"));
         assertEquals(List.of(NEW), outage.keys());
@@ -248,7 +255,7 @@ class ResetTest extends ModelFixture {
     @Test
     void an_old_backup_that_is_restored_into_a_recreated_cluster_is_healthy() {
         replace("recreated", List.of(NEW), 8, ALL);
-        outage.nodes.faults.trashcans.clear();
+        emptyTrashcans();
         assertNothingIsPlanned();
         replace("restored", ownKeys(3), 11, ALL);
         assertNothingIsPlanned();
@@ -256,17 +263,17 @@ class ResetTest extends ModelFixture {
 
     @Test
     void without_a_creation_time_the_UID_decides() {
-        String timeless = ModelData.kubeSystem("own", Instant.EPOCH);
+        String timeless = EtcdData.kubeSystem("own", Instant.EPOCH);
         replace("restored", List.of(timeless), 8, ALL);
         assertFalse(outage.recover().errors().contains("CLUSTER_RESET"));
-        replace("empty", List.of(ModelData.kubeSystem("new", Instant.EPOCH)), 9, ALL);
+        replace("empty", List.of(EtcdData.kubeSystem("new", Instant.EPOCH)), 9, ALL);
         assertTrue(outage.recover().errors().contains("CLUSTER_RESET"));
     }
 
     @Test
     void a_trashcan_that_cannot_be_copied_is_not_given_up_for_the_backup() {
         reset(NEW);
-        outage.nodes.faults.failures.put("fetch_member", 2);
+        outage.nodes.on("fetch_member").times(2).fail();
         assertEquals(
                 List.of("COPY_UNREAD"),
                 outage.recover().mustEnd("refused", 20).errors().stream().distinct().toList());
@@ -277,41 +284,34 @@ class ResetTest extends ModelFixture {
     void the_restored_data_is_not_started_while_the_marker_is_missing() {
         reset(NEW);
         String[] command = confirming();
-        outage.nodes.afterChange =
-                function -> {
-                    if (function.equals("pause_etcd")) {
-                        assertDoesNotThrow(this::deleteMarker);
-                    }
-                };
+        outage.nodes.on("pause_etcd").nth(1).after(call -> assertDoesNotThrow(this::deleteMarker));
         assertTrue(
                 outage.recover(command)
                         .mustEnd("partial", 21)
                         .shown()
                         .contains("etcd-cluster-created is missing"));
-        assertEquals("empty", outage.disks.data.get(RecoverFixture.main("a")).token());
+        assertEquals("empty", outage.volumes.disk(RecoverFixture.main("a")).token());
+    }
+
+    static Stream<String> functions() {
+        return Kills.sample(
+                List.of(
+                        "stage_database",
+                        "stop_api_servers",
+                        "pause_etcd",
+                        "switch_member",
+                        "start_etcd",
+                        "start_api_servers"),
+                2);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "stage_database",
-                "stop_api_servers",
-                "pause_etcd",
-                "switch_member",
-                "start_etcd",
-                "start_api_servers"
-            })
+    @MethodSource("functions")
     void an_interrupted_restore_is_finished(String function) {
         reset(NEW);
         String[] command = confirming();
-        outage.nodes.afterChange = called -> outage.nodes.isDead |= called.equals(function);
-        try {
-            outage.recover(command);
-        } catch (RecoverFixture.Killed expected) {
-            assertTrue(outage.nodes.isDead);
-        }
-        outage.nodes.isDead = false;
-        outage.nodes.afterChange = outage::backUpWhenDue;
+        outage.nodes.on(function).nth(1).after(call -> outage.nodes.kill());
+        assertEquals(Optional.empty(), outage.nodes.unlessKilled(() -> outage.recover(command)));
         if (outage.recover().next().toString().contains("--yes --plan")) {
             confirm().mustEnd("done", 0);
         }

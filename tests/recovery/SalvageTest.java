@@ -15,6 +15,8 @@ import node.EtcdClient;
 import node.Ports;
 import node.Writer;
 
+import nodes.EtcdData;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -342,7 +344,7 @@ class SalvageTest {
             Random random = new Random(seed);
             boolean isInsideValue = seed % 3 != 0 && damage(MemberFiles.database(files), random);
             if (seed % 3 != 1) {
-                damage(files.resolve("data/member/wal/" + ModelData.SEGMENT), random);
+                damage(files.resolve("data/member/wal/" + EtcdData.SEGMENT), random);
             }
             for (Optional<Path> base : List.of(backup, Optional.<Path>empty())) {
                 String result = outcome(files, base, states);

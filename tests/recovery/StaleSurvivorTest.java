@@ -10,6 +10,8 @@ import etcd.EtcdProgram;
 
 import inspect.EtcdImages;
 
+import nodes.Hook;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.World;
 import practice.Worlds;
+
+import scripts.recovery.nodes.NodeCommands.Exit;
 
 import support.Await;
 import support.Checkout;
@@ -54,6 +58,7 @@ class StaleSurvivorTest extends RebuildFixture {
     private static String lateBackup;
 
     private final Map<String, String> images = new HashMap<>();
+    private Hook realWal;
 
     @BeforeAll
     static void write() throws Exception {
@@ -116,26 +121,23 @@ class StaleSurvivorTest extends RebuildFixture {
     }
 
     private void startWith(World world, String backup) {
-        account =
-                RestoreFixture.start(
-                        with(world, DATA, backup),
-                        RestoreFixture.quick().disks(etcd.served(images)));
-        disks = new NodesWithDisks(account);
-        disks.reportOnAllNodes("main.status=");
-        disks.effects.put(
-                "fetch_wal",
-                call -> {
-                    for (String file : List.of("1.gz", "2.gz")) {
-                        Path wal = folder.resolve(call.get(3) + "-" + file);
-                        assertDoesNotThrow(() -> Files.copy(wal, Path.of(call.get(1), file)));
-                    }
-                });
-    }
-
-    @Override
-    void damage(String... members) {
-        disks.reportOnAllNodes("main.status=", "main.serves=");
-        super.damage(members);
+        start(with(world, DATA, backup), RestoreFixture.quick(), etcd.served(images));
+        nodes.members("main").forEach(member -> member.pod().hasServed = false);
+        nodes.on("fetch_member").answer();
+        realWal =
+                nodes.on("fetch_wal")
+                        .instead(
+                                call -> {
+                                    for (String file : List.of("1.gz", "2.gz")) {
+                                        Path wal = folder.resolve(call.argument(1) + "-" + file);
+                                        assertDoesNotThrow(
+                                                () ->
+                                                        Files.copy(
+                                                                wal,
+                                                                Path.of(call.argument(0), file)));
+                                    }
+                                    return Exit.SUCCESS;
+                                });
     }
 
     private Harness.Ran assertPlans(String from, String loss) {
@@ -193,7 +195,7 @@ class StaleSurvivorTest extends RebuildFixture {
     @Test
     void a_copy_that_the_nodes_cannot_restore_is_announced_as_lost() {
         startWith(ONLY_C, lateBackup);
-        disks.answers.put("restore_support", "nothing");
+        nodes.on("restore_support").answer("nothing");
         assertPlans("survivors", "possible");
     }
 
@@ -208,7 +210,7 @@ class StaleSurvivorTest extends RebuildFixture {
     @Test
     void a_survivor_whose_WAL_does_not_arrive_is_not_preferred_to_the_backup() {
         startWith(ONLY_C, lateBackup);
-        disks.failing.add("fetch_wal");
+        realWal.fail();
         assertEquals(List.of("COPY_UNREAD"), recover().mustEnd("refused", 20).errors());
     }
 }

@@ -1,10 +1,12 @@
 package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
+
+import nodes.Hook;
+import nodes.SimulatedNodes;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +42,7 @@ class UnfinishedRecoveryTest extends RecoverFixture {
         created.forEach(volume -> account.ec2().detachVolume(r -> r.volumeId(volume)));
         account.cloud().clock().advance(Duration.ofMinutes(1));
         account.deleteVolumes(created);
-        nodes.calls.clear();
+        nodes.changes.clear();
     }
 
     @Test
@@ -57,11 +59,11 @@ class UnfinishedRecoveryTest extends RecoverFixture {
         start(LOST);
         killAfter("start_all", "--yes");
         loseTheNewVolumes();
-        nodes.reported.add("main.status=[{\"Status\":{\"header\":{\"revision\":99}}}]");
+        reportOnAllNodes("main.status=[{\"Status\":{\"header\":{\"revision\":99}}}]");
         Harness.Ran asked = recover("--yes").mustEnd("refused", 20);
         assertEquals(List.of("LOSS_NOT_CONFIRMED"), asked.errors());
         killAfter("stop_etcd", "--yes", "--plan", asked.planId());
-        assertEquals(List.of("save_members", "stop_etcd"), nodes.calls);
+        assertEquals(List.of("save_members", "stop_etcd"), nodes.changes);
     }
 
     @Test
@@ -85,11 +87,11 @@ class UnfinishedRecoveryTest extends RecoverFixture {
     @Test
     void only_the_copy_that_failed_is_repeated() {
         start(LOST);
-        nodes.failing.addAll(List.of("keep_backup", "stop_etcd"));
+        Hook failing = nodes.on("keep_backup", "stop_etcd").fail();
         recover("--yes").mustEnd("partial", 21);
-        nodes.failing.clear();
+        failing.remove();
         killAfter("stop_etcd", "--yes");
-        assertEquals(List.of("save_members", "keep_backup", "stop_etcd"), nodes.calls);
+        assertEquals(List.of("save_members", "keep_backup", "stop_etcd"), nodes.changes);
     }
 
     @Test
@@ -99,13 +101,14 @@ class UnfinishedRecoveryTest extends RecoverFixture {
                 Harness.in(account.cloud())
                         .with(Map.of("KOPS_CLUSTER_NAME", C, "HOME", otherHome.toString()));
         List<Harness.Ran> second = new ArrayList<>();
-        after(
-                "save_members",
-                () -> {
-                    second.add(other.recover(new SimulatedNodes(account), "--yes"));
-                    throw new Killed();
-                });
-        assertThrows(Killed.class, () -> recover("--yes"));
+        nodes.on("save_members")
+                .after(
+                        call ->
+                                second.add(
+                                        other.recover(
+                                                new SimulatedNodes(account, nodes.volumes),
+                                                "--yes")));
+        killAfter("save_members", "--yes");
         assertTrue(second.get(0).mustEnd("refused", 20).err().contains("in progress"));
     }
 
@@ -133,15 +136,15 @@ class UnfinishedRecoveryTest extends RecoverFixture {
         start(
                 HEALTHY.plus(spare)
                         .withVolume(main("c"), volume -> volume.untag("k8s.io/etcd/main")));
-        nodes.failing.add("start_all");
+        Hook failing = nodes.on("start_all").fail("start_all went wrong");
         Harness.Ran first = recover("--yes").mustEnd("partial", 21);
         assertTrue(first.err().contains("start_all went wrong"), first.err());
-        nodes.failing.clear();
+        failing.remove();
         if (isDoneByHand) {
-            nodes.reported.add("main.manager=77");
+            reportOnAllNodes("main.manager=77");
         }
         recover("--yes").mustEnd("done", 0);
-        assertEquals(!isDoneByHand, nodes.calls.contains("start_all"));
+        assertEquals(!isDoneByHand, nodes.changes.contains("start_all"));
     }
 
     @ParameterizedTest
@@ -149,11 +152,13 @@ class UnfinishedRecoveryTest extends RecoverFixture {
     void losing_access_to_AWS_hides_neither_the_failed_step_nor_what_is_stopped(boolean stepFails) {
         start(LOST);
         if (stepFails) {
-            nodes.failing.add("stop_etcd");
+            nodes.on("stop_etcd").fail();
         }
-        after(
-                "stop_etcd",
-                () -> account.cloud().fault(Fault.next(1000, Fault.ANY, Fault.Kind.DENIED)));
+        nodes.on("stop_etcd")
+                .after(
+                        call ->
+                                account.cloud()
+                                        .fault(Fault.next(1000, Fault.ANY, Fault.Kind.DENIED)));
         Harness.Ran ran = recover("--yes").mustEnd("partial", 21);
         assertEquals(stepFails, ran.errors().contains("STEP_FAILED"), ran.out());
         assertEquals(

@@ -13,10 +13,7 @@ import practice.Fault;
 
 import support.Harness;
 
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** The newest writes are only on damaged members, and something else fails or changes. */
@@ -35,7 +32,7 @@ class UnreadCopyTest extends ModelFixture {
     @ValueSource(strings = {"fetch_wal", "fetch_member"})
     void a_connection_that_keeps_dropping_stops_the_plan(String function) {
         startWithStaleSurvivor();
-        outage.nodes.faults.failures.put(function, 2);
+        outage.nodes.on(function).times(2).fail();
         assertStops(outage.recover(), "Broken pipe");
         assertRecovers(Combination.ALL);
     }
@@ -43,7 +40,8 @@ class UnreadCopyTest extends ModelFixture {
     @Test
     void a_connection_that_drops_once_is_tried_again() {
         startWithStaleSurvivor();
-        outage.nodes.faults.failures.putAll(Map.of("fetch_wal", 1, "fetch_member", 1));
+        outage.nodes.on("fetch_wal").nth(1).fail();
+        outage.nodes.on("fetch_member").nth(1).fail();
         assertEquals(List.of("member_files"), outage.recover().texts("rebuilds", "from"));
     }
 
@@ -59,14 +57,15 @@ class UnreadCopyTest extends ModelFixture {
     @Test
     void a_full_volume_stops_the_plan() {
         startWithStaleSurvivor();
-        outage.nodes.freeKib = 256 << 10; // This is enough for a rejoin around the stale survivor.
+        outage.volumes.freeKib =
+                256 << 10; // This is enough for a rejoin around the stale survivor.
         assertStops(outage.recover(), "256 MiB free");
     }
 
     @Test
     void a_failing_snapshot_service_does_not_make_the_older_backup_the_newest_copy() {
         start("DAMAGED NO_VOLUME NO_VOLUME", "NEWER", "OLDER");
-        change("a", data -> data.damaged(Combination.Damage.BOTH));
+        change("a", data -> data.damaged(Combination.Damage.BOTH.parts()));
         outage.account
                 .cloud()
                 .fault(Fault.next(1000, "ListSnapshotBlocks", Fault.Kind.SERVER_ERROR));
@@ -76,7 +75,7 @@ class UnreadCopyTest extends ModelFixture {
     @Test
     void an_older_copy_is_accepted_by_name() {
         startWithStaleSurvivor();
-        outage.nodes.faults.failures.putAll(Map.of("fetch_wal", 1000, "fetch_member", 1000));
+        outage.nodes.on("fetch_wal", "fetch_member").fail();
         confirm("--to", ModelOutage.timeOf(1) + "-000001").mustEnd("done", 0);
         assertEquals(Combination.keys(1), outage.keys());
     }
@@ -84,27 +83,28 @@ class UnreadCopyTest extends ModelFixture {
     @Test
     void a_replay_that_the_node_could_not_finish_is_repeated_with_the_same_copy() {
         startWithStaleSurvivor();
-        outage.nodes.faults.failures.put("replay_member", 1);
-        outage.nodes.faults.error = "etcd has not replayed the copy within 600 s";
+        // Only the exit code counts against a copy, whatever is printed.
+        outage.nodes.on("replay_member").nth(1).fail("etcd does not start from the copy");
         confirm().mustEnd("partial", 21);
         assertRecovers(Combination.ALL);
     }
 
     /** The member serves for a moment after its files were read. */
     private void acknowledgeBefore(String function, String... members) {
-        Set<String> pending = new HashSet<>(Set.of(function));
-        outage.nodes.afterChange =
-                called -> {
-                    if (pending.remove(called)) {
-                        Stream.of(members)
-                                .forEach(
-                                        member ->
-                                                change(
-                                                        member,
-                                                        data -> data.with(Combination.keys(9))));
-                    }
-                    outage.backUpWhenDue(called);
-                };
+        outage.nodes
+                .on(function)
+                .nth(1)
+                .after(
+                        call ->
+                                Stream.of(members)
+                                        .forEach(
+                                                member ->
+                                                        change(
+                                                                member,
+                                                                data ->
+                                                                        data.with(
+                                                                                Combination.keys(
+                                                                                        9)))));
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.Map;
 /** Workers whose Node object is lost. {@code KubernetesRecoveryTest} has a real kubelet. */
 @Tag("ci")
 class WorkersTest extends RebuildFixture {
-    private static final String OLD = Worlds.id("i", "old");
+    private static final String KNOWN = Worlds.id("i", "old");
     private static final String NEW = Worlds.id("i", "new");
 
     private static World.Instance worker(String id) {
@@ -29,10 +29,10 @@ class WorkersTest extends RebuildFixture {
 
     @Test
     void a_worker_is_named_even_if_an_old_Node_has_its_address() {
-        start(NO_VOLUME.plus(worker(OLD), worker(NEW)));
+        start(NO_VOLUME.plus(worker(KNOWN), worker(NEW)));
         String address = account.cloud().privateAddress(NEW);
-        disks.answers.put(
-                "registered_nodes", "node=aws:///eu-central-1a/" + OLD + " old " + address);
+        nodes.on("registered_nodes")
+                .answer("node=aws:///eu-central-1a/" + KNOWN + " old " + address);
         Harness.Ran plan = recover();
         assertTrue(plan.warnings().contains("NODE_UNREGISTERED"), plan.shown());
         Harness.Ran ran = recover("--yes", "--plan", plan.planId()).mustEnd("done", 0);
@@ -41,8 +41,8 @@ class WorkersTest extends RebuildFixture {
 
     @Test
     void a_failed_list_of_Nodes_is_not_an_empty_one() {
-        start(NO_VOLUME.plus(worker(OLD)));
-        disks.failing.add("registered_nodes");
+        start(NO_VOLUME.plus(worker(KNOWN)));
+        nodes.on("registered_nodes").fail();
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertTrue(ran.out().contains("unknown whether every worker"), ran.shown());
         assertFalse(ran.out().contains("restart_kubelets"), ran.shown());

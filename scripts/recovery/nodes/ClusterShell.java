@@ -45,7 +45,7 @@ public final class ClusterShell implements NodeCommands {
     }
 
     @Override
-    public boolean run(Map<String, String> variables, List<String> call, Consumer<String> output) {
+    public Exit run(Map<String, String> variables, List<String> call, Consumer<String> output) {
         return shell.run(withShared(variables), call, output);
     }
 

@@ -35,7 +35,7 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
     }
 
     @Override
-    public boolean run(Map<String, String> variables, List<String> call, Consumer<String> output) {
+    public Exit run(Map<String, String> variables, List<String> call, Consumer<String> output) {
         return run(variables, call, output, stop);
     }
 
@@ -60,7 +60,7 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
         return sshSession.get();
     }
 
-    private boolean run(
+    private Exit run(
             Map<String, String> variables, List<String> call, Consumer<String> output, Stop until) {
         try {
             List<String> command = new ArrayList<>(List.of("sh", script()));
@@ -70,18 +70,20 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
             builder.environment().putAll(env);
             builder.environment().putAll(variables);
             builder.environment().put("ETCD_OPS_SSH", sshSession().toString());
-            return !until.isAsked() && await(builder.start(), new Lines(output), until);
+            return until.isAsked()
+                    ? Exit.FAILURE
+                    : await(builder.start(), new Lines(output), until);
         } catch (IOException e) {
             output.accept("Cannot run " + COMMANDS + ": " + e.getMessage());
-            return false;
+            return Exit.FAILURE;
         } catch (InterruptedException e) {
             stop.ask();
-            return false;
+            return Exit.FAILURE;
         }
     }
 
     /** Does not wait for the end of the output, because an ssh control master keeps it open. */
-    private static boolean await(Process process, Lines output, Stop stop)
+    private static Exit await(Process process, Lines output, Stop stop)
             throws IOException, InterruptedException {
         long deadline = System.nanoTime() + LONGEST_SILENCE.toNanos();
         InputStream printed = process.getInputStream();
@@ -94,7 +96,7 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
                 }
                 output.write(printed.readNBytes(printed.available()));
             }
-            return hasEnded && process.exitValue() == 0;
+            return hasEnded ? Exit.of(process.exitValue()) : Exit.FAILURE;
         } finally {
             List<ProcessHandle> children = process.descendants().toList();
             process.destroy();

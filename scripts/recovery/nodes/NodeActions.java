@@ -47,8 +47,6 @@ public record NodeActions(
     /** With this variable, a wait returns after a part of its time. It has the seconds so far. */
     private static final String WAITED = "ETCD_OPS_WAITED";
 
-    private static final String STILL_WAITING = "etcd-ops-still-waiting";
-
     /** A member for which a database is staged. */
     public record Recipient(MemberDisk disk, MemberUrls urls) {}
 
@@ -58,13 +56,18 @@ public record NodeActions(
      * @param holdsApiServers whether they stay off, even if the step would start them
      */
     public boolean execute(NodeStep step, boolean holdsApiServers) throws Halt {
+        List<String> words = step.words();
+        if (step.operation() == NodeStep.Operation.JOIN_IN_TURN) {
+            // It would wait for each empty member in turn, but only a later step lets them join.
+            run(step.etcds(), call(step.targets(), "stop_etcd"));
+            words = call(step.targets(), "start_all");
+        }
         Map<String, String> variables =
                 new HashMap<>(Map.of("HOLD_API_SERVERS", holdsApiServers ? "yes" : ""));
-        if (List.of(NodeStep.Operation.START_ALL, NodeStep.Operation.START_QUORUM)
-                .contains(step.operation())) {
+        if (step.has(NodeStep.Effect.STARTS)) {
             variables.put(WAITED, "0");
         }
-        return hasEnded(run(step.etcds(), step.words(), variables));
+        return hasEnded(run(step.etcds(), words, variables));
     }
 
     public void stopApiServers(List<String> nodes) throws Halt {
@@ -120,8 +123,8 @@ public record NodeActions(
                         progress.accept(line);
                     }
                 };
-        boolean isSuccess = commands.run(Map.of("ETCD", etcd), call, output);
-        new NodeCommands.Output(isSuccess, lines).haltIfFailed();
+        NodeCommands.Exit exit = commands.run(Map.of("ETCD", etcd), call, output);
+        new NodeCommands.Output(exit, lines).haltIfFailed();
         Set<String> urls = new TreeSet<>();
         try {
             for (JsonNode peer : new ObjectMapper().readTree(lines.get(lines.size() - 1))) {
@@ -166,8 +169,15 @@ public record NodeActions(
         run(List.of(etcd), onVolume(member, "set_aside"));
     }
 
+    /** It is repeated, because etcd refuses a change of its members around an election. */
     public void removeMember(String etcd, String servingNode, MemberUrls member) throws Halt {
-        run(List.of(etcd), List.of("remove_member", servingNode, member.name(), member.peer()));
+        run(
+                List.of(etcd),
+                call(
+                        List.of(servingNode, member.name(), member.peer()),
+                        "wait_until",
+                        "60",
+                        "remove_member"));
     }
 
     public void compact(String etcd, String node, long revision) throws Halt {
@@ -195,12 +205,8 @@ public record NodeActions(
                         List.of(etcd),
                         call(where, "replay_member", files.toString(), to.toString()),
                         Map.of());
-        Optional<String> crash =
-                result.lines().stream()
-                        .filter(line -> line.contains("etcd does not start from the copy"))
-                        .findFirst();
-        if (crash.isPresent()) {
-            throw new UnusableCopy(crash.get());
+        if (result.exit() == NodeCommands.Exit.COPY_UNUSABLE) {
+            throw new UnusableCopy(result.failure().orElseThrow());
         }
         result.haltIfFailed();
     }
@@ -279,7 +285,7 @@ public record NodeActions(
         return await(etcd, call(nodes, "wait_for_leader"), waited);
     }
 
-    /** The same for identical data on all of them. It replaces members whose volume is empty. */
+    /** The same for identical data on all of them. */
     public boolean awaitMembers(String etcd, List<String> nodes, Duration waited) throws Halt {
         return await(etcd, call(nodes, "wait_for_members"), waited);
     }
@@ -290,7 +296,7 @@ public record NodeActions(
     }
 
     private static boolean hasEnded(NodeCommands.Output result) throws Halt {
-        if (result.lines().contains(STILL_WAITING)) {
+        if (result.exit() == NodeCommands.Exit.STILL_WAITING) {
             return false;
         }
         result.haltIfFailed();
@@ -331,9 +337,7 @@ public record NodeActions(
         Consumer<String> output =
                 line -> {
                     lines.add(line);
-                    if (!line.equals(STILL_WAITING)) {
-                        progress.accept(line);
-                    }
+                    progress.accept(line);
                 };
         return new NodeCommands.Output(commands.run(variables, call, output), lines);
     }

@@ -16,11 +16,36 @@ import java.util.function.Consumer;
  * NodeActions}.
  */
 public interface NodeCommands {
+    /**
+     * How a function has ended. The special codes are those of sysexits.h, which sh does not use.
+     */
+    enum Exit {
+        SUCCESS,
+        FAILURE,
+        /** A wait has used a part of its time. */
+        STILL_WAITING,
+        /** etcd does not start from a member's files, through no fault of the node. */
+        COPY_UNUSABLE;
+
+        static Exit of(int code) {
+            return switch (code) {
+                case 0 -> SUCCESS;
+                case 65 -> COPY_UNUSABLE;
+                case 75 -> STILL_WAITING;
+                default -> FAILURE;
+            };
+        }
+    }
+
     /** The result of a function, with its stdout and stderr. */
-    record Output(boolean isSuccess, List<String> lines) {
+    record Output(Exit exit, List<String> lines) {
+        boolean isSuccess() {
+            return exit == Exit.SUCCESS;
+        }
+
         /** Empty after a success. If a wait timed out, its last attempt has the cause. */
         Optional<String> failure() {
-            if (isSuccess) {
+            if (isSuccess()) {
                 return Optional.empty();
             }
             return Optional.of(
@@ -31,7 +56,7 @@ public interface NodeCommands {
         }
 
         void haltIfFailed() throws Halt {
-            if (!isSuccess) {
+            if (!isSuccess()) {
                 throw new Halt(ProblemCode.STEP_FAILED, failure().orElseThrow());
             }
         }
@@ -41,9 +66,8 @@ public interface NodeCommands {
      * @param variables added to the environment
      * @param call the function and its arguments
      * @param output gets each line when it is printed
-     * @return whether the function succeeded
      */
-    boolean run(Map<String, String> variables, List<String> call, Consumer<String> output);
+    Exit run(Map<String, String> variables, List<String> call, Consumer<String> output);
 
     /** For cleaning up, which Ctrl-C must not prevent. The result is ignored. */
     default void runDespiteInterrupt(Map<String, String> variables, List<String> call) {

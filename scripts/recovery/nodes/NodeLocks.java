@@ -40,8 +40,9 @@ public final class NodeLocks {
     public void take(List<String> nodes, String ownMachine, Duration validFor) throws Halt {
         machine = ownMachine;
         List<String> lines = new ArrayList<>();
-        boolean isSuccess = commands.run(Map.of("ETCD", "main"), call(nodes, validFor), lines::add);
-        Optional<String> failure = new NodeCommands.Output(isSuccess, lines).failure();
+        NodeCommands.Exit exit =
+                commands.run(Map.of("ETCD", "main"), call(nodes, validFor), lines::add);
+        Optional<String> failure = new NodeCommands.Output(exit, lines).failure();
         if (failure.isPresent()) {
             throw new Halt(ProblemCode.CHECK_FAILED, "Cannot lock the cluster. " + failure.get());
         }

@@ -140,7 +140,8 @@ public final class NodeQueries {
                         .distinct()
                         .collect(Collectors.joining(" "));
         Map<String, String> variables = Map.of("ETCD", etcds, "EVIDENCE", evidence.toString());
-        return commands.run(variables, call(reachable, "save_logs"), line -> {});
+        return commands.run(variables, call(reachable, "save_logs"), line -> {})
+                == NodeCommands.Exit.SUCCESS;
     }
 
     /**

@@ -29,6 +29,7 @@ public enum Action {
     FORM_QUORUM(60, Effect.FORMS_QUORUM),
     /** Starts the API servers of the quorum, before the other members are added. */
     RESUME_API(30),
+    /** The only step that removes members from etcd, so that etcd-manager adds them again. */
     ADD_MEMBERS(90, Effect.MAY_ADD_MEMBERS),
     COMPACT(30),
     DEFRAGMENT(90),

@@ -1,21 +1,91 @@
 package scripts.recovery.plan;
 
+import cluster.Reason;
+
+import restore.Proposal;
+
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Rebuild.Origin;
 
+import steps.CommandStep;
+import steps.NodeStep;
+import steps.Step;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Lists the steps that add the other members to a serving quorum, whatever kept them out.
  *
  * @param quorum the steps that come before these
  */
-record MemberSteps(Observation now, Strategy strategy, RebuildSteps quorum, List<String> bumps) {
+public record MemberSteps(
+        Observation now, Strategy strategy, RebuildSteps quorum, List<String> bumps) {
+    /** The members that wait on an empty volume alongside a serving quorum. */
+    public static List<MemberDisk> empty(String etcd, Observation now) {
+        List<String> names = now.emptyMembers();
+        return now.disks(etcd).stream()
+                .filter(disk -> disk.is(Kind.EMPTY) && names.contains(etcd + "/" + disk.member()))
+                .toList();
+    }
+
+    /** The steps on volumes only start a member on its empty volume. This step follows them. */
+    Optional<PlannedStep> replacingLost(History history) {
+        List<String> etcds = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        for (String etcd : now.etcdNames()) {
+            boolean canAdd =
+                    !strategy.onNodes().contains(etcd)
+                            && !bumps.contains(etcd)
+                            && now.unfit(etcd).isEmpty()
+                            && now.dispute(etcd).isEmpty()
+                            && !history.has(Action.ADD_MEMBERS, etcd)
+                            && now.nodes().stream().noneMatch(node -> node.cannotStart(etcd));
+            Set<String> lost = canAdd ? lost(etcd) : Set.of();
+            if (!lost.isEmpty()) {
+                etcds.add(etcd);
+                lost.forEach(member -> names.add(etcd + "/" + member));
+            }
+        }
+        String does = "replace the lost member " + String.join(" and ", names);
+        return Optional.of(Action.ADD_MEMBERS.on(etcds, List.of(), does))
+                .filter(any -> !etcds.isEmpty());
+    }
+
+    /** The members that are empty, or will be after the steps on volumes. */
+    private Set<String> lost(String etcd) {
+        Set<String> lost = new TreeSet<>(MemberDisk.names(empty(etcd, now)));
+        for (Step step : strategy.volumeSteps()) {
+            if (step instanceof CommandStep.Change change
+                    && change.proposal().kind() == Proposal.Kind.CREATE_EMPTY) {
+                change.proposal().plan().changes().stream()
+                        .filter(each -> each.isMaking() && each.etcd().equals(etcd))
+                        .forEach(each -> lost.add(each.member()));
+            } else if (step instanceof NodeStep && step.starts(etcd)) {
+                now.disks(etcd).stream()
+                        .filter(disk -> looksBlank(etcd, disk))
+                        .forEach(disk -> lost.add(disk.member()));
+            }
+        }
+        return lost;
+    }
+
+    private boolean looksBlank(String etcd, MemberDisk disk) {
+        return disk.is(Kind.UNMOUNTED)
+                && (now.facts().isBlank(disk.volumeId())
+                        || now.etcd(etcd)
+                                .member(disk.member())
+                                .orElseThrow()
+                                .has(Reason.Code.BLANK_SUSPECT));
+    }
+
+    /** For the etcd clusters that are recovered on the nodes. */
     List<PlannedStep> steps() {
         // A new member would copy the leader, which may be the one with the wrong data.
         List<String> etcds = new ArrayList<>(strategy.onNodes());

@@ -38,6 +38,23 @@ public record PlannedStep(
                 Optional.of(step));
     }
 
+    /** A printed start also replaces the lost member. In recover, the next step does that. */
+    PlannedStep before(PlannedStep replacement) {
+        boolean startsIt =
+                onVolumes.orElse(null) instanceof NodeStep step
+                        && !step.has(NodeStep.Effect.BOOTS)
+                        && replacement.etcds.stream().anyMatch(step::starts);
+        return startsIt
+                ? new PlannedStep(
+                        action,
+                        etcds,
+                        nodes,
+                        "start etcd " + String.join(" and ", etcds),
+                        seconds,
+                        onVolumes)
+                : this;
+    }
+
     /** For a step that acts on exactly one etcd cluster. */
     public String etcd() {
         return etcds.get(0);

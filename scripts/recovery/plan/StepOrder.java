@@ -13,6 +13,7 @@ import steps.Step;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -23,12 +24,13 @@ import java.util.Set;
  */
 record StepOrder(Observation now, Strategy strategy, List<String> bumps, History history) {
     List<PlannedStep> steps() {
+        RebuildSteps quorum = new RebuildSteps(now, strategy, history);
+        MemberSteps members = new MemberSteps(now, strategy, quorum, bumps);
         if (history.has(Action.START_SERVING)) {
-            return afterApiIsBack();
+            return afterApiIsBack(members);
         }
         List<PlannedStep> steps = new ArrayList<>(preparations());
         steps.addAll(new UndoSteps(now, history).ofDiscontinued(strategy));
-        RebuildSteps quorum = new RebuildSteps(now, strategy, history);
         List<PlannedStep> onNodes = quorum.steps();
         steps.addAll(onNodes.isEmpty() ? waits() : onNodes);
         List<PlannedStep> onVolumes = strategy.volumeSteps().stream().map(PlannedStep::of).toList();
@@ -42,9 +44,12 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         }
         bumps.forEach(etcd -> steps.addAll(SwitchSteps.ofBump(etcd, now)));
 
-        List<PlannedStep> others =
-                new ArrayList<>(new MemberSteps(now, strategy, quorum, bumps).steps());
-        others.addAll(onVolumes.subList(forQuorum, onVolumes.size()));
+        List<PlannedStep> others = new ArrayList<>(members.steps());
+        Optional<PlannedStep> replacement = members.replacingLost(history);
+        for (PlannedStep step : onVolumes.subList(forQuorum, onVolumes.size())) {
+            others.add(replacement.map(step::before).orElse(step));
+        }
+        replacement.ifPresent(others::add);
         List<String> restarted = new ArrayList<>(quorum.withoutQuorum());
         restarted.addAll(bumps);
         if (steps.isEmpty() && others.isEmpty() && !isUnfinished()) {
@@ -134,13 +139,8 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         return EtcdVersions.isUpgradingRestoredData(now);
     }
 
-    private PlannedStep startServing() {
-        List<String> empty = strategy.onNodes().isEmpty() ? now.emptyMembers() : List.of();
-        String first =
-                empty.isEmpty()
-                        ? "check etcd"
-                        : "replace the lost member " + String.join(" and ", empty);
-        return Action.START_SERVING.of(first + ", wait for the API servers");
+    private static PlannedStep startServing() {
+        return Action.START_SERVING.of("check etcd, wait for the API servers");
     }
 
     private static PlannedStep takeSet() {
@@ -148,9 +148,9 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
     }
 
     /** Nothing stops the API again. What is wrong from here on is for the next run. */
-    private List<PlannedStep> afterApiIsBack() {
+    private List<PlannedStep> afterApiIsBack(MemberSteps members) {
         if (!history.has(Action.TAKE_SET)) {
-            return List.of(takeSet());
+            return beforeSet(members);
         }
         boolean isSettled =
                 !now.hasLeaders()
@@ -159,5 +159,16 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         return isSettled || history.has(Action.AWAIT_API_SERVERS)
                 ? List.of()
                 : List.of(Action.AWAIT_API_SERVERS.of("check the API servers again"));
+    }
+
+    /** A node can mount an empty volume as late as during the last check. */
+    private List<PlannedStep> beforeSet(MemberSteps members) {
+        if (history.last().orElseThrow().action() == Action.ADD_MEMBERS) {
+            return List.of(startServing(), takeSet());
+        }
+        return members.replacingLost(history)
+                .filter(any -> strategy.volumeSteps().isEmpty())
+                .map(late -> List.of(late, startServing(), takeSet()))
+                .orElse(List.of(takeSet()));
     }
 }

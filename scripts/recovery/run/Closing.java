@@ -8,7 +8,6 @@ import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.Action;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Halt;
-import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
@@ -89,7 +88,7 @@ final class Closing {
         List<String> compared = seen.history().justCompared(now.nodeIds());
         List<String> working = new ArrayList<>(apiServers());
         for (EtcdCluster etcd : now.etcds()) {
-            List<String> members = expected(etcd.etcd());
+            List<String> members = now.voters(etcd.etcd());
             if (members.size() < etcd.quorum()) {
                 throw new Halt(ProblemCode.ETCD_SILENT, now.silence());
             }
@@ -110,18 +109,6 @@ final class Closing {
         if (!seen.history().has(Action.RESUME_API)) {
             announceApi();
         }
-    }
-
-    private List<String> expected(String etcd) {
-        Observation now = seen.now();
-        List<String> members = new ArrayList<>(now.voters(etcd));
-        // On the nodes, an earlier step has added every member that can be added.
-        if (!seen.plan().strategy().onNodes().contains(etcd) && now.unfit(etcd).isEmpty()) {
-            now.disks(etcd).stream()
-                    .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
-                    .forEach(disk -> members.add(disk.nodeId()));
-        }
-        return now.holders(now.etcd(etcd)).stream().filter(members::contains).toList();
     }
 
     /** On a node that lacks a member, it may exit at once. It is ready as soon as the member is. */

@@ -3,9 +3,11 @@ package scripts.recovery.run;
 import cluster.ProblemCode;
 
 import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.plan.MemberSteps;
 import scripts.recovery.state.Cause;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth.Finding;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
@@ -34,6 +36,15 @@ final class MemberWaits {
 
     /** A new member exits until it reaches its peers, and a pod takes time to start. */
     private static final int LOOKS_AT_FAILED_START = 5;
+
+    /** What ends a wait although some of its members do not serve. */
+    private enum Enough {
+        /** A quorum of them serves. */
+        QUORUM,
+        /** The others are empty, and wait for the step that replaces them. */
+        ALL_WITH_DATA,
+        ALL
+    }
 
     /** A restart of etcd-manager gives the member a new chance. */
     private record Member(String etcd, String node, Optional<String> manager) {
@@ -69,23 +80,32 @@ final class MemberWaits {
     }
 
     void awaitLeader(String etcd, List<String> members) throws Halt {
-        await(etcd, members, nodes::awaitLeader, false);
+        await(etcd, members, nodes::awaitLeader, Enough.ALL_WITH_DATA);
     }
 
     /** Returns the nodes whose members serve the same data. They are at least a quorum. */
     List<String> awaitQuorum(String etcd, List<String> members) throws Halt {
-        return await(etcd, members, nodes::awaitMembers, true);
+        return await(etcd, members, nodes::awaitMembers, Enough.QUORUM);
     }
 
-    /** The same, for all that can still come. It replaces members whose volume is empty. */
+    /** The same, for all that can still come. */
     List<String> awaitAll(String etcd, List<String> members) throws Halt {
+        return awaitAll(etcd, members, Enough.ALL_WITH_DATA);
+    }
+
+    /** The same, once the empty members can join. */
+    List<String> awaitAdded(String etcd, List<String> members) throws Halt {
+        return awaitAll(etcd, members, Enough.ALL);
+    }
+
+    private List<String> awaitAll(String etcd, List<String> members, Enough enough) throws Halt {
         List<String> awaited =
                 members.stream().filter(node -> !isGivenUp(etcd, node, seen.now())).toList();
         return await(
                 etcd,
                 awaited.size() < seen.now().etcd(etcd).quorum() ? members : awaited,
                 nodes::awaitMembers,
-                false);
+                enough);
     }
 
     boolean isGivenUp(String etcd, String node, Observation now) {
@@ -93,15 +113,20 @@ final class MemberWaits {
                 && !now.serving(now.etcd(etcd)).contains(node);
     }
 
-    private List<String> await(String etcd, List<String> members, Part part, boolean isQuorumEnough)
+    private List<String> await(String etcd, List<String> members, Part part, Enough enough)
             throws Halt {
+        boolean isQuorumEnough = enough == Enough.QUORUM;
         Instant begun = progress.clock().instant();
         Duration waited = Duration.ZERO;
         List<String> awaited = members;
         while (!awaited.isEmpty() && !part.hasSucceeded(etcd, awaited, waited)) {
             progress.haltIfInterrupted();
             Observation now = seen.look();
-            awaited = stillAwaited(etcd, awaited, now);
+            awaited =
+                    stillAwaited(
+                            etcd,
+                            enough == Enough.ALL ? awaited : withData(etcd, awaited, now),
+                            now);
             List<String> serving =
                     awaited.stream().filter(now.serving(now.etcd(etcd))::contains).toList();
             if (serving.equals(awaited)) {
@@ -117,6 +142,12 @@ final class MemberWaits {
                                     Duration.between(begun, progress.clock().instant())));
         }
         return awaited;
+    }
+
+    /** Without the members that wait on an empty volume alongside a quorum. */
+    static List<String> withData(String etcd, List<String> members, Observation now) {
+        List<String> empty = MemberDisk.nodeIds(MemberSteps.empty(etcd, now));
+        return members.stream().filter(node -> !empty.contains(node)).toList();
     }
 
     /** Throws if the members disagree, or if too few are left for a quorum. */

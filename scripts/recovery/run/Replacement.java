@@ -49,22 +49,13 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
             new Takeover(seen, nodes, etcd, serving.get(0)).start(joining);
         } else if (obstacle.isPresent()) {
             throw new Halt(ProblemCode.CHECK_FAILED, obstacle.get());
-        } else if (!unfit.isEmpty() || needsRemoval(joining)) {
+        } else if (!joining.isEmpty()) {
             programs.pause(etcd, MemberDisk.nodeIds(joining));
             empty(joining);
             remove(joining, serving.get(0));
             nodes.startEtcd(etcd, MemberDisk.nodeIds(joining));
         }
         return List.copyOf(members);
-    }
-
-    /**
-     * The wait removes a single empty member by itself, unless it has never started under its id.
-     */
-    private boolean needsRemoval(List<MemberDisk> empty) {
-        boolean hasNewIds = seen.record().of(etcd).hasNewIds();
-        return empty.size() > 1
-                || empty.stream().anyMatch(disk -> hasNewIds || disk.isStopped(etcd));
     }
 
     /** Before a rejoin, which keeps the ids. */

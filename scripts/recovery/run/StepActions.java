@@ -118,7 +118,7 @@ final class StepActions {
                                     step, etcd -> rejoin(etcd).startQuorum(), waits::awaitQuorum);
             case RESUME_API -> closing::resumeApi;
             case ADD_MEMBERS ->
-                    () -> startTogether(step, etcd -> replacement(etcd).begin(), waits::awaitAll);
+                    () -> startTogether(step, etcd -> replacement(etcd).begin(), waits::awaitAdded);
             case COMPACT -> () -> compaction(step).compact();
             case DEFRAGMENT -> () -> compaction(step).defragment();
             case DISARM -> () -> compaction(step).disarm();
@@ -285,11 +285,13 @@ final class StepActions {
                                                 || step.targets().contains(node.instance().zone()))
                         .map(Node::id)
                         .toList();
+        Observation now = seen.look();
         for (String etcd : step.etcds()) {
+            List<String> members = MemberWaits.withData(etcd, started, now);
             if (step.has(NodeStep.Effect.COMPARES)) {
-                waits.awaitAll(etcd, started);
+                waits.awaitAll(etcd, members);
             } else {
-                waits.awaitLeader(etcd, started);
+                waits.awaitLeader(etcd, members);
             }
         }
     }

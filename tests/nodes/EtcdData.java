@@ -1,4 +1,4 @@
-package recovery;
+package nodes;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
@@ -14,10 +14,8 @@ import image.Message;
 
 import practice.StateStore;
 
-import recovery.Combination.Damage;
-
+import scripts.export.Backup;
 import scripts.proof.MemberFiles;
-import scripts.recovery.state.ManagerState;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,28 +33,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * A member's data in the model, and its files in the formats of etcd 3.5, so that recover reads
- * them as it reads real ones. Each key is one Raft entry.
+ * A member's data, and its files in the formats of etcd 3.5, so that recover reads them as it reads
+ * real ones. Each key is one Raft entry.
+ *
+ * @param bump what a restore has added to the revision. The files do not show it
+ * @param damaged the files that hold only noise
  */
-record ModelData(
+public record EtcdData(
         String etcd,
         String token,
         String member,
         List<String> members,
         List<String> keys,
-        Optional<Damage> damage) {
-    static final String SEGMENT = "0000000000000000-0000000000000000.wal";
+        long bump,
+        Set<Part> damaged) {
+    public enum Part {
+        DATABASE,
+        WAL
+    }
+
+    public static final String SEGMENT = "0000000000000000-0000000000000000.wal";
     private static final int PAGE = 16384;
     private static final int TERM = 2;
     private static final String NAMESPACE = "kube-system ";
 
+    public EtcdData(
+            String etcd, String token, String member, List<String> members, List<String> keys) {
+        this(etcd, token, member, members, List.copyOf(keys), 0, Set.of());
+    }
+
     /** The key that stands for the namespace kube-system. */
-    static String kubeSystem(String uid, Instant createdAt) {
+    public static String kubeSystem(String uid, Instant createdAt) {
         return NAMESPACE + uid + " " + createdAt.getEpochSecond();
     }
 
@@ -87,16 +100,25 @@ record ModelData(
         return text("k8s\0").concat(message(none, message(metadata)));
     }
 
-    ModelData with(List<String> others) {
-        return new ModelData(etcd, token, member, members, List.copyOf(others), damage);
+    public EtcdData with(List<String> others) {
+        return new EtcdData(etcd, token, member, members, List.copyOf(others), bump, damaged);
     }
 
-    ModelData damaged(Damage part) {
-        return new ModelData(etcd, token, member, members, keys, Optional.of(part));
+    public EtcdData damaged(Set<Part> parts) {
+        return new EtcdData(etcd, token, member, members, keys, bump, parts);
     }
 
-    ModelData of(String other) {
-        return new ModelData(etcd, token, other, members, keys, damage);
+    public EtcdData bumpedTo(long revision) {
+        return new EtcdData(
+                etcd, token, member, members, keys, revision - keys.size() - 1, damaged);
+    }
+
+    EtcdData of(String other) {
+        return new EtcdData(etcd, token, other, members, keys, bump, damaged);
+    }
+
+    public long revision() {
+        return bump + keys.size() + 1;
     }
 
     long id() {
@@ -107,20 +129,12 @@ record ModelData(
         return of("").id();
     }
 
-    String state() {
-        return new ManagerState(token, StateStore.ETCD_VERSION).encode(List.of());
-    }
-
-    private boolean lacks(Damage part) {
-        return damage.filter(each -> each == part || each == Damage.BOTH).isPresent();
-    }
-
     /** Writes the folder member. Its database lacks the last write. */
     void write(Path folder) throws IOException {
         byte[] database = with(keys.subList(0, Math.max(0, keys.size() - 1))).database();
         Files.write(
                 Files.createDirectories(folder.resolve("member/snap")).resolve("db"),
-                lacks(Damage.DATABASE) ? noise() : database);
+                damaged.contains(Part.DATABASE) ? noise() : database);
         Files.write(Files.createDirectories(folder.resolve("member/wal")).resolve(SEGMENT), wal());
     }
 
@@ -131,7 +145,7 @@ record ModelData(
     }
 
     byte[] wal() {
-        if (lacks(Damage.WAL)) {
+        if (damaged.contains(Part.WAL)) {
             return noise();
         }
         ByteBuffer file = ByteBuffer.allocate(PAGE).order(ByteOrder.LITTLE_ENDIAN);
@@ -187,7 +201,7 @@ record ModelData(
         return keys;
     }
 
-    static List<String> keysIn(Path database) throws IOException {
+    private static List<String> keysIn(Path database) throws IOException {
         String namespace =
                 KubeSystem.in(database)
                         .map(
@@ -203,8 +217,20 @@ record ModelData(
                 .toList();
     }
 
+    /** The keys in a compressed etcd snapshot, in the order of their writes. */
+    static List<String> keysInBackup(Path file) throws IOException {
+        Path database = Files.createTempDirectory(file.getParent(), "unpacked").resolve("db");
+        try {
+            Backup.unpack(file, database);
+            return keysIn(database);
+        } finally {
+            Files.deleteIfExists(database);
+            Files.delete(database.getParent());
+        }
+    }
+
     /** As etcd-manager stores it. */
-    byte[] backup() {
+    public byte[] backup() {
         byte[] database = database();
         byte[] sum =
                 assertDoesNotThrow(() -> MessageDigest.getInstance("SHA-256")).digest(database);
@@ -212,7 +238,7 @@ record ModelData(
                 ByteBuffer.allocate(database.length + sum.length).put(database).put(sum).array());
     }
 
-    static byte[] gzip(byte[] bytes) {
+    public static byte[] gzip(byte[] bytes) {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
             out.write(bytes);

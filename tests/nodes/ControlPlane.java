@@ -1,0 +1,148 @@
+package nodes;
+
+import practice.Cloud;
+import practice.StateStore;
+import practice.World;
+import practice.Worlds;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What happens without recover: elections, new members, backups, and a client that writes whenever
+ * it can.
+ */
+public final class ControlPlane {
+    /** What no recovery may ever cause. */
+    final List<String> violations = new ArrayList<>();
+
+    private final Map<String, Quorum> quorums = new LinkedHashMap<>();
+    private final List<String> latestWrites = new ArrayList<>();
+    private final Machines machines;
+    private final Cloud cloud;
+    private boolean wasApiUp;
+    private int apiOutages;
+    private int writes;
+
+    ControlPlane(Machines machines, Cloud cloud) {
+        this.machines = machines;
+        this.cloud = cloud;
+        SimulatedNodes.ETCDS.forEach(
+                etcd -> quorums.put(etcd, new Quorum(etcd, machines, violations)));
+    }
+
+    Quorum quorum(String etcd) {
+        return quorums.get(etcd);
+    }
+
+    /** How often the API has gone down. */
+    public int apiOutages() {
+        return apiOutages;
+    }
+
+    /** The client's writes to main since the API last came back. */
+    public List<String> latestWrites() {
+        return latestWrites;
+    }
+
+    void settle() {
+        machines.refresh();
+        quorums.values().forEach(Quorum::elect);
+        for (Quorum quorum : quorums.values()) {
+            if (quorum.addMembers() && hasQuorums() && !wasApiUp) {
+                violations.add("a member was added before the API was back");
+            }
+        }
+        boolean isApiUp = readyApiServers() > 0;
+        if (wasApiUp && !isApiUp) {
+            apiOutages++;
+            latestWrites.clear();
+        }
+        wasApiUp = isApiUp;
+    }
+
+    /** An API server writes to the members on its own node, even if it is not ready. */
+    void write() {
+        quorums.forEach(
+                (etcd, quorum) -> {
+                    if (quorum.serving().stream().anyMatch(member -> !member.host().isApiStopped)) {
+                        String key = "/write-" + ++writes;
+                        quorum.put(key);
+                        if (etcd.equals("main") && wasApiUp) {
+                            latestWrites.add(key);
+                        }
+                    }
+                });
+    }
+
+    boolean hasQuorums() {
+        return quorums.values().stream().allMatch(quorum -> quorum.leader().isPresent());
+    }
+
+    public long readyApiServers() {
+        return machines.controlPlane().stream().filter(this::isApiReady).count();
+    }
+
+    /** One on a node without etcd can use any member. */
+    boolean isApiReady(String node) {
+        Host host = machines.host(node);
+        boolean hasEtcd =
+                machines.controlPlane().contains(node)
+                        ? quorums.values().stream().allMatch(quorum -> quorum.serves(node))
+                        : hasQuorums();
+        return hasEtcd && !host.isApiStopped && !host.isApiUnready;
+    }
+
+    /** What etcd-manager does for a missing etcd-cluster-created file, and for a restore. */
+    public void replaceMain(String token, List<String> keys, Instant at, List<String> names) {
+        for (Member member : machines.members("main")) {
+            if (names.contains(member.name())) {
+                Disk disk = member.disk();
+                disk.trashcan.add(new Disk.Trash(disk.data.remove(disk.token()), at));
+                disk.use(member.newData(token, keys));
+                member.pod().restart();
+            }
+        }
+        latestWrites.clear();
+        settle();
+    }
+
+    /** etcd-manager takes a backup soon after all members are up. */
+    void backUp() {
+        cloud.clock().advance(Duration.ofSeconds(2));
+        for (Quorum quorum : quorums.values()) {
+            quorum.leader()
+                    .filter(data -> quorum.serving().size() == data.members().size())
+                    .ifPresent(
+                            data ->
+                                    Stream.of(backup(data, cloud.clock().now()))
+                                            .forEach(cloud::put));
+        }
+    }
+
+    /** The files of an S3 backup. */
+    public static World.StoredObject[] backup(EtcdData data, Instant at) {
+        String folder =
+                "%s/backups/etcd/%s/%s-000001/"
+                        .formatted(Worlds.CLUSTER, data.etcd(), at.truncatedTo(ChronoUnit.SECONDS));
+        return new World.StoredObject[] {
+            new World.StoredObject(
+                    "my-kops-state",
+                    folder + "etcd.backup.gz",
+                    Base64.getEncoder().encodeToString(data.backup()),
+                    at),
+            new World.StoredObject(
+                    "my-kops-state",
+                    folder + "_etcd_backup.meta",
+                    "{\"etcdVersion\":\"" + StateStore.ETCD_VERSION + "\"}",
+                    at)
+        };
+    }
+}

@@ -1,0 +1,127 @@
+package nodes;
+
+import practice.StateStore;
+import practice.Worlds;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** The output of describe_node. */
+record Description(Machines machines, ControlPlane plane, Volumes volumes, RecordsAndLocks stored) {
+    void print(String node, Consumer<String> out) {
+        Host host = machines.host(node);
+        Set<String> replaced =
+                host.reported.stream().map(line -> line.split("=")[0]).collect(Collectors.toSet());
+        List<String> lines = new ArrayList<>();
+        ofNode(node, host, lines::add);
+        lines.removeIf(line -> replaced.contains(line.split("=")[0]));
+        lines.addAll(host.reported);
+        // A recording does not know what recover has stopped since.
+        SimulatedNodes.ETCDS.stream()
+                .filter(etcd -> host.pod(etcd).isStopped)
+                .forEach(etcd -> lines.add(etcd + ".manager="));
+        lines.forEach(out);
+    }
+
+    private void ofNode(String node, Host host, Consumer<String> out) {
+        List.of("identified=yes", "booted=yes", "runtime=ctr", "kubelet=active").forEach(out);
+        out.accept("api_server=" + (host.isApiStopped ? "" : "12"));
+        out.accept("api_ready=" + (plane.isApiReady(node) ? "yes" : ""));
+        out.accept("lock=" + stored.holder(node));
+        ofRecord(node, out);
+        List<String> empty = new ArrayList<>();
+        for (Member member : machines.membersOn(node)) {
+            if (member.pod().cannotMount) {
+                out.accept(member.etcd() + ".log=unable to mount master volume: fsck found errors");
+                continue;
+            }
+            Consumer<String> ofVolume = line -> out.accept(member.volume() + "." + line);
+            ofRecord(member.volume(), ofVolume);
+            ofDisk(member.disk(), ofVolume);
+            if (member.disk().isEmpty()) {
+                empty.add(member.volume());
+            }
+        }
+        out.accept("empty_volumes=" + String.join(" ", empty));
+        for (String etcd : SimulatedNodes.ETCDS) {
+            Consumer<String> ofEtcd = line -> out.accept(etcd + "." + line);
+            ofManager(etcd, host.pod(etcd), ofEtcd);
+            machines.member(etcd, node).ifPresent(member -> ofMember(member, ofEtcd));
+        }
+    }
+
+    private void ofRecord(String place, Consumer<String> out) {
+        if (stored.records.containsKey(place)) {
+            out.accept("record=" + stored.records.get(place));
+        }
+    }
+
+    private void ofDisk(Disk disk, Consumer<String> out) {
+        long staged = disk.staged.size() * volumes.stagedKib;
+        List<String> tokens = new ArrayList<>(disk.data.keySet());
+        tokens.addAll(disk.staged.keySet());
+        out.accept("state=" + disk.state.map(state -> state.encode(List.of())).orElse(""));
+        out.accept("free_kib=" + (volumes.freeKib - staged));
+        out.accept("staged_kib=" + staged);
+        out.accept("tokens=" + String.join(" ", tokens));
+        out.accept("started=" + String.join(" ", disk.started));
+        disk.statesBefore.forEach(
+                (token, old) -> out.accept("state-before-" + token + "=" + old.encode(List.of())));
+        for (Disk.Trash trash : disk.trashcan) {
+            long seconds = trash.movedAt().getEpochSecond();
+            out.accept("trashed." + trash.data().token() + "=" + seconds + " " + seconds);
+        }
+    }
+
+    private static void ofManager(String etcd, Host.Pod pod, Consumer<String> out) {
+        if (!pod.isStopped) {
+            List.of("manager=" + (33 + pod.starts), "manifest=yes").forEach(out);
+        }
+        if (!pod.lacksManifest) {
+            out.accept("store=" + StateStore.backups(Worlds.CLUSTER, etcd));
+            out.accept("cluster-name=" + Member.clusterName(etcd));
+            out.accept("dns-suffix=.internal." + Worlds.CLUSTER);
+            List.of("peer", "client", "quarantine-client")
+                    .forEach(kind -> out.accept(kind + "-urls=https://__name__:2380"));
+        }
+    }
+
+    private void ofMember(Member member, Consumer<String> out) {
+        Quorum quorum = plane.quorum(member.etcd());
+        Disk disk = member.disk();
+        if (disk.isDamaged()) {
+            out.accept("log=" + member.pod().damageLog);
+        }
+        if (disk.isDamaged() || member.pod().isCrashing) {
+            out.accept("log=etcd process exited");
+        }
+        if (!member.runs()) {
+            return;
+        }
+        EtcdData data = disk.current().orElseThrow();
+        out.accept("process=" + (1000 + member.pod().starts));
+        out.accept("created=" + (disk.isFilledLater ? 2000 : 1000));
+        out.accept("raft_snapshot=1.snap");
+        if (member.pod().hasServed) {
+            String alarms =
+                    quorum.alarms.stream()
+                            .map(name -> "\"alarm:" + name + "\"")
+                            .collect(Collectors.joining(","));
+            out.accept(
+                    "status=[{\"Status\":{\"header\":{\"revision\":%d},\"errors\":[%s]}}]"
+                            .formatted(data.revision(), alarms));
+        }
+        if (quorum.serves(member.node())) {
+            String pairs =
+                    data.namespace()
+                            .map(Base64.getEncoder()::encodeToString)
+                            .map(value -> ",\"kvs\":[{\"value\":\"" + value + "\"}]")
+                            .orElse("");
+            List.of("serves=yes", "kube_system={\"header\":{}" + pairs + "}").forEach(out);
+        }
+    }
+}

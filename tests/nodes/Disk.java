@@ -1,0 +1,132 @@
+package nodes;
+
+import practice.StateStore;
+
+import scripts.recovery.state.ManagerState;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/** The files on an etcd volume or in its snapshot. The maps are by token. */
+public final class Disk {
+    /** Data that etcd-manager has moved aside. */
+    public record Trash(EtcdData data, Instant movedAt) {}
+
+    /** Stands for a value that has changed on disk. Every copy of the member's database has it. */
+    public static final String WRONG_VALUE = "/k/wrong";
+
+    public Optional<ManagerState> state = Optional.empty();
+    public final Map<String, EtcdData> data = new TreeMap<>();
+    public final Map<String, EtcdData> staged = new TreeMap<>();
+
+    /** The state files that the switches have replaced. */
+    public final Map<String, ManagerState> statesBefore = new TreeMap<>();
+
+    /** etcd-manager writes pki/TOKEN before it starts etcd. */
+    public final Set<String> started = new TreeSet<>();
+
+    /** Oldest first. */
+    public final List<Trash> trashcan = new ArrayList<>();
+
+    public boolean hasWrongValue;
+
+    /** Whether the member has joined after the others, with the leader's database. */
+    public boolean isFilledLater;
+
+    /** The disk of a member that has run with this data. */
+    public static Disk with(EtcdData data) {
+        Disk disk = new Disk();
+        disk.use(data);
+        disk.started.add(data.token());
+        return disk;
+    }
+
+    /** Has the state file name this data. */
+    public void use(EtcdData next) {
+        state = Optional.of(new ManagerState(next.token(), StateStore.ETCD_VERSION));
+        data.put(next.token(), next);
+    }
+
+    /** Empty without a state file. */
+    public String token() {
+        return state.map(ManagerState::token).orElse("");
+    }
+
+    /** The data that the state file names. */
+    public Optional<EtcdData> current() {
+        return Optional.ofNullable(data.get(token()));
+    }
+
+    public List<String> keys() {
+        return current().map(EtcdData::keys).orElse(List.of());
+    }
+
+    public void change(UnaryOperator<EtcdData> edit) {
+        data.put(token(), edit.apply(current().orElseThrow()));
+    }
+
+    public boolean isDamaged() {
+        return current().filter(each -> !each.damaged().isEmpty()).isPresent();
+    }
+
+    public boolean isEmpty() {
+        return state.isEmpty() && data.isEmpty() && trashcan.isEmpty();
+    }
+
+    /** What a copy of the files of this token has. */
+    Optional<EtcdData> files(String token) {
+        return trashcan.stream()
+                .map(Trash::data)
+                .filter(each -> each.token().equals(token))
+                .findFirst()
+                .or(() -> Optional.ofNullable(data.get(token)).map(this::asStored));
+    }
+
+    private EtcdData asStored(EtcdData intended) {
+        List<String> keys = new ArrayList<>(intended.keys());
+        keys.add(WRONG_VALUE);
+        return hasWrongValue ? intended.with(keys) : intended;
+    }
+
+    void switchTo(ManagerState next) {
+        Optional.ofNullable(staged.remove(next.token()))
+                .ifPresent(each -> data.put(next.token(), each));
+        state.filter(old -> !old.token().equals(next.token()))
+                .ifPresent(old -> statesBefore.put(next.token(), old));
+        state = Optional.of(next);
+        hasWrongValue = false;
+    }
+
+    void revert(String token) {
+        if (token().equals(token)) {
+            state = Optional.ofNullable(statesBefore.remove(token));
+        }
+        Optional.ofNullable(data.remove(token)).ifPresent(each -> staged.put(token, each));
+        started.remove(token);
+    }
+
+    public void setAside() {
+        state = Optional.empty();
+        data.clear();
+        trashcan.clear();
+        hasWrongValue = false;
+    }
+
+    Disk copy() {
+        Disk copy = new Disk();
+        copy.state = state;
+        copy.data.putAll(data);
+        copy.staged.putAll(staged);
+        copy.statesBefore.putAll(statesBefore);
+        copy.started.addAll(started);
+        copy.trashcan.addAll(trashcan);
+        return copy;
+    }
+}

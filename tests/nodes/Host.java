@@ -1,0 +1,57 @@
+package nodes;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The programs and the root volume of one node. */
+public final class Host {
+    /** The pod of one etcd-manager, with its etcd. */
+    public static final class Pod {
+        public boolean isStopped;
+
+        /** Whether its manifest is neither in place nor where stop_etcd puts it. */
+        public boolean lacksManifest;
+
+        /** Whether its etcd-manager fails to mount the volume that it has attached. */
+        public boolean cannotMount;
+
+        /** Whether its etcd cannot reach its peers. */
+        public boolean isIsolated;
+
+        /** Whether its etcd exits at every start, although the data is intact. */
+        public boolean isCrashing;
+
+        /** An etcd that is started without a quorum reports no status until it has had one. */
+        public boolean hasServed;
+
+        /** What etcd logs if its data is damaged. */
+        public String damageLog = "invalid database";
+
+        int starts;
+
+        void restart() {
+            isStopped = lacksManifest;
+            hasServed = false;
+            starts++;
+        }
+    }
+
+    public boolean isApiStopped;
+
+    /** Whether its API server fails a check, although etcd serves. */
+    public boolean isApiUnready;
+
+    /** Whether ssh fails. Its programs keep running. */
+    public boolean isUnreachable;
+
+    /** Lines of describe_node that replace the usual ones of the same name. */
+    public final List<String> reported = new ArrayList<>();
+
+    private final Map<String, Pod> pods = new HashMap<>();
+
+    public Pod pod(String etcd) {
+        return pods.computeIfAbsent(etcd, any -> new Pod());
+    }
+}

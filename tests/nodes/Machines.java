@@ -1,0 +1,177 @@
+package nodes;
+
+import practice.World;
+
+import support.RestoreFixture;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The nodes, and the volumes that they hold in the simulated EC2. */
+final class Machines {
+    /** The terminated nodes whose Auto Scaling group can launch another one. */
+    final List<World.Instance> launchable = new ArrayList<>();
+
+    private final RestoreFixture account;
+    private final Volumes volumes;
+    private final Map<String, Host> hosts = new HashMap<>();
+    private List<World.Instance> running = List.of();
+    private List<Member> members = List.of();
+
+    Machines(RestoreFixture account, Volumes volumes) {
+        this.account = account;
+        this.volumes = volumes;
+    }
+
+    /** Reads EC2 again, which recover and the test can change at any time. */
+    void refresh() {
+        running =
+                account.cloud().instances().stream()
+                        .filter(
+                                node ->
+                                        node.state().equals("running")
+                                                && node.tags().containsKey("k8s.io/role/master"))
+                        .toList();
+        List<Member> found = new ArrayList<>();
+        for (String etcd : SimulatedNodes.ETCDS) {
+            for (World.Volume volume : volumes(etcd)) {
+                String node = volume.attachedTo();
+                String[] tag = volume.tags().get("k8s.io/etcd/" + etcd).split("/");
+                if (controlPlane().contains(node)) {
+                    found.add(
+                            new Member(
+                                    etcd,
+                                    tag[0],
+                                    List.of(tag[1].split(",")),
+                                    volume.id(),
+                                    volumes.disk(volume.id()),
+                                    node,
+                                    host(node)));
+                }
+            }
+        }
+        members = found;
+    }
+
+    Host host(String node) {
+        return hosts.computeIfAbsent(node, any -> new Host());
+    }
+
+    List<String> controlPlane() {
+        return running.stream().map(World.Instance::id).toList();
+    }
+
+    /** The nodes of a call, in which an availability zone stands for its nodes. */
+    List<String> named(Call call) {
+        List<String> named = new ArrayList<>(call.nodes());
+        running.stream()
+                .filter(node -> call.arguments().contains(node.zone()))
+                .forEach(node -> named.add(node.id()));
+        return named;
+    }
+
+    List<Member> members(String etcd) {
+        return members.stream().filter(member -> member.etcd().equals(etcd)).toList();
+    }
+
+    List<Member> membersOn(String node) {
+        return members.stream().filter(member -> member.node().equals(node)).toList();
+    }
+
+    Optional<Member> member(String etcd, String node) {
+        return members(etcd).stream().filter(member -> member.node().equals(node)).findFirst();
+    }
+
+    List<World.Volume> volumes(String etcd) {
+        return account.cloud().volumes().stream()
+                .filter(volume -> volume.tags().containsKey("k8s.io/etcd/" + etcd))
+                .toList();
+    }
+
+    /** etcd-manager is restarted unless its etcd runs, and then takes a free volume of its zone. */
+    void start(String etcd, String node) {
+        Optional<Member> held = member(etcd, node);
+        if (held.filter(Member::runs).isEmpty()) {
+            host(node).pod(etcd).restart();
+        }
+        if (held.isPresent() || host(node).pod(etcd).isStopped) {
+            return;
+        }
+        String zone = account.now().instance(node).zone();
+        String device = etcd.equals("main") ? "/dev/xvdy" : "/dev/xvdz";
+        volumes(etcd).stream()
+                .filter(volume -> volume.attachedTo().isEmpty() && volume.zone().equals(zone))
+                .findFirst()
+                .ifPresent(
+                        volume -> {
+                            account.ec2()
+                                    .attachVolume(
+                                            r ->
+                                                    r.volumeId(volume.id())
+                                                            .instanceId(node)
+                                                            .device(device));
+                            pass(Duration.ofSeconds(10));
+                        });
+    }
+
+    void detach(Member member) {
+        account.ec2().detachVolume(r -> r.volumeId(member.volume()));
+        pass(Duration.ofSeconds(10));
+    }
+
+    void terminate(String node) {
+        launchable.add(account.now().instance(node));
+        account.ec2().terminateInstances(r -> r.instanceIds(node));
+        pass(Duration.ofMinutes(1));
+    }
+
+    /** Starts the stopped nodes of a zone, and launches those that Auto Scaling can. */
+    void launch(String zone) {
+        List<String> booting = new ArrayList<>();
+        for (World.Instance node : account.cloud().instances()) {
+            if (node.zone().equals(zone) && node.state().equals("stopped")) {
+                account.ec2().startInstances(r -> r.instanceIds(node.id()));
+                booting.add(node.id());
+            }
+        }
+        for (World.Instance old :
+                launchable.stream().filter(node -> node.zone().equals(zone)).toList()) {
+            launchable.remove(old);
+            String node =
+                    account.ec2()
+                            .runInstances(
+                                    r ->
+                                            r.imageId("ami-12c6146b")
+                                                    .minCount(1)
+                                                    .maxCount(1)
+                                                    .placement(p -> p.availabilityZone(zone)))
+                            .instances()
+                            .get(0)
+                            .instanceId();
+            old.tags().forEach((key, value) -> account.tag(node, key, value));
+            booting.add(node);
+        }
+        pass(Duration.ofSeconds(10));
+        booting.forEach(this::boot);
+    }
+
+    /** nodeup puts every manifest in place. */
+    void boot(String node) {
+        host(node).isUnreachable = false;
+        host(node).isApiStopped = false;
+        for (String etcd : SimulatedNodes.ETCDS) {
+            host(node).pod(etcd).lacksManifest = false;
+            host(node).pod(etcd).restart();
+            start(etcd, node);
+        }
+    }
+
+    private void pass(Duration time) {
+        account.cloud().clock().advance(time);
+        refresh();
+    }
+}

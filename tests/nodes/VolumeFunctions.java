@@ -1,0 +1,162 @@
+package nodes;
+
+import image.Flaw;
+import image.Message;
+
+import scripts.recovery.nodes.NodeCommands.Exit;
+import scripts.recovery.state.ManagerState;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The functions that read or change the files of one member. */
+record VolumeFunctions(Call call, Member member, Quorum quorum, List<String> violations) {
+    static final Set<String> NAMES =
+            Set.of(
+                    "fetch_member",
+                    "fetch_wal",
+                    "fetch_database",
+                    "replay_member",
+                    "stage_database",
+                    "discard_staged",
+                    "switch_member",
+                    "revert_member",
+                    "write_first_state",
+                    "set_aside",
+                    "has_ended_at",
+                    "known_members",
+                    "page_checksums",
+                    "key_checksums");
+
+    Exit run() throws IOException {
+        Disk disk = member.disk();
+        if (call.is("switch_member", "revert_member", "set_aside", "has_ended_at")
+                && !member.pod().isStopped) {
+            return refuse("etcd is running");
+        }
+        switch (call.function()) {
+            case "fetch_member" -> fetchMember(Path.of(call.argument(0), "data"));
+            case "fetch_wal" -> fetchWal(Path.of(call.argument(0)));
+            case "fetch_database" -> {
+                if (!member.runs() || !member.pod().hasServed) {
+                    return call.fail("etcd does not answer");
+                }
+                Files.write(
+                        Path.of(call.argument(0)), disk.files(disk.token()).orElseThrow().backup());
+            }
+            case "replay_member" -> {
+                return replay(Path.of(call.argument(0)), Path.of(call.argument(1)));
+            }
+            case "stage_database" -> stage();
+            case "discard_staged" -> disk.staged.clear();
+            case "switch_member" -> {
+                if (!disk.staged.containsKey(call.argument(1))
+                        && !disk.data.containsKey(call.argument(1))) {
+                    return refuse("the data is not staged");
+                }
+                disk.switchTo(parseState(call.argument(2)));
+            }
+            case "revert_member" -> disk.revert(call.argument(1));
+            case "write_first_state" -> {
+                if (!disk.isEmpty()) {
+                    return refuse("the volume is not empty");
+                }
+                disk.state = Optional.of(parseState(call.argument(1)));
+            }
+            case "set_aside" -> disk.setAside();
+            case "has_ended_at" -> {
+                if (disk.data.get(call.argument(1)).revision() > Long.parseLong(call.argument(2))) {
+                    return call.fail("a client wrote after it was copied");
+                }
+            }
+            case "known_members" -> {
+                return member.runs()
+                        ? call.succeed(knownMembers())
+                        : call.fail("curl: (7) Failed to connect");
+            }
+            case "page_checksums", "key_checksums" -> call.succeed(checksum());
+            default -> throw new IllegalArgumentException(call.function());
+        }
+        return Exit.SUCCESS;
+    }
+
+    /** The real function refuses too, but recover must not rely on that. */
+    private Exit refuse(String reason) {
+        violations.add(call.function() + " although " + reason);
+        return call.fail(reason);
+    }
+
+    private Optional<EtcdData> files() {
+        return member.disk().files(call.argument(2));
+    }
+
+    private void fetchMember(Path folder) throws IOException {
+        Files.createDirectory(folder);
+        if (files().isPresent()) {
+            files().get().write(folder);
+        }
+    }
+
+    private void fetchWal(Path folder) throws IOException {
+        Files.write(
+                folder.resolve("1.gz"),
+                EtcdData.gzip(files().map(EtcdData::wal).orElse(new byte[0])));
+        Files.write(folder.resolve("2.gz"), EtcdData.gzip(new byte[0]));
+    }
+
+    private Exit replay(Path folder, Path to) throws IOException {
+        try {
+            Files.write(to, member.newData("copy", EtcdData.replay(folder)).backup());
+            return Exit.SUCCESS;
+        } catch (Flaw damaged) {
+            call.output().accept("etcd does not start from the copy: " + damaged.getMessage());
+            return Exit.COPY_UNUSABLE;
+        }
+    }
+
+    private void stage() throws IOException {
+        String token = call.argument(3);
+        EtcdData data = member.newData(token, EtcdData.keysInBackup(Path.of(call.argument(0))));
+        long revision = Long.parseLong(call.argument(4));
+        if (call.argument(7).split(",").length != member.names().size()) {
+            violations.add("a member is missing from the new cluster");
+        }
+        member.disk().staged.clear();
+        member.disk()
+                .staged
+                .put(
+                        token,
+                        revision == 0
+                                ? data
+                                : data.bumpedTo(Math.max(revision, data.revision() + 1)));
+        quorum.restored(token, member.names());
+    }
+
+    private String knownMembers() {
+        return member.names().stream()
+                .map(name -> "{\"peerURLs\":[\"" + member.peerUrl(name) + "\"]}")
+                .toList()
+                .toString();
+    }
+
+    /** Only the wrong value is listed, as a page and as a key. */
+    private String checksum() {
+        String name =
+                Base64.getEncoder()
+                        .encodeToString(Disk.WRONG_VALUE.getBytes(StandardCharsets.UTF_8));
+        return name + " " + (member.disk().hasWrongValue ? "b" : "a").repeat(64);
+    }
+
+    static ManagerState parseState(String base64) {
+        Message state = new Message(Base64.getDecoder().decode(base64));
+        return new ManagerState(
+                new String(new Message(state.bytes(2)).bytes(5), StandardCharsets.UTF_8),
+                new String(state.bytes(3), StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,124 @@
+package nodes;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import disk.Disks;
+import disk.NoDisks;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** What the volumes and snapshots of a simulated account hold. */
+public final class Volumes {
+    /** Most tests have the same few images. */
+    private static final Map<EtcdData, byte[]> IMAGES = new ConcurrentHashMap<>();
+
+    private static final int MOST_IMAGES = 200;
+
+    /** Of each volume, without what is staged. */
+    public long freeKib = 10 << 20;
+
+    /** The size of one staged database. */
+    public long stagedKib = 1024;
+
+    private final Map<String, Disk> disks = new ConcurrentHashMap<>();
+
+    /** Of a volume or a snapshot. One that was never written is empty. */
+    public Disk disk(String id) {
+        return disks.computeIfAbsent(id, any -> new Disk());
+    }
+
+    public void put(String id, EtcdData data) {
+        disks.put(id, Disk.with(data));
+    }
+
+    /** For the cloud, which then copies the disks. It reads the blocks of snapshots elsewhere. */
+    public Disks readFrom(Disks blocks) {
+        return proxy(
+                (any, method, arguments) -> {
+                    switch (method.getName()) {
+                        case "cut" -> ((Map<?, ?>) arguments[0]).forEach(this::copy);
+                        case "copy" -> copy(arguments[0], arguments[1]);
+                        default -> {}
+                    }
+                    try {
+                        return method.invoke(blocks, arguments);
+                    } catch (InvocationTargetException failed) {
+                        throw failed.getCause();
+                    }
+                });
+    }
+
+    /** The same, with each snapshot as a real ext4 image. It needs mkfs.ext4. */
+    public Disks readAsImages(Path folder) {
+        NoDisks blank = new NoDisks();
+        return readFrom(
+                proxy(
+                        (any, method, arguments) ->
+                                switch (method.getName()) {
+                                    case "blocks" ->
+                                            BitSet.valueOf(
+                                                    new long[] {
+                                                        current(arguments[0]).isPresent() ? 1 : 0
+                                                    });
+                                    case "block" ->
+                                            image(current(arguments[0]).orElseThrow(), folder);
+                                    default -> method.invoke(blank, arguments);
+                                }));
+    }
+
+    private static Disks proxy(InvocationHandler handler) {
+        return (Disks)
+                Proxy.newProxyInstance(
+                        Disks.class.getClassLoader(), new Class<?>[] {Disks.class}, handler);
+    }
+
+    private Optional<EtcdData> current(Object id) {
+        return disk((String) id).current();
+    }
+
+    private void copy(Object from, Object to) {
+        disks.put((String) to, disk((String) from).copy());
+    }
+
+    private static byte[] image(EtcdData data, Path folder) {
+        if (IMAGES.size() > MOST_IMAGES) {
+            IMAGES.clear();
+        }
+        return IMAGES.computeIfAbsent(data, any -> assertDoesNotThrow(() -> format(data, folder)));
+    }
+
+    /** The file system fills exactly one block of a snapshot. */
+    private static byte[] format(EtcdData data, Path folder)
+            throws IOException, InterruptedException {
+        Path root = Files.createTempDirectory(folder, "volume");
+        data.write(root.resolve("data/" + data.token()));
+        String state = Disk.with(data).state.orElseThrow().encode(List.of());
+        Files.write(root.resolve("state"), Base64.getDecoder().decode(state));
+        String image = root + ".img";
+        Process mkfs =
+                new ProcessBuilder(
+                                "mkfs.ext4",
+                                "-q",
+                                "-b4096",
+                                "-O^has_journal",
+                                "-d",
+                                root.toString(),
+                                image,
+                                "512k")
+                        .start();
+        assertEquals(0, mkfs.waitFor());
+        return Files.readAllBytes(Path.of(image));
+    }
+}
