@@ -185,6 +185,9 @@ final class Database {
     }
 
     private void key(Element element, KeyListener listener) {
+        if (element.valueSize == 0) {
+            return; // A revision bump leaves such a record.
+        }
         // A key-value pair begins with its key (api/mvccpb/kv.proto): 0x0A, the length as a varint, the key.
         Bytes head = Bytes.little("a key", read(element.value, Math.min(element.valueSize, 8)));
         int length = 0;
