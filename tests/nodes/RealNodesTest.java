@@ -3,7 +3,6 @@ package nodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import etcd.EtcdManagers;
 import etcd.EtcdProgram;
 
 import node.PracticeCluster;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 
 import practice.CommandRunner;
 import practice.PracticeFixture;
-import practice.Settings;
 import practice.World;
 import practice.Worlds;
 
@@ -24,6 +22,8 @@ import scripts.recovery.nodes.CommandsFile;
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.nodes.NodeCommands.Exit;
 
+import support.BootedCluster;
+import support.EtcdManagers;
 import support.Hermetic;
 
 import java.io.IOException;
@@ -32,13 +32,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The contract, for {@code runbooks/commands.sh} and an etcd-manager that replaces no member by
  * itself.
  */
-@Tag("slow")
+@Tag("nodes")
 class RealNodesTest extends NodesContract {
     private PracticeCluster cluster;
     private CommandsFile commands;
@@ -53,14 +52,7 @@ class RealNodesTest extends NodesContract {
             assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");
         }
         World world = Worlds.named("three-masters");
-        cluster =
-                PracticeCluster.withEtcd(
-                        world,
-                        Settings.defaults(),
-                        Optional.empty(),
-                        Optional.of(manager),
-                        "3.5",
-                        line -> {});
+        cluster = BootedCluster.start(world, manager, "3.5");
         Map<String, String> env = new HashMap<>(System.getenv());
         Hermetic.isolate(env);
         env.putAll(
