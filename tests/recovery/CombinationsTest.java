@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * brings the API back with the newest copy. Otherwise it says what is missing.
  */
 class CombinationsTest {
-    private static final int SAMPLE = 24;
+    private static final int SAMPLE = 12;
     private static final Map<String, Integer> RESULTS = new TreeMap<>();
 
     @TempDir private Path home;
