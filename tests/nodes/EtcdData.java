@@ -248,8 +248,18 @@ public record EtcdData(
         return packed.toByteArray();
     }
 
-    /** Two meta pages, and a root page with inline buckets. */
+    /** With the record that {@code etcdutl snapshot restore --bump-revision} adds (etcd 3.5.35). */
+    public byte[] bumpedDatabase() {
+        return database(
+                Map.of(number(revision()).concat(text("_")).concat(number(0)), ByteString.EMPTY));
+    }
+
     private byte[] database() {
+        return database(Map.of());
+    }
+
+    /** Two meta pages, and a root page with inline buckets. */
+    private byte[] database(Map<ByteString, ByteString> laterRecords) {
         Map<ByteString, ByteString> revisions = new LinkedHashMap<>();
         for (String key : keys) {
             long revision = revisions.size() + 2;
@@ -262,6 +272,7 @@ public record EtcdData(
                             1,
                             valueOf(key)));
         }
+        revisions.putAll(laterRecords);
         Map<ByteString, ByteString> peers = new LinkedHashMap<>();
         String prefix = etcd.equals("events") ? "etcd-events-" : "etcd-";
         members.forEach(

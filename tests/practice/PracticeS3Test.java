@@ -67,7 +67,7 @@ class PracticeS3Test {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"20250803", "20260707"})
+    @ValueSource(strings = {EtcdManagers.WITHOUT_REPLACEMENT, EtcdManagers.NEWEST})
     void etcd_manager_ctl_lists_backups_and_adds_and_deletes_a_command(String version) throws Exception {
         String ctl = EtcdManagers.program("etcd-manager-ctl-" + version) + " --backup-store={store} ";
         String said = run("{ " + ctl + "list-backups; " + ctl + "restore-backup 2026-02-03T09:00:00Z-000001; "
