@@ -37,15 +37,9 @@ public final class MavenTests {
             Pattern.compile(
                     "Tests run: (\\d+), Failures: (\\d+), Errors: (\\d+), Skipped: (\\d+)$");
 
-    /** Many tagged tests mostly wait for etcd, so more of them run than there are cores. */
-    private static final String WAITING_FORKS = "-DforkCount=1.5C";
-
-    /** Tests that boot a cluster wait for minutes at a time, so four run at once. */
-    private static final List<String> ON_NODES = List.of("surefire:test", "-Dgroups=nodes", "-DexcludedGroups=", "-DforkCount=1", "-DtempDir=surefire-nodes",
-        "-Djunit.jupiter.execution.parallel.mode.classes.default=concurrent",
-        "-Djunit.jupiter.execution.parallel.config.fixed.parallelism=4");
-
-    private static final List<String> ALONE = List.of("surefire:test", "-Dgroups=alone", "-DexcludedGroups=", "-DforkCount=1");
+    private static final Stage BUILD = Stage.of("test-compile");
+    private static final Stage ALONE =
+            Stage.of("surefire:test", "-Dgroups=alone", "-DexcludedGroups=", "-DforkCount=1");
 
     /** The arguments of Maven calls that run at the same time. */
     private record Stage(List<List<String>> calls) {
@@ -70,7 +64,7 @@ public final class MavenTests {
             return;
         }
         List<Stage> stages = stages(List.of(args));
- if (stages.isEmpty()) {
+        if (stages.isEmpty()) {
             exit("unknown arguments: " + String.join(" ", args), launcher + " test --help");
         }
         Optional<Path> root = checkout();
@@ -95,9 +89,9 @@ public final class MavenTests {
     private static List<Stage> stages(List<String> args) {
         return switch (String.join(" ", args)) {
             case "" -> List.of(Stage.of("test"));
-            case "--ci" -> List.of(Stage.of("test", "-Dgroups=ci", "-DexcludedGroups=", WAITING_FORKS));
-            case "--all" -> withLongTests("none() | any()");
-            case "--rest" -> withLongTests("ci | slow");
+            case "--ci" -> List.of(BUILD, sideBySide("ci"));
+            case "--all" -> List.of(BUILD, sideBySide("none() | any()"), ALONE);
+            case "--rest" -> List.of(BUILD, sideBySide("any()"), ALONE);
             default -> {
                 if (args.stream().anyMatch(word -> word.startsWith("-"))) {
                     yield List.of();
@@ -107,11 +101,29 @@ public final class MavenTests {
                                 + args.stream()
                                         .map(MavenTests::patternFor)
                                         .collect(Collectors.joining(","));
-                yield List.of(Stage.of("test", test, "-DforkCount=1")); } }; }
+                yield List.of(Stage.of("test", test, "-DforkCount=1"));
+            }
+        };
+    }
 
-    private static List<Stage> withLongTests(String tags) {
-        List<String> others = List.of("surefire:test", "-Dgroups=" + tags, "-DexcludedGroups=nodes,alone", "-DforkCount=1C");
-        return List.of(Stage.of("test-compile"), new Stage(List.of(ON_NODES, others)), new Stage(List.of(ALONE)));
+    /** Tests on nodes wait for minutes, so they start at once and run alongside the others. */
+    private static Stage sideBySide(String tags) {
+        List<String> onNodes =
+                List.of(
+                        "surefire:test",
+                        "-Dgroups=nodes & (" + tags + ")",
+                        "-DexcludedGroups=",
+                        "-DforkCount=1",
+                        "-DtempDir=surefire-nodes",
+                        "-Djunit.jupiter.execution.parallel.mode.classes.default=concurrent",
+                        "-Djunit.jupiter.execution.parallel.config.fixed.parallelism=4");
+        List<String> others =
+                List.of(
+                        "surefire:test",
+                        "-Dgroups=" + tags,
+                        "-DexcludedGroups=nodes,alone",
+                        "-DforkCount=1C");
+        return new Stage(List.of(onNodes, others));
     }
 
     /** Surefire's pattern for the tests whose Class.method contains the word. */
@@ -178,7 +190,10 @@ public final class MavenTests {
         }
         int newlyFailed = Integer.parseInt(totals.group(2)) + Integer.parseInt(totals.group(3));
         int newlySkipped = Integer.parseInt(totals.group(4));
-        count(Integer.parseInt(totals.group(1)) - newlyFailed - newlySkipped, newlyFailed, newlySkipped);
+        count(
+                Integer.parseInt(totals.group(1)) - newlyFailed - newlySkipped,
+                newlyFailed,
+                newlySkipped);
         return newlyFailed;
     }
 

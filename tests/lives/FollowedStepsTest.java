@@ -36,7 +36,6 @@ import java.util.stream.Stream;
  * Somebody who understands nothing pastes the first line of {@code next}, again and again. Nodes do
  * what nodes do.
  */
-@Tag("ci")
 class FollowedStepsTest {
     private static final int MOST_LINES = 15;
     private static final int LIVES = Integer.parseInt(System.getenv().getOrDefault("LIVES", "20"));
@@ -68,6 +67,7 @@ class FollowedStepsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("accountsThatNeedNobody")
+    @Tag("ci")
     void the_first_line_leads_home(String what, World world) {
         try (RestoreFixture account = RestoreFixture.start(world)) {
             List<String> pasted = follow(account);
@@ -102,6 +102,7 @@ class FollowedStepsTest {
     /** No circle and no dead end: where nobody but a person can decide, the line names the page. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("accounts")
+    @Tag("slow")
     void the_first_line_leads_home_or_to_a_page(String what, World world) {
         try (RestoreFixture account = RestoreFixture.start(world)) {
             List<String> pasted = follow(account);
@@ -125,6 +126,7 @@ class FollowedStepsTest {
      * the nodes of that zone would start it too early.
      */
     @Test
+    @Tag("ci")
     void no_line_starts_a_member_with_older_data_beside_the_first() {
         World world = RestoreFixture.nodesGone(Worlds.named("five-masters"));
         world = world.without(TruthTable.vol("main", "b-2"));

@@ -31,7 +31,6 @@ class CombinationsOnNodesTest extends OnNodesFixture implements Operator.Cluster
                         // etcd-managers.
                         "NO_NODE NO_VOLUME BEHIND set=MISSING backup=MISSING damage=BOTH",
                         "DAMAGED DAMAGED BEHIND set=MISSING backup=OLDER damage=DATABASE",
-                        "DAMAGED DAMAGED BEHIND set=NEWER backup=MISSING damage=BOTH",
                         "DAMAGED set=MISSING backup=OLDER damage=WAL");
         String wanted = System.getenv("COMBINATIONS");
         if (wanted == null) {

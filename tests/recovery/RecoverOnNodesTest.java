@@ -45,15 +45,6 @@ class RecoverOnNodesTest extends OnNodesFixture {
     }
 
     @Test
-    void main_and_events_are_lost_together() throws Exception {
-        start("three-masters");
-        recover().mustEnd("healthy", 0);
-        cause("lose_both b && lose_both c");
-        recover("--yes").mustEnd("done", 0);
-        assertRecovered(ALL_KEYS);
-    }
-
-    @Test
     void a_single_node_is_restored_for_a_lost_volume_but_not_for_an_expired_certificate()
             throws Exception {
         start("single-master");

@@ -101,7 +101,11 @@ class ServingOnNodesTest extends OnNodesFixture {
             on_any_node etcdctl put /registry/late v
             store=$KOPS_STATE_STORE/$KOPS_CLUSTER_NAME/backups/etcd/main && command=$store/control/now/_command.json
             aws s3 cp $store/control/etcd-cluster-spec - | jq '{timestamp: "1", restoreBackup: {clusterSpec: ., backup: "missing"}}' | aws s3 cp - $command
-            reload_managers $(nodes) && wait_until 400 on_nodes '[ $(ls -d /mnt/*/data-trashcan/* | wc -l) -gt 1 ]' $(nodes) &&
+            runs_blank() { on_nodes '[ $(ls -d /mnt/*/data-trashcan/* | wc -l) -gt 1 ] && [ -n "$(etcd_process)" ]' $(nodes); }
+            signal_managers() { on_nodes "kill -$1 \\$(manager_processes)" $(nodes); }
+            # Each attempt leaves the members without any cluster for a moment, so the managers are frozen outside it.
+            freeze() { runs_blank && signal_managers STOP && { runs_blank || { signal_managers CONT && false; }; }; }
+            reload_managers $(nodes) && wait_until 400 freeze &&
                 stop_etcd $(nodes) && aws s3 rm $command
             """);
 

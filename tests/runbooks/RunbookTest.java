@@ -58,9 +58,8 @@ import java.util.stream.Stream;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("nodes")
 class RunbookTest {
-    private static final String WITH_RECOVER = "runbooks/quorum-lost.md";
-    private static final List<String> MAIN_PAGES =
-            List.of(WITH_RECOVER, "runbooks/manual-restore.md");
+    private static final String MAIN_PAGE = "runbooks/quorum-lost.md";
+
     private static final Map<String, String> TOOLS =
             Map.of(
                     "etcd",
@@ -93,17 +92,17 @@ class RunbookTest {
                 parts().filter(part -> isWanted.test(part.toString())).toList();
         assertFalse(wanted.isEmpty(), "no page matches PAGE");
         assertTrue(
-                parts().map(RunbookPage.Part::page).toList().containsAll(MAIN_PAGES),
-                "one of these has no scenario: " + MAIN_PAGES);
+                parts().anyMatch(part -> part.page().equals(MAIN_PAGE)),
+                MAIN_PAGE + " has no scenario");
         return wanted.stream();
     }
 
-    static Stream<RunbookPage.Part> mainPages() {
-        return wantedParts().filter(part -> MAIN_PAGES.contains(part.page()));
+    static Stream<RunbookPage.Part> mainPage() {
+        return wantedParts().filter(part -> part.page().equals(MAIN_PAGE));
     }
 
     static Stream<RunbookPage.Part> otherPages() {
-        return wantedParts().filter(part -> !MAIN_PAGES.contains(part.page()));
+        return wantedParts().filter(part -> !part.page().equals(MAIN_PAGE));
     }
 
     /**
@@ -118,7 +117,7 @@ class RunbookTest {
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("mainPages")
+    @MethodSource("mainPage")
     @Tag("ci")
     void a_lost_quorum_is_recovered_as_the_page_says(RunbookPage.Part part) throws Exception {
         a_page_shows_what_it_says(part);
@@ -201,7 +200,7 @@ class RunbookTest {
                     "etcd " + part.version() + " is not on the PATH");
             return manager;
         } catch (TestAbortedException lacks) {
-            if (part.page().equals(WITH_RECOVER) && Programs.lacks().isEmpty()) {
+            if (part.page().equals(MAIN_PAGE) && Programs.lacks().isEmpty()) {
                 return Optional.of(BootedCluster.STUB_MANAGER);
             }
             if (part.commands().stream().map(c -> c.text()).anyMatch(NEEDS_SHELL.asPredicate())) {

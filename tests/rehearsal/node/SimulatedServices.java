@@ -97,7 +97,10 @@ public final class SimulatedServices implements NodeServices {
             mount --bind "$pki" /etc/kubernetes/pki/etcd-manager
             mount --bind /run/images /ko-app
             mount --bind /run/images/opt /opt
-            exec /ko-app/etcd-manager "$@" >> "$log" 2>&1
+            # A member of another cluster keeps its peers busy with TLS handshakes, and Linux gives
+            # each session an equal share. The containers would starve the command under test.
+            { echo 8 > /proc/self/autogroup; } 2> /dev/null
+            exec nice -n 8 /ko-app/etcd-manager "$@" >> "$log" 2>&1
             """;
 
     private static final String API_SERVER =
