@@ -89,9 +89,9 @@ public final class MavenTests {
     private static List<Stage> stages(List<String> args) {
         return switch (String.join(" ", args)) {
             case "" -> List.of(Stage.of("test"));
-            case "--ci" -> List.of(BUILD, sideBySide("ci"));
-            case "--all" -> List.of(BUILD, sideBySide("none() | any()"), ALONE);
-            case "--rest" -> List.of(BUILD, sideBySide("any()"), ALONE);
+            case "--ci" -> List.of(BUILD, sideBySide("ci", "1.5C"));
+            case "--all" -> List.of(BUILD, sideBySide("none() | any()", "1C"), ALONE);
+            case "--rest" -> List.of(BUILD, sideBySide("any()", "1C"), ALONE);
             default -> {
                 if (args.stream().anyMatch(word -> word.startsWith("-"))) {
                     yield List.of();
@@ -107,7 +107,7 @@ public final class MavenTests {
     }
 
     /** Tests on nodes wait for minutes, so they start at once and run alongside the others. */
-    private static Stage sideBySide(String tags) {
+    private static Stage sideBySide(String tags, String forks) {
         List<String> onNodes =
                 List.of(
                         "surefire:test",
@@ -122,7 +122,7 @@ public final class MavenTests {
                         "surefire:test",
                         "-Dgroups=" + tags,
                         "-DexcludedGroups=nodes,alone",
-                        "-DforkCount=1C");
+                        "-DforkCount=" + forks);
         return new Stage(List.of(onNodes, others));
     }
 

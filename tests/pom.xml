@@ -191,7 +191,7 @@
         <version>3.5.4</version>
         <configuration>
           <!-- The JDK reads nodelay when a JVM starts its first HTTP server. Without it, each later call takes 40 ms. -->
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true</argLine>
           <!-- An invalid value, so that tests fail if support.Hermetic stops hiding the developer's variables. -->
           <environmentVariables><AWS_MAX_ATTEMPTS>not hermetic</AWS_MAX_ATTEMPTS></environmentVariables>
           <workingDirectory>${root}</workingDirectory>

@@ -31,7 +31,7 @@ import support.Harness;
 import support.Processes;
 
 /** A reply counts only when it is the reply: nothing is concluded from any other, and nothing is changed after one. */
-@Tag("ci")
+@Tag("slow")
 public class RepliesTest {
     private static final String NS = " xmlns=\"http://ec2.amazonaws.com/doc/2016-11-15/\"";
     private static final String ID = "<requestId>00000000-0000-0000-0000-000000000000</requestId>";

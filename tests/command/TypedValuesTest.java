@@ -226,7 +226,7 @@ class TypedValuesTest {
 
     @ParameterizedTest
     @FieldSource("ROWS")
-    @Tag("ci")
+    @Tag("slow")
     void a_value_is_what_it_means(Row row) {
         for (String option : row.options) {
             List<Object> commands = taking(option);

@@ -16,7 +16,7 @@ import support.Checkout;
 import support.Processes;
 
 /** The game day of the README, started as its reader starts it. */
-@Tag("ci")
+@Tag("slow")
 class DefaultGameDayTest {
     @Test
     void real_etcd_keeps_every_acknowledged_write_after_a_lost_quorum() throws Exception {

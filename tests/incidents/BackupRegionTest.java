@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * A cluster was recreated in other availability zones than its snapshots record. In a backup
  * region, the recorded zones are only those that copy-snapshots chose.
  */
-@Tag("ci")
+@Tag("slow")
 class BackupRegionTest {
     private static final String C = Worlds.CLUSTER;
     private static final String LOST_REGION = "eu-west-1";

@@ -10,6 +10,7 @@ import cluster.Problem;
 import cluster.QuorumJudgement;
 import cluster.Reason;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import practice.Cloud;
@@ -38,6 +39,7 @@ import java.util.Set;
  * The group of a control-plane node moved to another zone, and its volumes stayed behind. A node
  * looks for volumes in its own zone only.
  */
+@Tag("ci")
 class MovedNodesTest {
     private static final String C = Worlds.CLUSTER;
     private static final String A = Worlds.REGION + "a";

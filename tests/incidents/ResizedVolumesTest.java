@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** The size, type or performance of the volumes has changed since the snapshots of 20 GiB gp3. */
+@Tag("ci")
 class ResizedVolumesTest {
     private static final String A = TruthTable.vol("main", "a");
     private static final String B = TruthTable.vol("main", "b");

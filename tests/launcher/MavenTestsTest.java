@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The last line and the exit code of {@code ./jbang test}, with a stub in place of Maven. */
-@Tag("ci")
+@Tag("slow")
 class MavenTestsTest {
     @TempDir private Path bin;
 

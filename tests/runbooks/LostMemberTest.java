@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The replacement of a member whose volume is empty, which older etcd-managers leave to us. */
-@Tag("ci")
 class LostMemberTest {
     private static final String AWS =
             """
@@ -71,6 +70,7 @@ class LostMemberTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sh -c", "bash -c", "zsh -fc"})
+    @Tag("ci")
     void the_lost_member_is_removed_once_through_a_healthy_one(String kind) throws Exception {
         assumeTrue(PracticeFixture.isInstalled(kind.split(" ")[0]), kind + " is not installed");
         StubShell shell = stubs("nothing)");
@@ -94,6 +94,7 @@ class LostMemberTest {
             it is being added            | *list) echo "4c, unstarted, , url" && exit
             another one was just removed | *list) echo "3c, started, etcd-c, url" && exit
             """)
+    @Tag("ci")
     void no_member_is_removed_if(String reason, String nodes) throws Exception {
         StubShell shell = stubs(nodes);
         Processes.Ended ended = shell.run("sh -c", "remove_lost_member i-c");
@@ -109,6 +110,7 @@ class LostMemberTest {
         "data/token, 1",
         "data-trashcan/token, 1"
     })
+    @Tag("ci")
     void a_volume_with_any_trace_of_a_member_is_not_empty(String path, int code) throws Exception {
         Path volume = folder.resolve("volume");
         Files.createDirectories(volume.resolve(path));
@@ -117,6 +119,7 @@ class LostMemberTest {
     }
 
     @Test
+    @Tag("slow")
     void the_printed_step_brings_the_member_back_into_a_real_etcd() throws Exception {
         for (String tool : List.of("etcd", "etcdctl", "aws", "jq", "curl")) {
             assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");

@@ -43,6 +43,7 @@ import support.RestoreProxy;
 import support.TruthTable;
 
 /** What restore-volume makes, retires and tags, and that a rollback gives everything back. */
+@org.junit.jupiter.api.Tag("ci")
 class RestoreVolumeTest {
     private static final String C = RestoreFixture.C;
 
@@ -501,7 +502,6 @@ class RestoreVolumeTest {
     }
 
     @Test
-    @org.junit.jupiter.api.Tag("ci")
     void after_ctrl_c_the_report_is_what_was_done_and_no_old_volume_was_touched() throws Exception {
         try (RestoreFixture account = whereVolumesTakeAnHour()) {
             Harness.Ran ran = interrupted(account).mustEnd("interrupted", 130);
@@ -511,7 +511,6 @@ class RestoreVolumeTest {
     }
 
     @Test
-    @org.junit.jupiter.api.Tag("ci")
     void after_ctrl_c_the_same_command_finishes_with_the_volumes_that_were_made() throws Exception {
         try (RestoreFixture account = whereVolumesTakeAnHour()) {
             interrupted(account);
