@@ -1,5 +1,6 @@
 package image;
 
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -23,6 +24,7 @@ final class Database {
     private static final int MAGIC = 0xED0CDAED;
     private static final int BRANCH = 0x1;
     private static final int LEAF = 0x2;
+    private static final int META = 0x4;
     private static final int HEADER = 16;
     private static final int ELEMENT = 16;
     /** Far above the depth of any tree; a damaged one can lead back to itself. */
@@ -43,7 +45,7 @@ final class Database {
     private int pagesRead;
     private int mostPages = MOST_PAGES;
 
-    private record Meta(long pageSize, long root, long pages, long transaction) {
+    private record Meta(long pageSize, long root, long pages, long transaction, long at) {
     }
 
     /** A page, or a bucket that is so small that it lies within a value. */
@@ -84,7 +86,16 @@ final class Database {
         }
         long pageSize = b.u32(8);
         boolean isValid = (int) b.u32(0) == MAGIC && b.u32(4) == 2 && b.i64(56) == sum && pageSize >= 512 && pageSize <= 65536;
-        return isValid ? Optional.of(new Meta(pageSize, b.i64(16), b.i64(40), b.i64(48))) : Optional.empty();
+        return isValid ? Optional.of(new Meta(pageSize, b.i64(16), b.i64(40), b.i64(48), page)) : Optional.empty();
+    }
+
+    /** The first two pages, each with the meta data that is in use. */
+    ByteBuffer metaPages() {
+        ByteBuffer pages = ByteBuffer.allocate(2 * (int) meta.pageSize).order(ByteOrder.LITTLE_ENDIAN);
+        for (int id = 0; id < 2; id++) {
+            pages.position(id * (int) meta.pageSize).putLong(id).putLong(META).put(file.read(meta.at + HEADER, 64));
+        }
+        return pages.rewind();
     }
 
     boolean hasBothMetas() {

@@ -1,8 +1,11 @@
 package image;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,6 +66,21 @@ public record DatabaseFile(
                             });
         }
         return keys;
+    }
+
+    /**
+     * etcd starts with one intact meta page, but the programs that restore a database need both.
+     */
+    public static void repairMetaPages(Path file) throws IOException {
+        ByteBuffer pages;
+        try (ImageFile source = new ImageFile(file)) {
+            pages = Database.of(new Image(source)).metaPages();
+        }
+        try (FileChannel target = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            while (pages.hasRemaining()) {
+                target.write(pages);
+            }
+        }
     }
 
     /** The minor version of the etcd cluster that wrote it, such as 3.5.0. Empty if it has none. */

@@ -10,7 +10,7 @@ public final class LogRecords {
     public static final int METADATA = 1;
     public static final int ENTRY = 2;
     public static final int STATE = 3;
-    static final int CRC = 4;
+    public static final int CRC = 4;
     public static final int SNAPSHOT = 5;
 
     /**

@@ -10,6 +10,7 @@ import image.Image;
 import image.ImageFile;
 import image.LogRecords;
 import image.Member;
+import image.Message;
 import image.Revisions;
 
 import java.io.IOException;
@@ -39,6 +40,15 @@ public final class CommonHistory {
     /** The latest entry whose write the database would have to show, and does not. */
     private long unapplied;
 
+    /** Under the alarm NOSPACE, etcd logs a put and then rejects it (3.5.35, applierV3Capped). */
+    private boolean rejectsPuts;
+
+    /** How many entries of term 1 the WAL begins with. */
+    private long restoreEntries;
+
+    /** Whether the WAL begins with a restore, so that it has none of the restored writes. */
+    private boolean beginsWithRestore;
+
     private CommonHistory(long applied) {
         this.applied = applied;
     }
@@ -65,7 +75,7 @@ public final class CommonHistory {
         }
         CommonHistory history = new CommonHistory(contents.applied());
         Revisions.read(database, history::takeRevision);
-        for (Path segment : CopiedWal.files(member, "wal")) {
+        for (Path segment : CopiedWal.segmentsIn(member)) {
             try (ImageFile file = new ImageFile(segment)) {
                 new LogRecords(history::takeRecord).read(new Image(file), true);
             } catch (Flaw damaged) {
@@ -88,6 +98,11 @@ public final class CommonHistory {
     }
 
     private void takeRecord(int type, byte[] data) {
+        if (type == LogRecords.SNAPSHOT) {
+            // A restore adds each member with an entry of term 1, and then takes a Raft snapshot.
+            Message snapshot = new Message(data);
+            beginsWithRestore |= snapshot.number(1) == restoreEntries && restoreEntries > 0;
+        }
         if (type != LogRecords.ENTRY) {
             return;
         }
@@ -98,6 +113,11 @@ public final class CommonHistory {
         // A new leader can overwrite the end of the log.
         indexInWal.values().removeIf(index -> index >= entry.index());
         unapplied = Math.min(unapplied, entry.index() - 1);
+        restoreEntries += entry.term() == 1 && entry.index() == restoreEntries + 1 ? 1 : 0;
+        rejectsPuts = entry.quotaAlarm().orElse(rejectsPuts);
+        if (rejectsPuts && entry.writes().stream().anyMatch(write -> write.value().isPresent())) {
+            return;
+        }
         for (WalEntry.Write write : entry.writes()) {
             Optional<Put> put = write.value().map(value -> new Put(write.key(), value));
             put.filter(newest::contains).ifPresent(found -> indexInWal.put(found, entry.index()));
@@ -107,10 +127,15 @@ public final class CommonHistory {
         }
     }
 
-    /** The oldest of the compared writes can be from before the WAL begins. */
+    /**
+     * The oldest of the compared writes can be from before the WAL begins, and after a restore all
+     * of them. The ids of a restored cluster are new, so they then show that the database is from
+     * after it.
+     */
     private void compare() {
         List<Put> reached = newest.stream().dropWhile(put -> !indexInWal.containsKey(put)).toList();
-        if (reached.isEmpty() != newest.isEmpty() || !indexInWal.keySet().containsAll(reached)) {
+        boolean mustBeReached = !newest.isEmpty() && !beginsWithRestore;
+        if (reached.isEmpty() && mustBeReached || !indexInWal.keySet().containsAll(reached)) {
             throw Flaw.damaged("the WAL lacks the database's newest writes");
         }
         if (unapplied > indexInWal.getOrDefault(newest.peekLast(), 0L)) {

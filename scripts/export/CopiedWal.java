@@ -1,18 +1,25 @@
 package scripts.export;
 
+import cluster.RaftPosition;
+
+import com.google.protobuf.ByteString;
+
+import image.DatabaseFile;
 import image.Flaw;
 import image.Image;
 import image.ImageFile;
 import image.LogRecords;
+import image.Member;
 import image.Message;
 
 import scripts.proof.MemberFiles;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -21,6 +28,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -32,16 +40,17 @@ public final class CopiedWal {
 
     private final Path folder;
     private final long applied;
-    private final long start;
+
     private final List<Path> segments = new ArrayList<>();
     private final NavigableMap<Long, Long> termsByFirstIndex = new TreeMap<>();
     private final BitSet laterWrites = new BitSet();
-    private long intactBytes;
+    private long entries;
+    private byte[] metadata = new byte[0];
     private long member;
 
     private long last;
     private long commit;
-    private boolean hasStart;
+
     private boolean hasState;
     private boolean hasCleanEnd;
     private String damage = "";
@@ -55,20 +64,19 @@ public final class CopiedWal {
     public CopiedWal(Path folder, long applied) throws IOException {
         this.folder = folder;
         this.applied = applied;
-        start =
-                files(folder, "snap").stream()
-                        .mapToLong(CopiedWal::indexInName)
-                        .filter(index -> index <= applied)
-                        .max()
-                        .orElse(0);
-        List<Path> all = files(folder, "wal");
-        int begun = (int) all.stream().filter(file -> indexInName(file) <= start).count();
+
+        List<Path> all = segmentsIn(folder);
+        int begun = (int) all.stream().filter(file -> indexInName(file) <= applied).count();
         read(all.subList(Math.max(0, begun - 1), all.size()));
     }
 
-    /** The WAL segments or the Raft snapshots, oldest first. */
-    static List<Path> files(Path folder, String kind) throws IOException {
-        Path parent = folder.resolve(MemberFiles.DATA).resolve("member").resolve(kind);
+    /** Oldest first. */
+    static List<Path> segmentsIn(Path folder) throws IOException {
+        return files(folder, "wal");
+    }
+
+    private static List<Path> files(Path folder, String kind) throws IOException {
+        Path parent = folderOf(folder, kind);
         if (!Files.isDirectory(parent)) {
             return List.of();
         }
@@ -77,6 +85,10 @@ public final class CopiedWal {
                     .sorted()
                     .toList();
         }
+    }
+
+    private static Path folderOf(Path folder, String kind) {
+        return folder.resolve(MemberFiles.DATA).resolve("member").resolve(kind);
     }
 
     private static long indexInName(Path file) {
@@ -97,7 +109,6 @@ public final class CopiedWal {
             }
             if (hasState) { // Otherwise it lacks its own header.
                 segments.add(segment);
-                intactBytes = records.end();
             }
             if (isDamaged()) {
                 return;
@@ -121,13 +132,15 @@ public final class CopiedWal {
     private void take(int type, byte[] data) {
         Message record = new Message(data);
         switch (type) {
-            case LogRecords.METADATA -> member = record.number(1);
+            case LogRecords.METADATA -> {
+                member = record.number(1);
+                metadata = data;
+            }
             case LogRecords.STATE -> {
                 commit = record.number(3);
                 hasState = true;
             }
             case LogRecords.SNAPSHOT -> {
-                hasStart |= record.number(1) == start;
                 if (record.number(1) > last) { // The leader has sent a whole database.
                     append(record.number(2), record.number(1), record.number(1));
                 }
@@ -135,6 +148,7 @@ public final class CopiedWal {
             case LogRecords.ENTRY -> {
                 WalEntry entry = WalEntry.parse(data);
                 append(entry.term(), entry.index(), entry.index() - 1);
+                entries++;
                 if (last > applied) {
                     laterWrites.set((int) (last - applied), !entry.writes().isEmpty());
                 }
@@ -196,43 +210,72 @@ public final class CopiedWal {
         if (last < applied || segments.isEmpty()) {
             return Optional.of(isDamaged() ? damage : "the WAL ends before entry " + applied);
         }
-        return hasStart
-                ? Optional.empty()
-                : Optional.of("the member has no Raft snapshot from before entry " + applied);
+        return Optional.empty();
     }
 
     /**
-     * Writes the WAL to a folder in which etcd can apply it. It is cut at its damage and marked as
-     * committed, because --force-new-cluster drops all other entries. etcd would panic on a Raft
-     * snapshot that is ahead of the database.
+     * Writes the entries that the database lacks as a WAL of their own, with a Raft snapshot before
+     * them. They are marked as committed, because --force-new-cluster drops all other entries.
      *
-     * @param target may be the folder that was read
+     * @param target has the database, and may be the folder that was read
+     * @param members those that the database lists
      */
-    public void commitInto(Path target, long index) throws IOException {
+    public void commitInto(Path target, long index, List<Member.Peer> members) throws IOException {
         if (segments.isEmpty()) {
             throw Flaw.damaged("the WAL does not record its Raft term");
         }
-        List<Path> snapshots = new ArrayList<>(files(folder, "snap"));
-        snapshots.removeIf(file -> indexInName(file) > applied);
-        keepOnly(snapshots, target, "snap");
-        keepOnly(segments, target, "wal");
-        Path newest = files(target, "wal").get(segments.size() - 1);
-        try (FileChannel file = FileChannel.open(newest, StandardOpenOption.WRITE)) {
-            file.truncate(intactBytes);
+        long term = termAt(applied) > 0 ? termAt(applied) : termAt(applied + 1);
+        RaftSnapshot start =
+                new RaftSnapshot(
+                        new RaftPosition(term, applied),
+                        members,
+                        DatabaseFile.clusterVersion(MemberFiles.database(target)));
+        Path part = Files.createDirectories(folderOf(target, "wal")).resolve("replay.tmp");
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(part))) {
+            WalFile wal = new WalFile(out, 0);
+            wal.append(LogRecords.CRC, ByteString.EMPTY);
+            wal.append(LogRecords.METADATA, ByteString.copyFrom(metadata));
+            wal.append(
+                    LogRecords.SNAPSHOT, applied > 0 ? start.walRecord() : WalFile.message(0, 0));
+            copyEntries(wal, index);
+            wal.append(LogRecords.STATE, WalFile.message(termAt(index), 0, index));
         }
-        LogEnd.commit(newest, index);
-    }
-
-    private void keepOnly(List<Path> kept, Path target, String kind) throws IOException {
-        for (Path file : files(target, kind)) {
-            if (!kept.contains(file)) {
-                Files.delete(file);
+        for (String kind : List.of("wal", "snap")) {
+            for (Path old : files(target, kind)) {
+                Files.delete(old);
             }
         }
-        for (Path file : kept) {
-            Path copy = target.resolve(folder.relativize(file));
-            Files.createDirectories(copy.getParent());
-            Files.copy(file, copy); // It does nothing if both are the same file.
+        Files.move(part, part.resolveSibling("%016x-%016x.wal".formatted(0, 0)));
+        if (applied > 0) {
+            start.writeInto(folderOf(target, "snap"));
+        }
+    }
+
+    /** Those that were read before the first damage, after the database's and up to this index. */
+    private void copyEntries(WalFile wal, long index) throws IOException {
+        AtomicLong left = new AtomicLong(entries);
+        LogRecords records =
+                new LogRecords(
+                        (type, data) -> {
+                            boolean isIntact =
+                                    type == LogRecords.ENTRY && left.getAndDecrement() > 0;
+                            long at = isIntact ? new Message(data).number(3) : 0;
+                            try {
+                                if (at > applied && at <= index) {
+                                    wal.append(type, ByteString.copyFrom(data));
+                                }
+                            } catch (IOException e) {
+                                throw new UncheckedIOException(e);
+                            }
+                        });
+        for (Path segment : segments) {
+            try (ImageFile file = new ImageFile(segment)) {
+                records.read(new Image(file), true);
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            } catch (Flaw expected) {
+                // The first reading has ended at the same damage.
+            }
         }
     }
 }

@@ -144,7 +144,7 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
         try {
             EtcdProgram etcd = here.programs().of(version(entries.log));
             Files.copy(database, asItWas);
-            entries.wal.commitInto(folder, entries.wal.last());
+            entries.wal.commitInto(folder, entries.wal.last(), entries.log.copy().data().peers());
             Replay.run(etcd, folder, here.isStopped());
             DatabaseFile.of(database);
             here.say()

@@ -17,6 +17,9 @@ import java.util.function.Predicate;
  */
 record WalEntry(long term, long index, Message request) {
     private static final int TARGET_MOD_REVISION = 2;
+    private static final int ALARM_GET = 0;
+    private static final int ALARM_ACTIVATE = 1;
+    private static final int ALARM_NOSPACE = 1;
 
     /**
      * A put or a deletion that a client has asked for.
@@ -38,10 +41,20 @@ record WalEntry(long term, long index, Message request) {
                 new Message(isNormal ? entry.bytes(4) : new byte[0]));
     }
 
+    /** Whether it raises or disarms the alarm NOSPACE. Empty if it does neither. */
+    Optional<Boolean> quotaAlarm() {
+        Message alarm = new Message(isV2() ? new byte[0] : request.bytes(10));
+        return Optional.of(alarm.number(1) == ALARM_ACTIVATE)
+                .filter(any -> alarm.number(1) != ALARM_GET && alarm.number(3) == ALARM_NOSPACE);
+    }
+
+    private boolean isV2() {
+        return !request.all(2).isEmpty();
+    }
+
     List<Write> writes() {
         List<Write> writes = new ArrayList<>();
-        boolean isV2 = !request.all(2).isEmpty();
-        if (isV2) {
+        if (isV2()) {
             return writes;
         }
         add(request, 4, any -> true, writes);

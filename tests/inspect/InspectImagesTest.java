@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import etcd.EtcdProgram;
 import image.ImageFile;
 import com.fasterxml.jackson.databind.JsonNode;
-import scripts.export.LogEnd;
 import image.Member.Health;
 import node.EtcdState;
 import org.junit.jupiter.api.Tag;
@@ -111,7 +110,7 @@ class InspectImagesTest {
             // A member writes its own snapshots down beside the raft loop, so an older one can follow the received one.
             Path late = images.edited(settled.get(0), "late", volume -> {
                 String[] own = names(volume.resolve("data/token-1/member/snap"), ".snap").get(0).split("[-.]");
-                LogEnd.snapshot(only(volume.resolve("data/token-1/member/wal"), ".wal"), Long.parseLong(own[0], 16),
+                WalEdits.addSnapshot(only(volume.resolve("data/token-1/member/wal"), ".wal"), Long.parseLong(own[0], 16),
                         Long.parseLong(own[1], 16));
             });
             JsonNode seen = inspect(late).json().get("snapshots").get(0);

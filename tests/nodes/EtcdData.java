@@ -2,8 +2,9 @@ package nodes;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import static scripts.export.WalFile.message;
+
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 
 import image.DatabaseFile;
 import image.Image;
@@ -31,9 +32,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
@@ -177,13 +180,14 @@ public record EtcdData(
      */
     static List<String> replay(Path folder) throws IOException {
         List<String> keys = new ArrayList<>(keysIn(MemberFiles.database(folder)));
-        List<String> logged = new ArrayList<>();
+        NavigableMap<Long, String> logged = new TreeMap<>();
         try (ImageFile file = new ImageFile(folder.resolve("data/member/wal/" + SEGMENT))) {
             new LogRecords(
                             (type, data) -> {
                                 Message record = new Message(data);
                                 if (type == LogRecords.ENTRY) {
-                                    logged.add(
+                                    logged.put(
+                                            record.number(3),
                                             new String(
                                                     new Message(
                                                                     new Message(record.bytes(4))
@@ -193,7 +197,8 @@ public record EtcdData(
                                 } else if (type == LogRecords.STATE
                                         && record.number(3) > keys.size()) {
                                     keys.addAll(
-                                            logged.subList(keys.size(), (int) record.number(3)));
+                                            logged.subMap(keys.size() + 1L, record.number(3) + 1)
+                                                    .values());
                                 }
                             })
                     .read(new Image(file), true);
@@ -326,21 +331,6 @@ public record EtcdData(
             body = body.concat(record.getKey()).concat(record.getValue());
         }
         return ByteString.copyFrom(head.array()).concat(body);
-    }
-
-    /** Numbers and bytes, from field 1 on. */
-    private static ByteString message(Object... fields) {
-        UnknownFieldSet.Builder message = UnknownFieldSet.newBuilder();
-        for (int n = 0; n < fields.length; n++) {
-            UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
-            if (fields[n] instanceof Number number) {
-                field.addVarint(number.longValue());
-            } else {
-                field.addLengthDelimited((ByteString) fields[n]);
-            }
-            message.addField(n + 1, field.build());
-        }
-        return message.build().toByteString();
     }
 
     private static ByteString text(String text) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import etcd.EtcdProgram;
 import etcd.RunningEtcd;
 
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import scripts.export.Backup;
 import scripts.proof.MemberFiles;
@@ -45,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -58,7 +62,7 @@ class SalvageTest {
     . runbooks/on-a-node.sh && enter_volume() { cd "$1"; }
     etcd_program() { if [ "$1" = etcd ]; then echo "$SERVER"; else echo "$CLIENT"; fi; }
     sleep() { command sleep 0.1; }
-    export ETCDCTL_API=3 ETCD_HEARTBEAT_INTERVAL=10 ETCD_ELECTION_TIMEOUT=50
+    export ETCDCTL_API=3
     """;
     private static final String FILLER = "v".repeat(100);
 
@@ -247,6 +251,82 @@ class SalvageTest {
                 restore(join(member, backup)).toString());
     }
 
+    /** etcd 3.7 starts from the last Raft snapshot in the WAL, and older ones from their files. */
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "rm member/data/member/snap/*.snap"})
+    void a_backup_is_rolled_forward_whatever_the_Raft_snapshots_are(String damage)
+            throws Exception {
+        put("/early-", 110, "v");
+        Optional<Path> backup = backUp();
+        put("/late-", 110, "v");
+        kill();
+        shell(damage);
+        assertEquals(220, restore(join(member, backup)).size());
+    }
+
+    @Tag("ci")
+    @Test
+    void puts_that_the_quota_alarm_has_rejected_do_not_count_against_a_backup() throws Exception {
+        put("/early-", 3, "v");
+        alarm("ACTIVATE");
+        assertThrows(IOException.class, () -> client.put("/rejected", "v"));
+        Optional<Path> backup = backUp();
+        alarm("DEACTIVATE");
+        put("/late-", 1, "v");
+        kill();
+        assertEquals(
+                Set.of("/early-0", "/early-1", "/early-2", "/late-0"),
+                restore(join(member, backup)).keySet());
+    }
+
+    @Tag("ci")
+    @Test
+    void a_database_with_one_damaged_meta_page_can_be_restored() throws Exception {
+        put("/key-", 3, "v");
+        client.commit();
+        put("/later-", 1, "v");
+        client.commit();
+        kill();
+        shell(
+                "rm -r member/data/member/wal && dd if=/dev/zero of=member/data/member/snap/db count=1 conv=notrunc");
+        assertTrue(restore(join(member, Optional.empty())).containsKey("/key-2"));
+        shell(restorer() + " snapshot status db");
+    }
+
+    private String restorer() {
+        return program.minor().matches("3.[45]")
+                ? "\"$CLIENT\""
+                : "\"${SERVER%/*}/etcdutl${SERVER##*/etcd}\"";
+    }
+
+    private void alarm(String action) throws IOException {
+        client.ask(
+                "/v3/maintenance/alarm",
+                new ObjectMapper()
+                        .createObjectNode()
+                        .put("action", action)
+                        .put("memberID", client.status().id())
+                        .put("alarm", "NOSPACE"));
+    }
+
+    @Tag("ci")
+    @Test
+    void a_backup_from_between_a_restore_and_its_first_write_is_rolled_forward() throws Exception {
+        put("/restored-", 3, "v");
+        backUp();
+        kill();
+        shell(
+                "rm -r member/data && "
+                        + restorer()
+                        + " snapshot restore backup --data-dir member/data --initial-cluster-token new");
+        start(member);
+        Optional<Path> backup = backUp();
+        put("/late-", 2, "v");
+        kill();
+        assertEquals(5, restore(join(member, backup)).size());
+    }
+
     private void assertRefused(Optional<Path> backup, String reason) {
         kill();
         String why = assertThrows(Flaw.class, () -> join(member, backup)).getMessage();
@@ -286,7 +366,7 @@ class SalvageTest {
         assertRefused(backup, reason);
     }
 
-    @Tag("ci")
+    @Tag("slow")
     @Test
     void a_WAL_must_reach_back_to_the_backup() throws Exception {
         put("/early-", 5, "v");

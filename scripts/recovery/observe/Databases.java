@@ -180,7 +180,7 @@ public final class Databases implements AutoCloseable {
         if (wal.last() < copy.data().lastIndex()) {
             throw Flaw.damaged("its WAL is damaged after entry " + wal.last());
         }
-        wal.commitInto(into, wal.last());
+        wal.commitInto(into, wal.last(), contents.members());
         return new LocalCopy(into, snapshot.data().version(), size(into), contents);
     }
 

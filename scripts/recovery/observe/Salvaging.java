@@ -54,6 +54,7 @@ public final class Salvaging {
             Backup.unpack(source, database);
         } else if (Files.isRegularFile(MemberFiles.database(source))) {
             Files.createLink(database, MemberFiles.database(source));
+            DatabaseFile.repairMetaPages(database);
         } else {
             throw Flaw.damaged("the database is missing");
         }
@@ -75,7 +76,7 @@ public final class Salvaging {
                     0,
                     isWhole);
         }
-        wal.commitInto(folder, end);
+        wal.commitInto(folder, end, contents.members());
         Position position =
                 new Position(
                         new RaftPosition(wal.termAt(end), end),

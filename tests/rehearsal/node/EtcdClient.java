@@ -115,7 +115,7 @@ public final class EtcdClient {
         ask("/v3/cluster/member/remove", JSON.createObjectNode().put("ID", id));
     }
 
-    private JsonNode ask(String path, ObjectNode body) throws IOException {
+    public JsonNode ask(String path, ObjectNode body) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).timeout(timeout)
                 .POST(HttpRequest.BodyPublishers.ofString(body.toString())).build();
         try {
