@@ -516,6 +516,10 @@ describe_volume() ( # mount point
     echo "$space" | awk -v volume="$volume" '{ print volume ".used_kib=" $3; print volume ".free_kib=" $4 }'
     echo "$volume.tokens=$(timeout 10 find data etcd-ops/staged -mindepth 1 -maxdepth 1 2>/dev/null | sed 's|.*/||' | xargs)"
     echo "$volume.started=$(timeout 10 ls pki 2>/dev/null | xargs)"
+    last=$(for folder in pki data data-trashcan; do timeout 10 ls -t $folder; done 2>/dev/null | head -n 1)
+    echo "$volume.last_started=$last"
+    [ -z "$last" ] || [ ! -d "data-trashcan/$last" ] || echo "$volume.was_reset=yes"
+    echo "$volume.inodes=$(timeout 10 stat -c %i data/* data/*/member/wal 2>/dev/null | xargs)"
     echo "$volume.staged_kib=$(timeout 10 du -skc etcd-ops/staged etcd-ops/inbox 2>/dev/null | tail -n 1 | cut -f 1)"
     for file in etcd-ops/state-before-*; do
         [ ! -e "$file" ] || echo "$volume.${file#*/}=$(timeout 10 base64 -w 0 "$file")"
@@ -547,7 +551,7 @@ is_unused() ( # data directory
 describe_certificates() ( # prefix, file...
     prefix=$1 && shift
     for file; do
-        [ ! -s "$file" ] || echo "$prefix.certificate.$file=$(sed -n '/^-----END/q; /^-----/!p' "$file" | tr -d '\r\n')"
+        [ ! -s "$file" ] || echo "$prefix.certificate.$file=$(sed -n '/^-----END/q; /^-----/!p' "$file" | tr -cd 'A-Za-z0-9+/=')"
     done
 )
 
@@ -578,6 +582,40 @@ kubelet_errors() {
         grep -E "^E[0-9]{4} .*etcd-(manager-)?$ETCD" | tail -n 1
 }
 
+memory_kills() {
+    timeout 10 journalctl -k --since -10min -o cat --no-pager 2>/dev/null | grep -E 'Killed process [0-9]+ \(etcd(-manager)?\)' | tail -n 1
+}
+
+# Prints why the leading etcd-manager could not store its latest backup (v3.0.20260707, pkg/etcd/backup.go).
+failed_upload() {
+    tail -c 200000 "$(log_file)" 2>/dev/null | tr -d '\000' | awk '
+        /^etcd-manager$|] took backup: |] backup response: / { failure = "" }
+        /error copying backup to storage/ { failure = substr($0, index($0, "error copying")) }
+        END { if (failure != "") print failure }'
+}
+
+# Prints each pair of key and certificate, without the extension, from which etcd-manager cannot start etcd. It replaces only
+# missing files, and keeps the certificate of a missing key (v3.0.20260707, pkg/pki/fs.go and certs.go).
+damaged_keys() ( # mount point
+    cd "$1" || exit
+    for token in pki/*; do
+        for pair in "$token/peers/me" "$token/clients/server"; do is_usable_pair "$pair" || echo "$pair"; done
+    done
+)
+
+is_usable_pair() ( # path without the extension
+    [ ! -e "$1.key" ] || key=$(pem_in_hex "$1.key") || exit
+    [ -e "$1.crt" ] || exit 0
+    certificate=$(pem_in_hex "$1.crt") && [ -n "${key:-}" ] || exit
+    # These bytes of an RSA key are part of its modulus, which its certificate has too.
+    case $certificate in *"$(printf %s "$key" | cut -c 101-164)"*) ;; *) false ;; esac
+)
+
+pem_in_hex() ( # file
+    head -n 1 "$1" | grep -qx -e '-----BEGIN [A-Z ]*-----' && tail -n 1 "$1" | grep -qx -e '-----END [A-Z ]*-----' &&
+        sed '1d; $d' "$1" | base64 -d >/dev/null 2>&1 && sed '1d; $d' "$1" | base64 -d | od -An -v -t x1 | tr -d ' \n'
+)
+
 manager_flag() { # name
     grep -hos -e "--$1=[^ ]*" $MANIFESTS/etcd-"$ETCD"*.manifest $ASIDE/etcd-"$ETCD"*.manifest | sed -n '1s/^[^=]*=//p'
 }
@@ -594,9 +632,16 @@ describe_member() (
     for pid in $process; do describe_process "$pid"; done
     find_client_certificate
     describe_certificates "$ETCD" "$pki/$client.crt" /etc/kubernetes/pki/etcd-manager-"$ETCD"/*-ca.crt
+    failed_upload | describe_lines "$ETCD.failed_upload"
     describe_service && exit
-    latest_start | describe_lines "$ETCD.log"
+    describe_failure
+    [ -n "$process" ] || memory_kills | describe_lines "$ETCD.memory_kill"
     [ -n "$managers" ] || kubelet_errors | describe_lines "$ETCD.kubelet_log"
+)
+
+describe_failure() (
+    latest_start | describe_lines "$ETCD.log"
+    for folder in $(mount_points 'vol-[^ /]*'); do echo "${folder##*/master-}.damaged_keys=$(damaged_keys "$folder" | xargs)"; done
 )
 
 describe_process() ( # process of etcd
@@ -619,7 +664,7 @@ describe_service() (
     error=$(answers_read 2>&1) && echo "$ETCD.serves=yes" && describe_identity && exit
     echo "$ETCD.serves="
     # If etcd has started or exited in the meantime, that explains the error.
-    if find_etcd 2>/dev/null && [ "$(etcd_process)" = "$process" ]; then
+    if [ -n "$process" ] && find_etcd 2>/dev/null && [ "$(etcd_process)" = "$process" ]; then
         printf '%s.error=%s\n' "$ETCD" "$(printf %s "${error:-etcdctl failed without a message}" | tr '\n' ' ')"
     fi
     exit 1
@@ -697,7 +742,7 @@ write_file() { # path, contents in Base64
 }
 
 # The functions from here on rebuild a member for `recover`. They work in the folder etcd-ops of its volume, which etcd-manager
-# ignores. Only write_first_state, switch_member, revert_member and set_aside change what etcd-manager starts.
+# ignores. Only write_first_state, switch_member, revert_member, set_aside and set_files_aside change what etcd-manager starts.
 
 enter_volume() { # volume
     folder=$(mount_points "$1") && [ -n "$folder" ] || fail "$1 is not mounted" || return
@@ -739,38 +784,162 @@ open_inbox() ( # volume
     discard_staged "$1" && enter_volume "$1" && mkdir -p etcd-ops/inbox etcd-ops/staged && echo "$PWD/etcd-ops/inbox"
 )
 
-# Starts the member files in the inbox as a cluster of their own, which applies their WAL, and prints its compressed snapshot.
-# This etcd listens only on sockets in the inbox. It is killed at the end, because one that hangs ignores other signals.
+# Applies the WAL of the member files in the inbox, and prints a compressed snapshot of the result.
 replay_inbox() ( # volume, version, [seconds]
     enter_volume "$1" && server=$(replay_program etcd "$2") && client=$(replay_program etcdctl "$2") && cd etcd-ops/inbox || exit
-    socket=unix://127.0.0.1:1
-    # Without a Raft snapshot, etcd 3.4 does not record that it has applied entries which change no key.
-    "$server" --name copy --data-dir data --force-new-cluster --snapshot-count 1 --quota-backend-bytes 17179869184 --listen-peer-urls unix://127.0.0.1:2 \
-        --listen-client-urls $socket --advertise-client-urls $socket </dev/null >log 2>&1 &
-    pid=$!
-    trap 'kill -KILL $pid 2>/dev/null; wait $pid 2>/dev/null; rm -rf data db' EXIT
+    trap 'end_copy; rm -rf data db' EXIT
     trap 'exit 130' INT TERM HUP PIPE
-    ask() { ETCDCTL_API=3 timeout 600 "$client" --endpoints $socket "$@" </dev/null >answer 2>&1; }
-    limit=$(($(uptime_seconds) + ${3:-600}))
-    until ask get --limit 1 /; do
-        kill -0 $pid 2>/dev/null || { wait $pid; explain_failed_replay $?; exit; }
-        [ "$(uptime_seconds)" -lt $limit ] || fail "etcd has not replayed the copy within ${3:-600} s" || exit
-        sleep 1
-    done
-    ask snapshot save db || fail "cannot save the replayed data: $(tail -n 1 answer)" || exit
+    start_copy "${3:-600}" "$server" || { code=$? && [ -n "${RUN:-}" ] && exit $code; exit 1; }
+    ask_copy snapshot save db || fail "cannot save the replayed data: $(tail -n 1 answer)" || exit
     gzip -1 <db
 )
 
-# Under `recover`, it exits 65 if the copy is at fault. Go exits 1 or 2 by itself, and a full volume may have no room for the log.
+# Starts the member files in ./data as a cluster of their own, and waits until $client gets an answer. This etcd listens only on
+# sockets in the current folder. Returns 65 if the files are at fault.
+start_copy() { # seconds, command that runs etcd...
+    seconds=$1 && shift
+    rm -f 127.0.0.1:1 # etcd 3.4 does not replace an old socket
+    # Without a Raft snapshot, etcd 3.4 does not record that it has applied entries which change no key.
+    "$@" --name copy --data-dir data --force-new-cluster --snapshot-count 1 --quota-backend-bytes 17179869184 \
+        --heartbeat-interval 10 --election-timeout 100 --listen-peer-urls unix://127.0.0.1:2 \
+        --listen-client-urls unix://127.0.0.1:1 --advertise-client-urls unix://127.0.0.1:1 </dev/null >log 2>&1 &
+    copy_pid=$! limit=$(($(uptime_seconds) + seconds))
+    until sleep 0.3 && kill -0 $copy_pid 2>/dev/null && ask_copy --dial-timeout 1s --command-timeout 1s endpoint status; do
+        kill -0 $copy_pid 2>/dev/null || { wait $copy_pid; code=$? copy_pid=''; explain_failed_replay $code; return; }
+        [ "$(uptime_seconds)" -lt $limit ] || fail "etcd has not replayed the copy within $seconds s" || return
+    done
+}
+
+ask_copy() { # arguments of etcdctl...
+    ETCDCTL_API=3 timeout 600 "$client" --endpoints unix://127.0.0.1:1 "$@" </dev/null >answer 2>&1
+}
+
+# An etcd that hangs ignores other signals.
+end_copy() {
+    [ -z "${copy_pid:-}" ] || { kill -KILL "$copy_pid"; wait "$copy_pid"; } 2>/dev/null
+    copy_pid=
+}
+
+# Exits 65 if the copy is at fault.
 explain_failed_replay() ( # exit status of etcd
-    why=$(grep -E -m 1 '^(panic|fatal error)|"level":"(panic|fatal)"' log || tail -n 1 log)
-    of_node=$(grep -Eio -m 1 'no space left|out of memory|cannot allocate memory|input/output error|too many open files|read-only file system' log)
-    [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -gt 1024 ] || of_node='no space left'
-    [ "$1" -le 2 ] || of_node="etcd was killed, or could not be run (exit status $1)"
-    [ -z "$of_node" ] || fail "the node could not replay the copy: $(echo "$of_node" | head -n 1)" || exit
-    fail "etcd does not start from the copy: $(printf %.300s "$why")" || [ -n "${RUN:-}" ] || exit 1
+    of_node=$(failure_of_node "$1")
+    [ -z "$of_node" ] || fail "the node could not replay the copy: $of_node" || exit
+    fail "etcd does not start from the copy: $(fatal_error)"
     exit 65
 )
+
+# Prints why a program of etcd has failed, if that is the node's fault. Go exits 1 or 2 by itself, and a full volume may have no room
+# for ./log.
+failure_of_node() ( # exit status
+    errors='no space left|input/output error|too many open files|read-only file system|resource temporarily unavailable'
+    [ -n "${has_ample_memory:-}" ] || errors="$errors|out of memory|cannot allocate memory"
+    [ "$1" -le 2 ] || { echo "etcd was killed, or could not be run (exit status $1)" && exit; }
+    [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -gt 1024 ] || { echo 'no space left' && exit; }
+    grep -aEio -m 1 "$errors" log | head -n 1
+)
+
+fatal_error() {
+    { grep -aE -m 1 '^(panic|fatal error)|"level":"(panic|fatal)"' log || tail -n 1 log; } |
+        sed 's/^{.*"msg":"//; s/","error":"/: /; s/","stacktrace".*//' | cut -c 1-300
+}
+
+# Decides whether the data of a member that does not serve is intact. Exits 65 if it is damaged, and 1 if that remains unknown.
+check_files() ( # volume, token, version
+    enter_volume "$1" && files=$(data_files "$2") || exit
+    member=$PWD/data/$2/member
+    if [ -s "$member/snap/db" ]; then
+        check_database "$member/snap/db" || exit
+    else
+        case $files in *.snap*) echo 'the database is missing or empty' && exit 65 ;; esac
+    fi
+    case $files in *.wal*) ;; *) echo "data/$2 has no WAL" && exit 65 ;; esac
+    server=$(any_etcd_program etcd "$3") && client=$(any_etcd_program etcdctl "$3") || exit
+    # One trial at a time, so that those of main and events do not count on the same memory.
+    exec 9<.. && flock -w 1800 9 || fail "another trial is still running" || exit
+    before=$(file_times "$member")
+    said=$(try_copy "$member" 2>&1)
+    code=$?
+    if [ $code = 65 ] && [ "$(file_times "$member")" != "$before" ]; then
+        # The copy may be torn. etcd locks the database before it writes any file.
+        said=$(try_copy "$member" locked 2>&1)
+        code=$?
+    fi
+    [ -z "$said" ] || printf '%s\n' "$said"
+    exit $code
+)
+
+file_times() { # folder
+    find "$1" -type f '(' -name db -o -name '*.wal' ')' -printf '%p %s %T@\n'
+}
+
+# Prints the Raft index up to which the database has the log. Exits 65 if the file cannot be a database of bbolt (v1.4.3,
+# internal/common/meta.go). Each of its first two pages has a magic number, the page size, the root, the page count and a counter.
+check_database() ( # file
+    file=$1 newest=
+    number_at() { od -An -t "u$2" -j "$1" -N "$2" --endian="${3:-little}" "$file" 2>/dev/null | tr -d ' '; }
+    head -c 1 "$file" >/dev/null || exit
+    for at in 0 "$(getconf PAGESIZE)"; do
+        [ "$(number_at $((at + 16)) 4)" = $((0xED0CDAED)) ] || continue
+        [ -n "$newest" ] && [ "$(number_at $((at + 64)) 4)" -lt "$(number_at $((newest + 64)) 4)" ] || newest=$at
+    done 2>/dev/null
+    [ -n "$newest" ] || { echo 'the database has no valid meta page' && exit 65; }
+    page=$(number_at $((newest + 24)) 4) root=$(number_at $((newest + 32)) 4) pages=$(number_at $((newest + 56)) 4)
+    size=$(stat -c %s "$file") || exit
+    [ -n "$pages" ] && [ "$size" -ge $((pages * page)) ] || { echo "the database is truncated to $size bytes" && exit 65; }
+    at=$(dd if="$file" bs="$page" skip="$root" count=1 2>/dev/null | grep -abo consistent_index | sed -n '1s/:.*//p')
+    [ -z "$at" ] || echo "applied=$(number_at $((root * page + at + 16)) 8 big)"
+)
+
+# The etcd-manager of this etcd cluster may be off, and that of another one has the same programs.
+any_etcd_program() ( # name, version
+    for ETCD in "$ETCD" main events; do [ -z "$(manager_processes)" ] || { etcd_program "$1" "${2%.*}"; exit; }; done
+    fail "no etcd-manager is running, so the node has no etcd"
+)
+
+# Starts $server on a copy of a member's files, without a network. It leaves 256 MiB of the volume and half of the available memory
+# unused. If the connection drops, it still ends and deletes the copy.
+try_copy() ( # folder member, [locked]
+    trial=$PWD/etcd-ops/trial
+    rm -rf "$trial" && size=$(du -sk "$1" | cut -f 1) && free=$(df -Pk . | awk 'NR == 2 { print $4 }') || exit
+    # The database can grow by what the WAL holds, and etcd allocates two WAL files.
+    needed=$((2 * size + (128 + 256) * 1024))
+    [ "$free" -ge $needed ] || fail "a trial needs $((needed / 1024)) MiB on the volume, and $((free / 1024)) MiB are free" || exit
+    # Intact files need far less than this, but a damaged page can make etcd allocate without end.
+    memory=$((4 * size + 512 * 1024)) has_ample_memory=yes
+    spare=$(($(available_memory) / 2))
+    [ $spare -ge $memory ] || memory=$spare has_ample_memory=
+    [ $memory -ge $((256 * 1024)) ] || fail "a trial needs 512 MiB of available memory, and the node has $((spare / 512)) MiB" || exit
+    trap 'end_copy; rm -rf "$trial"; rmdir "${trial%/*}" 2>/dev/null' EXIT
+    trap 'exit 130' INT TERM HUP PIPE
+    mkdir -p "$trial/data" && copy_member "$1" "$trial/data" "${2:-}" && cd "$trial" || exit
+    start_copy 600 confined $memory "$server" 9>&-
+    code=$?
+    [ $code = 65 ] || exit $code
+    # The files are to blame only if etcd starts without them.
+    rm -r data && start_copy 60 confined $memory "$server" 2>/dev/null 9>&- || fail "etcd does not start here even without data" || exit
+    exit 65
+)
+
+available_memory() { # in KiB
+    awk '$1 == "MemAvailable:" { print $2 }' /proc/meminfo
+}
+
+copy_member() ( # folder member, target, locked or empty
+    cd "${1%/*}" || exit
+    if [ -n "$3" ] && [ -e member/snap/db ]; then
+        exec 8<member/snap/db && flock -w 60 8 || fail "etcd keeps changing the files, so they cannot be copied" || exit
+    fi
+    find member -type f '(' -name '*db' -o -name '*.snap' -o -name '*.wal' ')' -exec cp --parents --sparse=always -t "$2" {} +
+)
+
+# Becomes a command with a limit on its memory, and the first that the kernel kills if the node runs out of it.
+confined() { # KiB, command...
+    # shellcheck disable=SC3045 # dash and bash have -d
+    ulimit -d "$1" && export GOMEMLIMIT=$(($1 * 3 / 4))KiB GOMAXPROCS=2 && shift || exit 126
+    echo 1000 >/proc/self/oom_score_adj
+    if unshare --net true 2>/dev/null; then set -- unshare --net "$@"; fi
+    exec nice "$@"
+}
 
 # A member that has run since it was copied is replayed again, after the container of etcd-manager has ended.
 keep_replay_programs() ( # volume, version
@@ -790,15 +959,17 @@ keep_restore_program() ( # version
 
 revision_of() ( # program, database
     answer=$(ETCDCTL_API=3 "$1" snapshot status "$2" --write-out json 2>&1 </dev/null)
+    code=$?
     printf '%s\n' "$answer" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p' | grep . ||
-        fail "cannot read the database: $(printf '%s\n' "$answer" | tail -n 1)"
+        fail "cannot read the database: $(printf '%s\n' "$answer" | { grep -m 1 '^panic' || printf '%s\n' "$answer" | tail -n 1; })" ||
+        exit $((code > 0 ? code : 1))
 )
 
 # Succeeds if the database of a stopped member has no write after this revision.
 has_ended_at() ( # volume, token, revision
     enter_volume "$1" && running=$(pod_processes "etcd-manager-$ETCD") || exit
     [ -z "$running" ] || fail "etcd $ETCD is still running" || exit
-    last=$(revision_of "$PWD/$KEPT_PROGRAM" "data/$2/member/snap/db") || exit
+    last=$(revision_of "$PWD/$KEPT_PROGRAM" "data/$2/member/snap/db") || exit 1
     [ "$last" -le "$3" ] || fail "a client wrote to $ETCD after it was copied at revision $3. It is at $last"
 )
 
@@ -809,12 +980,20 @@ stage_member() ( # volume, version, token, revision, name, peer URL, initial clu
     trap 'rm -rf db data' EXIT
     bump=
     if [ "$4" != 0 ]; then
-        current=$(revision_of "$program" db) || exit
+        current=$(revision_of "$program" db 2>log) || explain_failed_restore $? || exit
         bump="--bump-revision $(($4 > current ? $4 - current : 1)) --mark-compacted"
     fi
     "$program" snapshot restore db --data-dir data --name "$5" --initial-advertise-peer-urls "$6" --initial-cluster "$7" \
-        --initial-cluster-token "$3" $bump </dev/null >log 2>&1 || fail "cannot restore the database: $(tail -n 1 log)" || exit
+        --initial-cluster-token "$3" $bump </dev/null >log 2>&1 || explain_failed_restore $? || exit
     sync && mv data "../staged/$3" && sync && echo "$INSTANCE: the data of $5 is staged"
+)
+
+# Under `recover`, it exits 65 if the database is at fault.
+explain_failed_restore() ( # exit status of the program
+    of_node=$(failure_of_node "$1")
+    fail "cannot restore the database: ${of_node:-$(fatal_error | sed "s/^$INSTANCE: //")}"
+    [ -z "$of_node" ] && [ -n "${RUN:-}" ] && exit 65
+    exit 1
 )
 
 # Makes etcd-manager start the staged data. The old data directory stays, and so does a copy of its state file.
@@ -895,6 +1074,17 @@ set_aside() ( # volume
     done
     sync && is_empty_volume . || fail "$1 is not empty" || exit
     [ ! -d "$kept" ] || echo "$INSTANCE: the old data is kept in $PWD/$kept"
+)
+
+# Moves single files that etcd-manager cannot read to where it does not look.
+set_files_aside() ( # volume, file...
+    enter_volume "$1" && shift || exit
+    kept=etcd-ops/damaged-$(date -u +%Y%m%d-%H%M%S)
+    for file; do
+        [ -e "$file" ] || continue
+        mkdir -p "$kept/$(dirname "$file")" && mv "$file" "$kept/$file" && echo "$INSTANCE: $file is kept in $PWD/$kept" || exit
+    done
+    sync .
 )
 
 # Moves the trashcan of each etcd volume to where `recover` does not look, so that it accepts the cluster that serves now.

@@ -41,6 +41,7 @@ public record Call(
                     "revert_member",
                     "write_first_state",
                     "set_aside",
+                    "set_files_aside",
                     "remove_member",
                     "compact_here",
                     "defragment",
@@ -50,7 +51,7 @@ public record Call(
         List<String> words =
                 new ArrayList<>(
                         line.subList(line.get(0).equals("wait_until") ? 2 : 0, line.size()));
-        words.removeAll(List.of("on_node", "on_nodes"));
+        words.removeAll(List.of("on_node", "on_nodes", "repeatably_on_node"));
         List<String> nodes = words.stream().filter(word -> word.startsWith("i-")).toList();
         words.removeAll(nodes);
         words.addAll(0, List.of(words.remove(0).split(" ")));

@@ -82,7 +82,7 @@ public final class ControlPlane {
                 });
     }
 
-    boolean hasQuorums() {
+    public boolean hasQuorums() {
         return quorums.values().stream().allMatch(quorum -> quorum.leader().isPresent());
     }
 
@@ -129,19 +129,23 @@ public final class ControlPlane {
 
     /** The files of an S3 backup. */
     public static World.StoredObject[] backup(EtcdData data, Instant at) {
+        return backup(data.etcd(), data.backup(), StateStore.ETCD_VERSION, at);
+    }
+
+    static World.StoredObject[] backup(String etcd, byte[] packed, String version, Instant at) {
         String folder =
                 "%s/backups/etcd/%s/%s-000001/"
-                        .formatted(Worlds.CLUSTER, data.etcd(), at.truncatedTo(ChronoUnit.SECONDS));
+                        .formatted(Worlds.CLUSTER, etcd, at.truncatedTo(ChronoUnit.SECONDS));
         return new World.StoredObject[] {
             new World.StoredObject(
                     "my-kops-state",
                     folder + "etcd.backup.gz",
-                    Base64.getEncoder().encodeToString(data.backup()),
+                    Base64.getEncoder().encodeToString(packed),
                     at),
             new World.StoredObject(
                     "my-kops-state",
                     folder + "_etcd_backup.meta",
-                    "{\"etcdVersion\":\"" + StateStore.ETCD_VERSION + "\"}",
+                    "{\"etcdVersion\":\"" + version + "\"}",
                     at)
         };
     }

@@ -69,6 +69,11 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         out.accept("staged_kib=" + staged);
         out.accept("tokens=" + String.join(" ", tokens));
         out.accept("started=" + String.join(" ", disk.started));
+        out.accept("inodes=" + disk.timesSetAside + " " + disk.data.size());
+        disk.data.keySet().forEach(token -> out.accept("last_started=" + token));
+        if (disk.state.isEmpty() && !disk.trashcan.isEmpty()) {
+            out.accept("was_reset=yes");
+        }
         disk.statesBefore.forEach(
                 (token, old) -> out.accept("state-before-" + token + "=" + old.encode(List.of())));
         for (Disk.Trash trash : disk.trashcan) {

@@ -37,6 +37,9 @@ public final class Disk {
 
     public boolean hasWrongValue;
 
+    /** Stands for the inode of its data directory. */
+    int timesSetAside;
+
     /** Whether the member has joined after the others, with the leader's database. */
     public boolean isFilledLater;
 
@@ -113,6 +116,7 @@ public final class Disk {
     }
 
     public void setAside() {
+        timesSetAside++;
         state = Optional.empty();
         data.clear();
         trashcan.clear();

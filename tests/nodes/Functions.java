@@ -97,6 +97,7 @@ record Functions(
                     "keep_backup",
                     "keep_replay_programs",
                     "remove_empty_keys",
+                    "set_files_aside",
                     "detach_unused",
                     "registered_nodes",
                     "compact_here",
@@ -163,6 +164,7 @@ record Functions(
                                                                         call,
                                                                         member,
                                                                         plane.quorum(etcd),
+                                                                        waits,
                                                                         plane.violations)
                                                                 ::run))
                                 .orElseGet(() -> call.fail("the volume is not mounted")));

@@ -273,6 +273,19 @@ abstract class NodesContract {
     }
 
     @Test
+    void the_files_of_a_stopped_member_are_checked_and_left_as_they_are() throws Exception {
+        put("/checked");
+        ManagerState state = state();
+        run("pause_etcd", C);
+        List<String> answer = run(onVolume("c", "check_files"), state.token(), state.version());
+        assertTrue(
+                answer.stream().anyMatch(line -> line.matches("applied=\\d+")), answer.toString());
+        ends(Exit.COPY_UNUSABLE, Map.of(), onVolume("c", "check_files"), "gone", state.version());
+        run("start_all", ALL);
+        assertTrue(keysOf("c").contains("/checked"));
+    }
+
+    @Test
     void staged_data_serves_only_after_a_quorum_is_switched_to_it() throws Exception {
         run("stop_api_servers", ALL);
         put("/before-the-copy");

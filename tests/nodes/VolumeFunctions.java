@@ -16,9 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The functions that read or change the files of one member. */
-record VolumeFunctions(Call call, Member member, Quorum quorum, List<String> violations) {
+record VolumeFunctions(
+        Call call, Member member, Quorum quorum, Waits waits, List<String> violations) {
     static final Set<String> NAMES =
             Set.of(
+                    "check_files",
                     "fetch_member",
                     "fetch_wal",
                     "fetch_database",
@@ -41,6 +43,9 @@ record VolumeFunctions(Call call, Member member, Quorum quorum, List<String> vio
             return refuse("etcd is running");
         }
         switch (call.function()) {
+            case "check_files" -> {
+                return checkFiles(disk.data.get(call.argument(1)));
+            }
             case "fetch_member" -> fetchMember(Path.of(call.argument(0), "data"));
             case "fetch_wal" -> fetchWal(Path.of(call.argument(0)));
             case "fetch_database" -> {
@@ -69,7 +74,13 @@ record VolumeFunctions(Call call, Member member, Quorum quorum, List<String> vio
                 }
                 disk.state = Optional.of(parseState(call.argument(1)));
             }
-            case "set_aside" -> disk.setAside();
+            case "set_aside" -> {
+                boolean isIntact = disk.current().isPresent() && !disk.isDamaged();
+                if (isIntact && (member.pod().isCrashing || member.pod().isIsolated)) {
+                    violations.add("a member was replaced although its files are intact");
+                }
+                disk.setAside();
+            }
             case "has_ended_at" -> {
                 if (disk.data.get(call.argument(1)).revision() > Long.parseLong(call.argument(2))) {
                     return call.fail("a client wrote after it was copied");
@@ -78,12 +89,24 @@ record VolumeFunctions(Call call, Member member, Quorum quorum, List<String> vio
             case "known_members" -> {
                 return member.runs()
                         ? call.succeed(knownMembers())
-                        : call.fail("curl: (7) Failed to connect");
+                        : waits.part(call, 300, "curl: (7) Failed to connect");
             }
             case "page_checksums", "key_checksums" -> call.succeed(checksum());
             default -> throw new IllegalArgumentException(call.function());
         }
         return Exit.SUCCESS;
+    }
+
+    private Exit checkFiles(EtcdData data) {
+        if (data != null && data.damaged().isEmpty()) {
+            return call.succeed("applied=" + Math.max(0, data.keys().size() - 1));
+        }
+        call.output()
+                .accept(
+                        data == null
+                                ? "the data has no WAL"
+                                : "etcd does not start from the copy: " + member.pod().damageLog);
+        return Exit.COPY_UNUSABLE;
     }
 
     /** The real function refuses too, but recover must not rely on that. */

@@ -26,7 +26,7 @@ public final class Waits {
         return unfulfilled;
     }
 
-    /** In seconds, for members. */
+    /** In seconds. */
     public long longest() {
         return longest;
     }
@@ -61,7 +61,7 @@ public final class Waits {
     private Exit forAll(Call call, Predicate<String> holds, String reason) {
         return !call.nodes().isEmpty() && call.nodes().stream().allMatch(holds)
                 ? Exit.SUCCESS
-                : giveUp(call, reason);
+                : part(call, 300, reason);
     }
 
     private Optional<String> difference(Call call, String etcd) {
@@ -73,7 +73,7 @@ public final class Waits {
                 .filter(any -> !plane.quorum(etcd).agrees(nodes));
     }
 
-    private Exit part(Call call, long limit, String reason) {
+    Exit part(Call call, long limit, String reason) {
         long waited = call.variable("ETCD_OPS_WAITED").map(Long::valueOf).orElse(limit);
         longest = Math.max(longest, Math.min(waited + PART, limit));
         Exit failure = giveUp(call, reason);

@@ -52,8 +52,9 @@ class CausesOnNodesTest extends OnNodesFixture {
 
         shell("while_stopped c 'truncate -s 0 pki/*/peers/me.key'");
         awaitLog("unable to parse private key");
-        observe("unknown", "CAUSE_UNKNOWN");
-        shell("on_node " + C + " remove_empty_keys && " + SERVES);
+        observe("key-damaged", "KEY_DAMAGED");
+        recover("--yes").mustEnd("done", 0);
+        shell(SERVES);
 
         String routes = "for a in $(addresses $(holder a) $(holder b)); do on_node %s %s $a; done";
         shell(routes.formatted(C, "ip route add blackhole"));

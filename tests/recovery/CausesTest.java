@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static support.RestoreFixture.C;
 
 import nodes.Call;
+import nodes.Hook;
 import nodes.Member;
 
 import org.junit.jupiter.api.Tag;
@@ -55,7 +56,11 @@ class CausesTest extends RecoverFixture {
         }
         for (Member member : nodes.members("main")) {
             if (member.host().reported.contains("main.process=")) {
-                damage(member.name());
+                if (name.matches(".*-(damaged|removed)")) {
+                    damage(member.name());
+                } else {
+                    member.pod().isCrashing = true;
+                }
             }
         }
         // The recording ends with the repair. That of another damaged member still applies.
@@ -70,6 +75,30 @@ class CausesTest extends RecoverFixture {
     private static List<String> recording(String name) throws IOException {
         return Files.readAllLines(
                 Checkout.root().resolve("tests/recovery/causes/" + name + ".txt"));
+    }
+
+    @Test
+    void a_damaged_key_is_set_aside_and_no_member_is_replaced() {
+        start(HEALTHY);
+        nodes.member("main", "c").pod().isCrashing = true;
+        nodes.host(NODE_C).reported.add(main("c") + ".damaged_keys=pki/old/peers/me");
+        nodes.on("set_files_aside")
+                .after(
+                        call -> {
+                            assertEquals(
+                                    List.of(
+                                            main("c"),
+                                            "pki/old/peers/me.key",
+                                            "pki/old/peers/me.crt"),
+                                    call.arguments());
+                            forgetReported();
+                            nodes.member("main", "c").pod().isCrashing = false;
+                        });
+        assertEquals(
+                List.of("KEY_DAMAGED"), recover().mustEnd("degraded", 21).texts("causes", "code"));
+        recover(confirming()).mustEnd("done", 0);
+        assertEquals("set_files_aside start_etcd start_api_servers", calls());
+        assertNoKeyLost("main");
     }
 
     private void edit(String node, String regex, String replacement) {
@@ -135,19 +164,86 @@ class CausesTest extends RecoverFixture {
         assertEquals(List.of(), recover().mustEnd("healthy", 0).texts("causes", "code"));
     }
 
+    @Test
+    void a_log_line_condemns_no_member_whose_copy_starts() throws IOException {
+        replay("one-damaged");
+        disk(main("c")).change(data -> data.damaged(Set.of()));
+        nodes.member("main", "c").pod().isCrashing = true;
+        Harness.Ran ran = recover().mustEnd("degraded", 21);
+        assertEquals(List.of("CAUSE_UNKNOWN"), ran.texts("causes", "code"));
+        assertTrue(ran.texts("causes", "evidence").get(0).startsWith("Its files are intact."));
+        assertEquals(0, ran.json().get("rebuilds").size());
+    }
+
     @ParameterizedTest
     @CsvSource({
-        "main.manager=.*, main.manager=, POD_NOT_RUNNING",
-        "free_kib=.*, free_kib=12, DISK_FULL",
-        "etcd process exited, etcd goes on, CAUSE_UNKNOWN"
+        "main.manager=.*, main.manager=, MEMBER_DAMAGED",
+        "main.log=.*, main.log=something new, MEMBER_DAMAGED",
+        "free_kib=.*, free_kib=12, DISK_FULL"
     })
-    void a_log_line_alone_condemns_no_member(String regex, String replacement, String code)
-            throws IOException {
+    void damaged_files_are_replaced_whatever_the_log_says_unless_the_volume_is_full(
+            String regex, String replacement, String code) throws IOException {
         replay("one-damaged");
         edit(NODE_C, regex, replacement);
         Harness.Ran ran = recover().mustEnd("degraded", 21);
         assertEquals(List.of(code), ran.texts("causes", "code"));
-        assertEquals(0, ran.json().get("rebuilds").size());
+        assertEquals(code.equals("MEMBER_DAMAGED"), !ran.json().get("rebuilds").isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"invalid database, MEMBER_DAMAGED", "fatal error: fault, FILES_UNCHECKED"})
+    void a_node_that_cannot_check_the_files_says_why_and_only_an_unmistakable_error_counts(
+            String error, String code) {
+        start(HEALTHY);
+        damage("c");
+        nodes.member("main", "c").pod().damageLog = error;
+        nodes.on("check_files").fail("a trial needs 900 MiB on the volume");
+        Harness.Ran ran = recover().mustEnd("degraded", 21);
+        assertEquals(List.of(code), ran.texts("causes", "code"));
+        assertEquals(code.equals("FILES_UNCHECKED"), ran.out().contains("900 MiB"));
+        assertEquals(code.equals("MEMBER_DAMAGED"), !ran.json().get("rebuilds").isEmpty());
+    }
+
+    @Test
+    void no_files_leave_the_node_of_a_damaged_member_alongside_a_quorum() {
+        start(HEALTHY);
+        damage("c");
+        Hook fetch = nodes.on("fetch_member", "fetch_wal", "fetch_database");
+        recover(confirming()).mustEnd("done", 0);
+        assertFalse(fetch.hasApplied());
+    }
+
+    @Test
+    void a_damaged_member_that_crashes_while_it_is_asked_stops_no_recovery() {
+        start(HEALTHY);
+        damage("c");
+        nodes.host(NODE_C).reported.add("main.error=error reading from server: EOF");
+        nodes.on("set_aside").after(call -> forgetReported());
+        recover(confirming()).mustEnd("done", 0);
+        assertNoKeyLost("main");
+    }
+
+    @Test
+    void a_denied_attachment_is_named() {
+        start(HEALTHY.withVolume(main("c"), World.Volume::detached));
+        nodes.host(NODE_C)
+                .reported
+                .add(
+                        "main.log=W0101 00:00:00 1 mounter.go:336] Error attaching volume: UnauthorizedOperation");
+        assertEquals(List.of("NODE_DENIED"), recover().texts("causes", "code"));
+    }
+
+    @Test
+    void no_member_is_removed_while_etcd_manager_cannot_store_a_backup() {
+        start(HEALTHY);
+        damage("c");
+        String[] command = confirming();
+        nodes.host(NODE_A)
+                .reported
+                .add("main.failed_upload=error copying backup to storage: AccessDenied");
+        Harness.Ran ran = recover(command).mustEnd("refused", 20);
+        assertTrue(ran.err().contains("cannot store a backup"), ran.shown());
+        assertNothingChanged();
     }
 
     @Test
@@ -161,6 +257,8 @@ class CausesTest extends RecoverFixture {
         assertEquals(List.of("PEERS_UNREACHABLE"), recover().texts("causes", "code"));
         edit(NODE_C, "dial tcp [^\"]*", expired);
         assertEquals(List.of("CERTIFICATE_EXPIRED"), recover().texts("causes", "code"));
+        edit(NODE_C, expired, expired + ": current time 1 is before 2");
+        assertEquals(List.of("NODE_CLOCK_BEHIND"), recover().texts("causes", "code"));
         edit(NODE_C, expired, "x509: certificate signed by unknown authority");
         assertEquals(List.of("PEER_UNTRUSTED"), recover().texts("causes", "code"));
     }
@@ -172,7 +270,12 @@ class CausesTest extends RecoverFixture {
                     """
     INVALID_DOWNGRADE   | invalid downgrade; server version is lower than determined cluster version
     WAL_ENTRY_TOO_LARGE | failed to read WAL, cannot be repaired: wal: max entry size limit exceeded
-    MEMBER_DAMAGED      | wal: max entry size limit exceeded, recBytes: 634
+    MEMBER_DAMAGED      | panic: tocommit(90) is out of range [lastIndex(80)]
+                    OUT_OF_MEMORY       | etcd process exited (error=<nil>, state=signal: killed)
+                    OUT_OF_MEMORY       | fatal error: runtime: out of memory
+                    DISK_SLOW           | slow fdatasync
+                    NODE_DENIED         | error refreshing control store: AccessDenied
+                    NODE_CLOCK_BEHIND   | x509: certificate has expired or is not yet valid: current time 2020-01-01 is before 2026-01-01
     DATABASE_LOCKED     | db file is flocked by another process, or taking too long
     """)
     void only_damage_is_repaired(String code, String line) {
@@ -317,7 +420,7 @@ class CausesTest extends RecoverFixture {
         Harness.Ran ran = recover(confirming()).mustEnd("partial", 21);
         assertTrue(ran.errors().contains("QUOTA_TOO_SMALL"), ran.shown());
         assertTrue(ran.next().get(0).endsWith("Raise the quota"), ran.shown());
-        assertEquals("compact_here defragment", calls());
+        assertEquals("compact_here compact_here compact_here defragment", calls());
 
         List.of(NODE_A, NODE_B, NODE_C).forEach(node -> edit(node, "quota=\\d+", "quota=8000000"));
         recover(confirming()).mustEnd("done", 0);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import nodes.Disk;
+import nodes.Hook;
 import nodes.Member;
 
 import org.junit.jupiter.api.Tag;
@@ -18,6 +19,33 @@ import java.util.List;
 /** The leader of main has a wrong value. */
 @Tag("ci")
 class DisagreementTest extends ModelFixture {
+    @Test
+    void a_damaged_member_that_is_ahead_of_the_quorum_is_not_replaced_without_a_question() {
+        start("CURRENT CURRENT DAMAGED", "MISSING", "OLDER");
+        List.of("a", "b").forEach(member -> change(member, data -> data.with(Combination.keys(2))));
+        change("c", data -> data.damaged(Combination.Damage.WAL.parts()));
+        Hook status =
+                outage.nodes
+                        .on("describe_node")
+                        .after(
+                                call ->
+                                        call.output()
+                                                .accept(
+                                                        "main.status=[{\"Status\":{\"raftIndex\":2}}]"));
+        outage.nodes.on("check_files").after(call -> call.output().accept("applied=6"));
+
+        Harness.Ran asked = outage.recover().mustEnd("degraded", 21);
+        assertTrue(asked.errors().contains("MEMBERS_DISAGREE"), asked.shown());
+        assertTrue(
+                asked.next().toString().contains("--to " + RecoverFixture.main("c")),
+                asked.shown());
+
+        status.remove();
+        outage.mayStopApi = true;
+        confirm("--to", RecoverFixture.main("c")).mustEnd("done", 0);
+        assertEquals(Combination.keys(6), outage.keys());
+    }
+
     private static final String A = RecoverFixture.main("a");
 
     private void startWithWrongLeader(String third) {

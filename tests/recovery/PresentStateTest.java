@@ -59,9 +59,13 @@ class PresentStateTest extends RebuildFixture {
                                 + Worlds.CLUSTER
                                 + ":2380\"]}]");
 
-        assertEquals(List.of("STEP_FAILED"), recover(confirming()).errors());
+        recover(confirming()).mustEnd("done", 0);
 
-        assertFalse(calls().matches(".*(stop_api_servers|write_first_state).*"), calls());
+        assertTrue(calls().matches(".*stage_database.*stop_api_servers.*"), calls());
+        assertFalse(
+                calls().matches(".*(stop_api_servers.*stage_database|write_first_state).*"),
+                calls());
+        assertNoKeyLost("main");
     }
 
     @ParameterizedTest

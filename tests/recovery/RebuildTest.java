@@ -108,13 +108,21 @@ class RebuildTest extends RebuildFixture {
 
     @Test
     void a_survivor_that_cannot_be_compared_with_the_backup_gets_a_bump() {
-        start(SURVIVOR);
-        nodes.host(NODE_A).pod("main").hasServed = false;
-        loseWalOfSurvivor();
+        start(with(SURVIVOR, DATA, "AAAA"));
         assertTrue(recover().warnings().contains("BACKUP_NOT_COMPARED"));
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals("not_checked", ran.json().at("/recovery/s3_backup").asText());
         assertRestored();
+    }
+
+    @Test
+    void a_silent_survivor_whose_WAL_is_unreadable_is_read_before_it_is_used() {
+        start(SURVIVOR);
+        nodes.host(NODE_A).pod("main").hasServed = false;
+        loseWalOfSurvivor();
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertEquals(List.of("member_files"), ran.texts("rebuilds", "from"));
+        assertNoKeyLost("main");
     }
 
     @Test

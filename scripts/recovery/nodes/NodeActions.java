@@ -99,20 +99,21 @@ public record NodeActions(
         return String.join(" ", lines);
     }
 
-    public void awaitMounts(Map<String, List<String>> nodesByEtcd) throws Halt {
-        List<Supplier<NodeCommands.Output>> results = new ArrayList<>();
-        nodesByEtcd.forEach(
-                (etcd, nodes) ->
-                        results.add(begin(etcd, call(nodes, "wait_until", "300", "have_mounted"))));
-        awaitAll(results);
+    /** Waits for a part of the time limit. Returns whether all have mounted a volume. */
+    public boolean awaitMounts(String etcd, List<String> nodes, Duration waited) throws Halt {
+        return await(etcd, call(nodes, "wait_until", "300", "have_mounted"), waited);
     }
 
     public void removeEmptyKeys(List<String> nodes) throws Halt {
         run(List.of(), call(nodes, "on_nodes", "remove_empty_keys"));
     }
 
-    /** The peer URLs of all members, as this member's etcd knows them. */
-    public Set<String> knownPeers(String etcd, MemberDisk member, String peerPort) throws Halt {
+    /**
+     * The peer URLs of all members, as this member's etcd knows them. Empty if it has not answered
+     * within a part of the time limit.
+     */
+    public Optional<Set<String>> knownPeers(
+            String etcd, MemberDisk member, String peerPort, Duration waited) throws Halt {
         List<String> call = new ArrayList<>(List.of("wait_until", "300"));
         call.addAll(onVolume(member, "known_members", member.state().token(), peerPort));
         List<String> lines = new ArrayList<>();
@@ -123,8 +124,14 @@ public record NodeActions(
                         progress.accept(line);
                     }
                 };
-        NodeCommands.Exit exit = commands.run(Map.of("ETCD", etcd), call, output);
-        new NodeCommands.Output(exit, lines).haltIfFailed();
+        NodeCommands.Exit exit =
+                commands.run(
+                        Map.of("ETCD", etcd, WAITED, Long.toString(waited.toSeconds())),
+                        call,
+                        output);
+        if (!hasEnded(new NodeCommands.Output(exit, lines))) {
+            return Optional.empty();
+        }
         Set<String> urls = new TreeSet<>();
         try {
             for (JsonNode peer : new ObjectMapper().readTree(lines.get(lines.size() - 1))) {
@@ -133,7 +140,7 @@ public record NodeActions(
         } catch (JsonProcessingException garbled) {
             throw new Halt(ProblemCode.STEP_FAILED, "etcd did not list its members.");
         }
-        return urls;
+        return Optional.of(urls);
     }
 
     public void writeFirstState(String etcd, MemberDisk member, String state) throws Halt {
@@ -167,6 +174,11 @@ public record NodeActions(
 
     public void setAside(String etcd, MemberDisk member) throws Halt {
         run(List.of(etcd), onVolume(member, "set_aside"));
+    }
+
+    /** Keeps files that etcd-manager cannot read where it does not look. */
+    public void setFilesAside(String etcd, MemberDisk member, List<String> files) throws Halt {
+        run(List.of(etcd), onVolume(member, "set_files_aside", files.toArray(String[]::new)));
     }
 
     /** It is repeated, because etcd refuses a change of its members around an election. */
@@ -229,7 +241,7 @@ public record NodeActions(
             long revision,
             List<Recipient> members,
             List<MemberUrls> all)
-            throws Halt {
+            throws Halt, UnusableCopy {
         List<String> peers = all.stream().map(each -> each.name() + "=" + each.peer()).toList();
         List<Supplier<NodeCommands.Output>> results = new ArrayList<>();
         for (Recipient member : members) {
@@ -246,17 +258,18 @@ public record NodeActions(
                     call(arguments, "stage_database", database.toString(), member.disk.nodeId());
             results.add(begin(etcd, call));
         }
-        awaitAll(results);
+        List<NodeCommands.Output> outputs = results.stream().map(Supplier::get).toList();
+        // If any node can restore it, the database is not at fault.
+        if (outputs.stream().allMatch(output -> output.exit() == NodeCommands.Exit.COPY_UNUSABLE)) {
+            throw new UnusableCopy(outputs.get(0).failure().orElseThrow());
+        }
+        for (NodeCommands.Output output : outputs) {
+            output.haltIfFailed();
+        }
     }
 
     private Supplier<NodeCommands.Output> begin(String etcd, List<String> call) {
         return Connection.beside(() -> run(List.of(etcd), call, Map.of()));
-    }
-
-    private static void awaitAll(List<Supplier<NodeCommands.Output>> results) throws Halt {
-        for (NodeCommands.Output result : results.stream().map(Supplier::get).toList()) {
-            result.haltIfFailed();
-        }
     }
 
     private static List<String> onVolume(MemberDisk member, String function, String... arguments) {
@@ -307,8 +320,9 @@ public record NodeActions(
         run(List.of(), call(nodes, "start_api_servers"));
     }
 
-    public void awaitApiServers(List<String> nodes) throws Halt {
-        run(List.of(), call(nodes, "wait_until", "300", "api_servers_ready"));
+    /** Waits for a part of the time limit. Returns whether all are ready. */
+    public boolean awaitApiServers(List<String> nodes, Duration waited) throws Halt {
+        return await("main", call(nodes, "wait_until", "300", "api_servers_ready"), waited);
     }
 
     public void syncFiles(List<String> nodes) throws Halt {

@@ -13,6 +13,7 @@ import ec2.Ec2Queries;
 import report.CommandWords;
 
 import scripts.recovery.state.Causes;
+import scripts.recovery.state.FileCheck;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
@@ -111,6 +112,34 @@ public final class NodeQueries {
 
     private static Node parse(Instance instance, NodeCommands.Output answer) {
         return Node.parse(instance, answer.isSuccess(), answer.lines());
+    }
+
+    /** Has the node check the data that the member's state file names. */
+    public FileCheck checkFiles(String etcd, MemberDisk member) {
+        NodeCommands.Output answer =
+                ask(
+                        etcd,
+                        List.of(
+                                "repeatably_on_node",
+                                member.nodeId(),
+                                "check_files",
+                                member.volumeId(),
+                                CommandWords.quoted(member.state().token()),
+                                CommandWords.quoted(member.state().version())));
+        long applied =
+                answer.lines().stream()
+                        .filter(line -> line.matches("applied=\\d{1,18}"))
+                        .mapToLong(line -> Long.parseLong(line.split("=")[1]))
+                        .findFirst()
+                        .orElse(0);
+        FileCheck.Result result =
+                switch (answer.exit()) {
+                    case SUCCESS -> FileCheck.Result.INTACT;
+                    case COPY_UNUSABLE -> FileCheck.Result.DAMAGED;
+                    case FAILURE, STILL_WAITING -> FileCheck.Result.UNKNOWN;
+                };
+        String reason = answer.failure().orElse("").replace(member.nodeId() + ": ", "");
+        return new FileCheck(result, reason, applied);
     }
 
     /** By node and etcd cluster, for each etcd cluster in which a member does not answer. */

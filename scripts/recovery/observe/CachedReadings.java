@@ -108,12 +108,12 @@ public final class CachedReadings implements Readings {
 
     /** For a member that may have run since its WAL was read. */
     public Optional<Log> rereadWal(String etcd, MemberDisk member) throws Halt {
-        wals.forget(member, member.state().token());
-        return wal(etcd, member, member.state().token());
+        wals.forget(member, member.token());
+        return wal(etcd, member, member.token());
     }
 
     /** The next question copies the member's files again. */
     public void forgetFiles(MemberDisk member) {
-        members.forget(member, member.state().token());
+        members.forget(member, member.token());
     }
 }

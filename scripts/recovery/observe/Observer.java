@@ -50,6 +50,7 @@ public final class Observer {
     private final CachedReadings readings;
     private final List<String> stopNodes;
     private final Comparisons comparisons;
+    private final FileChecks fileChecks;
     private Optional<String> stateStore;
 
     /**
@@ -65,6 +66,7 @@ public final class Observer {
         this.readings = new CachedReadings(queries, databases, loader.session().connection());
         this.stopNodes = stopNodes;
         this.comparisons = new Comparisons(queries);
+        this.fileChecks = new FileChecks(queries, console);
         this.cluster = loader.scope().cluster().orElseThrow();
         this.template = loader;
         this.session = loader.session();
@@ -117,21 +119,22 @@ public final class Observer {
                 nodes = comparison.get().marked(nodes, etcd.quorum());
             }
         }
-        return new Observation(
-                cluster,
-                console.time().instant(),
-                loader.scope().generation(),
-                facts,
-                judged,
-                nodes,
-                apiNodes,
-                compared,
-                stateStore,
-                backups,
-                findings.problems(),
-                toStop,
-                record,
-                damagedRecords);
+        return fileChecks.addTo(
+                new Observation(
+                        cluster,
+                        console.time().instant(),
+                        loader.scope().generation(),
+                        facts,
+                        judged,
+                        nodes,
+                        apiNodes,
+                        compared,
+                        stateStore,
+                        backups,
+                        findings.problems(),
+                        toStop,
+                        record,
+                        damagedRecords));
     }
 
     /** The plan shows what follows the stop, so that one confirmation covers both. */

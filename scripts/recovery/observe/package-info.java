@@ -2,6 +2,7 @@
 //SOURCES Comparisons.java
 //SOURCES Databases.java
 //SOURCES EvidenceFolders.java
+//SOURCES FileChecks.java
 //SOURCES IncidentFile.java
 //SOURCES MemberCopies.java
 //SOURCES Observer.java

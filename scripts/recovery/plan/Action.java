@@ -9,6 +9,8 @@ import java.util.Set;
 public enum Action {
     STOP_NODES(0, Effect.ONLY_PREPARES),
     KEEP_COPIES(0, Effect.ONLY_PREPARES),
+    /** etcd-manager then creates them again. */
+    RENEW_KEYS(20, Effect.ONLY_PREPARES),
     SAVE_VOLUMES(30, Effect.ONLY_PREPARES),
     /** Its targets are availability zones. */
     LAUNCH_NODES(180, Effect.ONLY_PREPARES),

@@ -45,7 +45,13 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     /**
      * @param survivors the members whose volume may hold intact data, with or without a node
      */
-    List<DataCopy> all(List<MemberDisk> survivors) throws Halt {
+    List<DataCopy> all(List<MemberDisk> candidates) throws Halt {
+        List<MemberDisk> survivors = new ArrayList<>();
+        for (MemberDisk disk : candidates) {
+            if (!hasLostWal(disk)) {
+                survivors.add(disk);
+            }
+        }
         List<DataCopy> stored = stored(survivors);
         List<DataCopy> others = new ArrayList<>(stored);
         Placement placement = now.placement(etcd);
@@ -56,7 +62,8 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         }
         Map<MemberDisk, DataCopy> damaged = new LinkedHashMap<>();
         for (MemberDisk disk : now.disks(etcd)) {
-            if (disk.is(MemberDisk.Kind.DAMAGED)) {
+            if (disk.is(MemberDisk.Kind.DAMAGED)
+                    || candidates.contains(disk) && !survivors.contains(disk)) {
                 damaged.put(
                         disk, fromWal(disk, Kind.DAMAGED_MEMBER).withFlaw("Its data is damaged."));
             }
@@ -71,7 +78,8 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         for (MemberDisk disk : damaged.keySet()) {
             DataCopy wal = damaged.get(disk);
             try {
-                if (all.stream().noneMatch(copy -> makesSalvageNeedless(copy, wal))) {
+                if (lacksEntries(disk, wal)
+                        || all.stream().noneMatch(copy -> makesSalvageNeedless(copy, wal))) {
                     all.add(new Salvages(sources, now, etcd).best(disk, stored));
                 }
             } catch (UnusableCopy impossible) {
@@ -79,6 +87,23 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
             }
         }
         return all;
+    }
+
+    /**
+     * etcd also starts from a WAL that is empty or cut short. Such a member cannot lead a rejoin,
+     * and must not outrank the copies that were read.
+     */
+    private boolean hasLostWal(MemberDisk disk) throws Halt {
+        if (disk.node().isEmpty() || revision(disk).isPresent()) {
+            return false;
+        }
+        DataCopy wal = fromWal(disk, Kind.MEMBER);
+        return wal.position().isEmpty() || lacksEntries(disk, wal);
+    }
+
+    /** Whether the member's database is ahead of its WAL. */
+    private boolean lacksEntries(MemberDisk disk, DataCopy wal) {
+        return wal.position().filter(end -> end.index() < disk.applied(etcd)).isPresent();
     }
 
     private static boolean makesSalvageNeedless(DataCopy copy, DataCopy wal) {
@@ -133,6 +158,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                         .orElse(List.of())) {
             try {
                 DatabaseFile file = sources.fetch(etcd, backup, now).contents();
+                Optional<String> rejection = now.record().of(etcd).rejection(backup);
                 copies.add(
                         new DataCopy(
                                 Kind.S3_BACKUP,
@@ -141,8 +167,10 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                                 Optional.empty(),
                                 Identity.UNKNOWN.withPeers(file.members()),
                                 Optional.of(Position.of(file)),
-                                ""));
-                break;
+                                rejection.orElse("")));
+                if (rejection.isEmpty()) {
+                    break;
+                }
             } catch (UnusableCopy unreadable) {
                 copies.add(
                         unread(
@@ -246,7 +274,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     }
 
     private DataCopy fromWal(MemberDisk disk, Kind kind) throws Halt {
-        Optional<Log> wal = sources.readings().wal(etcd, disk, disk.state().token());
+        Optional<Log> wal = sources.readings().wal(etcd, disk, disk.token());
         return new DataCopy(
                 kind,
                 disk.member(),

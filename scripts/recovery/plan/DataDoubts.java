@@ -73,7 +73,7 @@ record DataDoubts(RebuildSources sources, Observation now) {
         String sentence =
                 "The members of "
                         + etcd
-                        + " serve different data, and no majority of independent copies agrees";
+                        + " have different data, and no majority of independent copies agrees";
         return now.dispute(etcd)
                 .map(evidence -> new Doubt(ProblemCode.MEMBERS_DISAGREE, etcd, sentence, evidence));
     }

@@ -43,6 +43,20 @@ record Notes(RebuildSources sources, Observation now) {
         }
         Rebuild rebuild = choice.rebuild().get();
         choice.selection().map(Selection::notes).ifPresent(notes::addAll);
+        now.record()
+                .of(choice.etcd())
+                .failedRejoin()
+                .ifPresent(
+                        failed ->
+                                notes.add(
+                                        Problem.note(
+                                                ProblemCode.STEP_FAILED,
+                                                choice.etcd(),
+                                                "A rejoin of "
+                                                        + choice.etcd()
+                                                        + " has failed, and is not tried again. "
+                                                        + failed.why(),
+                                                "")));
         if (rebuild.rejoins()) {
             notes.add(
                     Problem.warning(

@@ -3,6 +3,8 @@ package scripts.recovery.plan;
 import cluster.PlannedChange;
 import cluster.Problem;
 
+import restore.Proposal;
+
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
@@ -11,10 +13,12 @@ import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.Retag;
 import scripts.recovery.state.Switchover;
 
+import steps.CommandStep;
 import steps.NodeReport;
 import steps.PlanningState;
 import steps.Recovery;
 import steps.RecoveryPlanner;
+import steps.Step;
 
 import store.BackupStore;
 
@@ -42,6 +46,37 @@ public record Planner(Request request, Readings readings) {
                 return abort;
             }
         }
+        RecoveryPlan plan = recovery(now, history, doubts);
+        return withRebuildsAfterRetagging(plan, history).orElse(plan);
+    }
+
+    /**
+     * No rebuild is chosen while a member's volume has wrong tags. If one will be needed once they
+     * are repaired, the first plan shows it, so that one confirmation covers both.
+     */
+    private Optional<RecoveryPlan> withRebuildsAfterRetagging(RecoveryPlan plan, History history) {
+        Observation now = plan.now();
+        if (!plan.strategy().onNodes().isEmpty() || !now.toStop().isEmpty() || now.hasLeaders()) {
+            return Optional.empty();
+        }
+        List<Step> first = new ArrayList<>();
+        for (Step step : plan.strategy().volumeSteps()) {
+            first.add(step);
+            if (step instanceof CommandStep.Change change
+                    && change.proposal().kind() == Proposal.Kind.FIX_TAGS) {
+                Observation expected = now.expecting(change.proposal().after(now.time()));
+                return Optional.of(recovery(expected, history, plan.strategy().doubts()))
+                        .filter(then -> then.strategy().hasRebuilds() && then.refusal().isEmpty())
+                        .map(then -> then.after(first, now));
+            }
+            if (!(step instanceof CommandStep.Save)) {
+                break;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private RecoveryPlan recovery(Observation now, History history, List<Doubt> doubts) {
         Strategy usual = onVolumes(now, history, Set.of()).with(doubts);
         try {
             Strategy strategy = withChoices(usual, now, history).with(doubts);
@@ -86,6 +121,7 @@ public record Planner(Request request, Readings readings) {
         RecoveryPlan plan =
                 new RecoveryPlan(
                         now,
+                        now,
                         new Strategy(List.of(), none, List.of(), now.damagedRecords(), doubts),
                         undo.ofAbort(),
                         List.of(),
@@ -124,6 +160,7 @@ public record Planner(Request request, Readings readings) {
     private RecoveryPlan plan(Observation now, History history, Strategy strategy) {
         RevisionBumps bumps = new RevisionBumps(now, strategy, readings);
         return new RecoveryPlan(
+                now,
                 now,
                 strategy,
                 new StepOrder(now, strategy, bumps.due(), history).steps(),

@@ -4,6 +4,7 @@ import cluster.EtcdCluster;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.FailedRejoin;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
@@ -53,9 +54,11 @@ final class QuorumChoice {
             return Choice.onVolumes(name);
         }
         List<MemberDisk> voters = Survivors.voters(name, now);
-        return voters.size() >= etcd.quorum()
+        // The members that a failed rejoin has added have no data.
+        return voters.size() >= etcd.quorum() && failedRejoin().isEmpty()
                 ? starting(voters)
-                : fromNewestCopy(setOfVolumeRestore());
+                : fromNewestCopy(
+                        failedRejoin().isEmpty() ? setOfVolumeRestore() : Optional.empty());
     }
 
     /** Any quorum of intact members has every acknowledged write, unless some were restored. */
@@ -76,6 +79,10 @@ final class QuorumChoice {
         return needsNodes && isOrderFree && (!areRunning || isBegun)
                 ? RepairChoice.replacing(name, now)
                 : Choice.onVolumes(name);
+    }
+
+    private Optional<FailedRejoin> failedRejoin() {
+        return now.record().of(name).failedRejoin();
     }
 
     private boolean hasUnfitMember() {
@@ -242,10 +249,13 @@ final class QuorumChoice {
         DataCopy best = selection.used().orElseThrow();
         boolean isCertain = selection.risks().isEmpty();
         if (best.is(DataCopy.Kind.MEMBER)) {
-            if (!selection.hasUncomparedMember() || !best.identity().isKnown()) {
+            boolean needsSwitch = selection.hasUncomparedMember() || failedRejoin().isPresent();
+            if (!needsSwitch || !best.identity().isKnown()) {
                 return rejoining(selection);
             }
-            best = new Salvages(sources, now, name).join(diskOf(best), Rebuild.Data.CURRENT);
+            best =
+                    new Salvages(sources, now, name)
+                            .ofIntact(diskOf(best), selection.ranking().copies());
         } else if (best.is(DataCopy.Kind.SNAPSHOT) && canBecomeSurvivor(best)) {
             return aroundSnapshot(best);
         }
@@ -259,8 +269,9 @@ final class QuorumChoice {
                                                 || disk.is(Kind.UNMOUNTED)
                                                         && placement.leftOut().contains(disk))
                         .toList();
-        Rebuild restore =
-                restoring(name, best, replaced, isCertain ? lossOf(best) : DataLoss.POSSIBLE);
+        DataLoss loss = isCertain ? lossOf(best) : DataLoss.POSSIBLE;
+        DataLoss ofRejoin = failedRejoin().map(FailedRejoin::loss).orElse(loss);
+        Rebuild restore = restoring(name, best, replaced, Collections.max(List.of(loss, ofRejoin)));
         new RebuildChecks(sources, now).checkBackup(restore);
         return restore;
     }
@@ -331,11 +342,11 @@ final class QuorumChoice {
     private boolean canBecomeSurvivor(DataCopy snapshot) {
         MemberDisk own = diskOf(snapshot);
         boolean isFree = own.is(Kind.MISSING, Kind.EMPTY) || now.facts().isBlank(own.volumeId());
-        boolean hasNode =
-                placement.present().contains(own)
-                        || !snapshot.isRead() && !placement.leftOut().contains(own);
+        boolean mayGetNode = !snapshot.isRead() && !placement.leftOut().contains(own);
+        boolean hasNode = placement.present().contains(own) || mayGetNode;
         return isFree
                 && hasNode
+                && failedRejoin().isEmpty()
                 && Survivors.all(name, now).isEmpty()
                 && !hasUnfitMember()
                 && now.facts().snapshots().get(snapshot.name()).isCompleted();

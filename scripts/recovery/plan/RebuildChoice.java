@@ -31,7 +31,10 @@ record RebuildChoice(
         Request request = goBacks.request();
         Optional<String> target = request.target();
         boolean offersNew =
-                request.offersRebuilds() || !now.record().confirmation().rebuilds().isEmpty();
+                request.offersRebuilds()
+                        || !now.record().confirmation().rebuilds().isEmpty()
+                        || now.record().etcds().stream()
+                                .anyMatch(etcd -> etcd.failedRejoin().isPresent());
         List<Choice> choices = new ArrayList<>();
         for (String etcd : now.etcdNames()) {
             Optional<Rebuild> continued = begun.continued(etcd);

@@ -41,7 +41,9 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
                         "check that new members can join %s")
                 .ifPresent(steps::add);
         List<String> toStop = switches.toStop();
-        if (!toStop.isEmpty() || !leaderless.isEmpty() && !history.has(Action.STOP)) {
+        // While main serves, the API is up, and a rejoin of events must not take it down.
+        boolean rejoinsMain = leaderless.stream().anyMatch(each -> each.etcd().equals("main"));
+        if (!toStop.isEmpty() || rejoinsMain && !history.has(Action.STOP)) {
             String what = toStop.isEmpty() ? "" : " and etcd " + String.join(" and ", toStop);
             steps.add(Action.STOP.on(toStop, now.nodeIds(), "stop the API servers" + what));
         }

@@ -20,7 +20,7 @@ import java.util.function.Function;
 /** Finds the volumes that the members of an etcd cluster still need. */
 public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation now) {
     public static RebuildVolumes of(String etcd, RecoveryPlan plan) {
-        return new RebuildVolumes(etcd, plan.strategy().rebuild(etcd), plan.now());
+        return new RebuildVolumes(etcd, plan.strategy().rebuild(etcd), plan.expected());
     }
 
     /** All volumes that are still to be created. */

@@ -27,6 +27,8 @@ import java.util.Set;
 /**
  * The steps from an observed state, and what they may lose.
  *
+ * @param expected the state from which the rebuilds start. It differs while tags must be repaired
+ *     first
  * @param recoveryPoints the results of the restores so far and of the planned ones
  * @param bumps the etcd clusters whose revision a later step bumps
  * @param warnings about revisions that go back
@@ -35,6 +37,7 @@ import java.util.Set;
  */
 public record RecoveryPlan(
         Observation now,
+        Observation expected,
         Strategy strategy,
         List<PlannedStep> steps,
         List<RecoveryPoint> recoveryPoints,
@@ -45,7 +48,31 @@ public record RecoveryPlan(
 
     RecoveryPlan refused(Halt why) {
         return new RecoveryPlan(
-                now, strategy, List.of(), List.of(), bumps, List.of(), isAbort, Optional.of(why));
+                now,
+                expected,
+                strategy,
+                List.of(),
+                List.of(),
+                bumps,
+                List.of(),
+                isAbort,
+                Optional.of(why));
+    }
+
+    /** This plan of an expected state, after the steps that lead there from the observed one. */
+    RecoveryPlan after(List<Step> first, Observation observed) {
+        List<PlannedStep> all = new ArrayList<>(first.stream().map(PlannedStep::of).toList());
+        all.addAll(steps);
+        return new RecoveryPlan(
+                observed,
+                expected,
+                strategy.after(first),
+                all,
+                recoveryPoints,
+                bumps,
+                warnings,
+                false,
+                refusal);
     }
 
     public boolean hasWork() {
@@ -77,6 +104,11 @@ public record RecoveryPlan(
         return isHarmless
                 && rebuilds().stream()
                         .allMatch(rebuild -> rebuild.origin() == Rebuild.Origin.QUORUM);
+    }
+
+    /** Whether its rebuilds can begin only in a later plan. */
+    public boolean repairsTagsFirst() {
+        return expected != now;
     }
 
     public List<Rebuild> rebuilds() {
@@ -115,7 +147,8 @@ public record RecoveryPlan(
                                                 && !r.discarded().isEmpty()
                                                 && !now.record().isOpen());
         if (!strategy.hasRebuilds()) {
-            return areVolumesHealthy && !isAbort && now.hasLeaders() && !causes().isEmpty();
+            boolean isWithinReach = now.hasLeaders() || has(Action.RENEW_KEYS);
+            return areVolumesHealthy && !isAbort && isWithinReach && !causes().isEmpty();
         }
         return areVolumesHealthy && (replacesMembers || causes().mayBeRepaired());
     }

@@ -63,8 +63,17 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
         return best.orElseThrow(() -> new UnusableCopy(String.join(" ", reasons)));
     }
 
+    /** For a member that is not known to be damaged. Its own database needs no proof. */
+    DataCopy ofIntact(MemberDisk disk, List<DataCopy> stored) throws Halt, UnusableCopy {
+        try {
+            return join(disk, Rebuild.Data.CURRENT);
+        } catch (UnusableCopy damaged) {
+            return best(disk, stored);
+        }
+    }
+
     DataCopy join(MemberDisk disk, Rebuild.Data base) throws Halt, UnusableCopy {
-        String token = trashed.map(Trashed::token).orElse(disk.state().token());
+        String token = trashed.map(Trashed::token).orElse(disk.token());
         Readings.Salvaged found = sources.salvage(etcd, disk, token, base, now);
         long trashedAt = trashed.map(data -> data.movedAt().toEpochMilli()).orElse(0L);
         Salvage salvage =

@@ -4,6 +4,7 @@ import cluster.Instance;
 
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
 
 import steps.CommandStep;
 import steps.NodeStep;
@@ -111,7 +112,18 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
                         ? "keep a copy of the"
                         : "copy data and";
         Action.KEEP_COPIES.onAll(uncopied, what + " S3 backup of %s").ifPresent(steps::add);
+        Action.RENEW_KEYS
+                .onAll(
+                        now.etcdNames().stream().filter(this::needsNewKeys).toList(),
+                        "set the damaged TLS keys of %s aside")
+                .ifPresent(steps::add);
         return steps;
+    }
+
+    /** A switch brings new keys anyway. Before it, they could give older data a quorum. */
+    private boolean needsNewKeys(String etcd) {
+        return strategy.rebuild(etcd).filter(Rebuild::replacesDatabase).isEmpty()
+                && now.disks(etcd).stream().anyMatch(disk -> !disk.damagedKeyFiles(etcd).isEmpty());
     }
 
     /** What must happen by itself before the first step on volumes. */

@@ -19,6 +19,7 @@ import steps.QuestionStep;
 import steps.Recovery;
 import steps.Step;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -49,6 +50,15 @@ public record Strategy(
         return new Strategy(choices, onVolumes, risks, notes, found);
     }
 
+    Strategy after(List<Step> first) {
+        List<Step> all = new ArrayList<>(first);
+        all.addAll(volumeSteps());
+        Recovery steps =
+                new Recovery(
+                        all, onVolumes.recheck(), onVolumes.aid(), onVolumes.followUp(), List.of());
+        return new Strategy(choices, steps, risks, notes, doubts);
+    }
+
     public void haltOnDoubt() throws Halt {
         if (!doubts.isEmpty()) {
             throw doubts.get(0).toHalt();
@@ -60,7 +70,7 @@ public record Strategy(
         return selection(etcd).map(Selection::walEnds);
     }
 
-    private Optional<Selection> selection(String etcd) {
+    Optional<Selection> selection(String etcd) {
         return selections().stream().filter(each -> each.ranking().etcd().equals(etcd)).findFirst();
     }
 

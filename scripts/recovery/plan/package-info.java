@@ -2,6 +2,7 @@
 //SOURCES ApiSteps.java
 //SOURCES BegunRebuilds.java
 //SOURCES Choice.java
+//SOURCES ConfirmedData.java
 //SOURCES Consent.java
 //SOURCES CopySearch.java
 //SOURCES DataDoubts.java

@@ -79,7 +79,7 @@ final class Closing {
         List<String> started = new ArrayList<>(working);
         now.apiNodes().forEach(node -> started.add(node.id()));
         nodes.startApiServers(started);
-        nodes.awaitApiServers(working);
+        waits.onNodes().awaitApiServers(working);
         announceApi();
     }
 
@@ -105,7 +105,7 @@ final class Closing {
             startApiServers(working);
         }
         seen.record().stoppedApi(false);
-        nodes.awaitApiServers(working);
+        waits.onNodes().awaitApiServers(working);
         if (!seen.history().has(Action.RESUME_API)) {
             announceApi();
         }
@@ -128,7 +128,7 @@ final class Closing {
     }
 
     void awaitApiServers() throws Halt {
-        nodes.awaitApiServers(apiServers());
+        waits.onNodes().awaitApiServers(apiServers());
     }
 
     private List<String> apiServers() {

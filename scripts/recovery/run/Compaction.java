@@ -21,7 +21,10 @@ record Compaction(Watch seen, NodeActions nodes, Rebuild rebuild) {
         if (revision == 0) {
             throw new Halt(ProblemCode.STEP_FAILED, "No member reports its revision.");
         }
-        nodes.compact(rebuild.etcd(), serving().get(0), revision);
+        // Each call waits only for the member that it asks (etcd 3.5.35, v3_server.go, Compact).
+        for (String node : serving()) {
+            nodes.compact(rebuild.etcd(), node, revision);
+        }
     }
 
     /** A member answers nobody meanwhile, so the leader is last. */

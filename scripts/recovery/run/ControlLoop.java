@@ -7,6 +7,7 @@ import cluster.Volume;
 
 import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.plan.Action;
+import scripts.recovery.plan.ConfirmedData;
 import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.EtcdGuard;
 import scripts.recovery.plan.PlannedStep;
@@ -22,25 +23,39 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Observes, plans, checks the plan, and takes its first step, until no step is left. */
 record ControlLoop(
-        Watch seen, StepActions actions, Journal journal, ClusterLock lock, Progress progress) {
+        Watch seen,
+        StepActions actions,
+        Journal journal,
+        ClusterLock lock,
+        Progress progress,
+        ConfirmedData confirmed) {
     /** Saving and reading recur in one recovery, but no step is needed more often than this. */
     private static final int MOST_REPEATS = 4;
 
     void run() throws Halt {
         progress.begin();
         RecoveryPlan previous = seen.plan();
+        Set<String> tried = new HashSet<>();
         observe();
         try {
             while (seen.plan().hasWork()) {
                 RecoveryPlan plan = seen.plan();
                 check(plan, previous);
-                take(plan, plan.steps().get(0));
                 previous = plan;
+                plan.rebuilds().forEach(rebuild -> tried.add(rebuild.key()));
+                try {
+                    take(plan, plan.steps().get(0));
+                } catch (Halt failed) {
+                    continueWithOtherMethod(failed, tried);
+                    continue;
+                }
                 observe();
             }
             EtcdGuard.check(seen.plan());
@@ -49,6 +64,35 @@ record ControlLoop(
             throw failed;
         }
         end();
+    }
+
+    /**
+     * Throws the failure, unless the state after it calls for a rebuild that was not tried yet, and
+     * that the confirmation covers.
+     */
+    private void continueWithOtherMethod(Halt failed, Set<String> tried) throws Halt {
+        if (failed.code() != ProblemCode.STEP_FAILED
+                || progress.isInterrupted()
+                || !confirmed.isReviewed()) {
+            throw failed;
+        }
+        try {
+            if (hasOtherRecord()) {
+                throw failed;
+            }
+            journal.save();
+            observe();
+        } catch (Halt | AwsFailure alsoFailed) {
+            throw failed;
+        }
+        List<String> untried = new ArrayList<>(confirmed.covered(seen.plan()));
+        untried.removeAll(tried);
+        if (untried.isEmpty() || seen.plan().refusal().isPresent()) {
+            throw failed;
+        }
+        progress.detail(failed.getMessage());
+        progress.announce(
+                "Instead", "Continuing with another method, which keeps the confirmed data.");
     }
 
     private void observe() throws Halt {
@@ -79,12 +123,10 @@ record ControlLoop(
     private void check(RecoveryPlan plan, RecoveryPlan previous) throws Halt {
         EtcdGuard.check(plan);
         Preflight.checkBeforeStep(plan.now());
-        List<Rebuild> known = new ArrayList<>(plan.rebuilds());
-        known.addAll(seen.record().finishedRebuilds());
-        List<String> keys = known.stream().map(Rebuild::key).toList();
+        List<String> covered = confirmed.covered(plan);
+        seen.record().confirm(seen.record().confirmation().withRebuilds(covered));
         boolean hasChanged =
-                previous.rebuilds().stream()
-                        .anyMatch(r -> !r.keepsData() && !keys.contains(r.key()));
+                previous.rebuilds().stream().anyMatch(earlier -> isDropped(earlier, plan, covered));
         if (hasChanged || plan.isAbort() != previous.isAbort()) {
             throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
         }
@@ -93,6 +135,20 @@ record ControlLoop(
             throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Continue?");
         }
         checkProgress(plan.steps().get(0), previous);
+    }
+
+    /** Whether the plan no longer brings back the data of this rebuild. */
+    private boolean isDropped(Rebuild earlier, RecoveryPlan plan, List<String> covered) {
+        List<Rebuild> known = new ArrayList<>(plan.rebuilds());
+        known.addAll(seen.record().finishedRebuilds());
+        boolean isReplaced =
+                plan.strategy()
+                        .rebuild(earlier.etcd())
+                        .filter(other -> !other.keepsData() && covered.contains(other.key()))
+                        .isPresent();
+        return !earlier.keepsData()
+                && !isReplaced
+                && known.stream().noneMatch(other -> other.key().equals(earlier.key()));
     }
 
     private void checkProgress(PlannedStep step, RecoveryPlan previous) throws Halt {
@@ -137,6 +193,7 @@ record ControlLoop(
         }
         boolean onlyPrepares = step.action().has(Action.Effect.ONLY_PREPARES);
         if (!plan.onlyLacksApi()
+                && !plan.repairsTagsFirst()
                 && planned.filter(rebuild -> !onlyPrepares || !rebuild.discarded().isEmpty())
                         .isPresent()) {
             record.begin(planned.get());

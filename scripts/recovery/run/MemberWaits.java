@@ -2,6 +2,8 @@ package scripts.recovery.run;
 
 import cluster.ProblemCode;
 
+import process.Clock;
+
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.MemberSteps;
 import scripts.recovery.state.Cause;
@@ -135,13 +137,19 @@ final class MemberWaits {
             if (isQuorumEnough && serving.size() >= now.etcd(etcd).quorum()) {
                 awaited = serving;
             }
-            waited =
-                    Collections.max(
-                            List.of(
-                                    waited.plus(PART),
-                                    Duration.between(begun, progress.clock().instant())));
+            waited = afterPart(waited, begun, progress.clock());
         }
         return awaited;
+    }
+
+    /** How long a wait has taken, with the part that has just ended. */
+    static Duration afterPart(Duration before, Instant begun, Clock clock) {
+        return Collections.max(
+                List.of(before.plus(PART), Duration.between(begun, clock.instant())));
+    }
+
+    NodeWaits onNodes() {
+        return new NodeWaits(seen, nodes, progress);
     }
 
     /** Without the members that wait on an empty volume alongside a quorum. */
@@ -189,9 +197,17 @@ final class MemberWaits {
                         .filter(found -> found.node().equals(id))
                         .map(Finding::cause)
                         .findFirst();
-        boolean isFault = cause.filter(Cause::keepsMemberOut).isPresent();
+        Optional<MemberDisk> disk =
+                now.disks(etcd).stream().filter(each -> each.node().equals(node)).findFirst();
+        Optional<String> staysEmpty =
+                disk.filter(each -> each.is(MemberDisk.Kind.EMPTY))
+                        .flatMap(any -> now.versions(etcd).whyNoMemberIsAdded());
+        boolean isFault = cause.filter(Cause::keepsMemberOut).isPresent() || staysEmpty.isPresent();
         // A node that cannot be asked shows no etcd-manager either.
-        boolean failsToStart = node.get().manager(etcd).isEmpty() || node.get().hasExited(etcd);
+        boolean failsToStart =
+                node.get().manager(etcd).isEmpty()
+                        || node.get().hasExited(etcd)
+                        || disk.filter(each -> each.is(MemberDisk.Kind.LEFTOVERS)).isPresent();
         Member member = Member.of(etcd, id, now);
         boolean staysOut = outBefore.contains(member) && cause.isPresent();
         if (!isFault && !failsToStart && !staysOut) {
@@ -201,7 +217,10 @@ final class MemberWaits {
         boolean isLasting =
                 badLooks.merge(member, 1, Integer::sum)
                         >= (isFault ? LOOKS_AT_FAULT : LOOKS_AT_FAILED_START);
-        return Optional.of(cause.map(Cause::sentence).orElse("The node does not answer"))
+        return staysEmpty
+                .map(why -> why.replaceFirst("\\.$", ""))
+                .or(() -> cause.map(Cause::sentence))
+                .or(() -> Optional.of("The node does not answer"))
                 .filter(any -> isLasting);
     }
 }

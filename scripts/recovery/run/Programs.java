@@ -55,6 +55,14 @@ record Programs(Watch seen, NodeActions nodes, Journal journal, MemberWaits wait
         return startable;
     }
 
+    /** Moves files that etcd-manager cannot read, and restarts it so that it does not back off. */
+    void restartWithout(List<String> files, String etcd, MemberDisk member) throws Halt {
+        nodes.setFilesAside(etcd, member, files);
+        if (member.node().orElseThrow().hasManifest(etcd)) {
+            nodes.startEtcd(etcd, List.of(member.nodeId()));
+        }
+    }
+
     void stopAndDetach(String etcd) throws Halt {
         stopping(seen.now().nodeIds(), List.of(etcd));
         nodes.stopAndDetach(etcd, seen.now().nodeIds());
@@ -92,7 +100,7 @@ record Programs(Watch seen, NodeActions nodes, Journal journal, MemberWaits wait
                         .map(Node::id)
                         .toList();
         if (!working.isEmpty()) {
-            nodes.awaitApiServers(working);
+            waits.onNodes().awaitApiServers(working);
         }
         seen.record().stoppedApi(false);
     }

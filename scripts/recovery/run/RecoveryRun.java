@@ -11,6 +11,7 @@ import scripts.recovery.nodes.NodeLocks;
 import scripts.recovery.observe.RecordSearch;
 import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.observe.Workers;
+import scripts.recovery.plan.ConfirmedData;
 import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.EtcdGuard;
 import scripts.recovery.plan.Planner;
@@ -190,7 +191,7 @@ public final class RecoveryRun {
         if (!now().toStop().isEmpty()) {
             further.add(hungNodes().check(now()));
         }
-        RebuildChecks ofRebuilds = new RebuildChecks(seen.sources(), now());
+        RebuildChecks ofRebuilds = new RebuildChecks(seen.sources(), plan().expected());
         if (plan().strategy().hasRebuilds()) {
             further.add(ofRebuilds.of(plan().rebuilds()));
         }
@@ -228,7 +229,8 @@ public final class RecoveryRun {
         isApplying = true;
         Node.access(now().allNodes()).ifPresent(how -> tools.stderr().accept("Access: " + how));
         tools.stderr().accept("Evidence: " + evidence.folder());
-        new ControlLoop(seen, actions, journal, lock, progress).run();
+        ConfirmedData confirmed = hasSeenPlan ? ConfirmedData.of(plan()) : ConfirmedData.none();
+        new ControlLoop(seen, actions, journal, lock, progress, confirmed).run();
         return Result.DONE;
     }
 

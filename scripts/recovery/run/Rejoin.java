@@ -3,9 +3,14 @@ package scripts.recovery.run;
 import cluster.ProblemCode;
 
 import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.state.Cause;
+import scripts.recovery.state.Causes;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.MemberHealth;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 
 import java.util.ArrayList;
@@ -13,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Rebuilds a quorum around the survivors, with a {@link Takeover} of the lost members. */
-record Rejoin(Watch seen, NodeActions nodes, Rebuild rebuild) {
+record Rejoin(Watch seen, NodeActions nodes, MemberWaits waits, Rebuild rebuild) {
 
     /** Starts the survivors, which have no quorum by themselves, and asks whom they expect. */
     void checkSurvivors() throws Halt {
@@ -41,8 +46,41 @@ record Rejoin(Watch seen, NodeActions nodes, Rebuild rebuild) {
         return MemberDisk.nodeIds(voters);
     }
 
+    /**
+     * If the quorum does not form, and nothing outside the data explains that, the method has
+     * failed.
+     */
+    List<String> awaitQuorum(List<String> voters) throws Halt {
+        try {
+            return waits.awaitQuorum(rebuild.etcd(), voters);
+        } catch (Halt failed) {
+            if (failed.code() == ProblemCode.STEP_FAILED && isMethodAtFault(voters)) {
+                seen.record().giveUp(rebuild, failed.getMessage());
+            }
+            throw failed;
+        }
+    }
+
+    private boolean isMethodAtFault(List<String> voters) {
+        Observation now = seen.look();
+        List<String> reached = now.reachable().stream().map(Node::id).toList();
+        return !now.serves(rebuild.etcd())
+                && reached.containsAll(voters)
+                && new Causes(now, false)
+                        .of(rebuild.etcd()).stream().allMatch(found -> isOfMethod(found, now));
+    }
+
+    private boolean isOfMethod(MemberHealth.Finding found, Observation now) {
+        boolean hasExited = now.node(found.node()).orElseThrow().hasExited(rebuild.etcd());
+        return rebuild.survivors().contains(found.member())
+                ? found.cause() == Cause.UNKNOWN && !hasExited
+                : found.cause() == Cause.DAMAGED
+                        || found.cause() == Cause.REMOVED
+                        || found.cause() == Cause.UNKNOWN && !hasExited;
+    }
+
     private Takeover takeover() throws Halt {
-        return new Takeover(seen, nodes, rebuild.etcd(), survivor());
+        return new Takeover(seen, nodes, waits.onNodes(), rebuild.etcd(), survivor());
     }
 
     private List<MemberDisk> checkedVoters() throws Halt {

@@ -46,7 +46,8 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
 
         boolean canTakeOver = unfit.isEmpty() && now.record().of(etcd).hasNewQuorum();
         if (canTakeOver && (obstacle.isPresent() || sharesClientHost())) {
-            new Takeover(seen, nodes, etcd, serving.get(0)).start(joining);
+            new Takeover(seen, nodes, programs.waits().onNodes(), etcd, serving.get(0))
+                    .start(joining);
         } else if (obstacle.isPresent()) {
             throw new Halt(ProblemCode.CHECK_FAILED, obstacle.get());
         } else if (!joining.isEmpty()) {

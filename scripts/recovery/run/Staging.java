@@ -103,7 +103,11 @@ record Staging(
                 rebuild.salvage().isEmpty()
                         ? null
                         : seen.sources().salvage(rebuild, seen.now()).position().end();
-        stage(database, target, end);
+        try {
+            stage(database, target, end);
+        } catch (UnusableCopy unusable) {
+            throw rejected(unusable.getMessage());
+        }
     }
 
     /** The data is intact, so a bump that cannot be staged is skipped and keeps no API down. */
@@ -178,7 +182,7 @@ record Staging(
     }
 
     /** Returns a revision that the copy certainly includes. */
-    private long stageCopyOf(MemberDisk member, Target target) throws Halt {
+    private long stageCopyOf(MemberDisk member, Target target) throws Halt, UnusableCopy {
         long revision = revisionOf(member);
         Path file = newFile();
         nodes.fetchDatabase(rebuild.etcd(), member.nodeId(), file);
@@ -196,7 +200,7 @@ record Staging(
     /**
      * @param end of the WAL from which the database was made; null if it is from none
      */
-    private void stage(Path database, Target target, RaftPosition end) throws Halt {
+    private void stage(Path database, Target target, RaftPosition end) throws Halt, UnusableCopy {
         Observation now = seen.now();
         long known =
                 Math.max(
@@ -235,6 +239,10 @@ record Staging(
             throw new Halt(
                     ProblemCode.STEP_FAILED,
                     "Fewer volumes of " + rebuild.etcd() + " than a quorum are mounted.");
+        }
+        for (MemberDisk disk : mounted().stream().filter(MemberDisk::hasUnreadableState).toList()) {
+            programs.restartWithout(List.of("state"), rebuild.etcd(), disk);
+            seen.recheck();
         }
         List<String> stopped =
                 MemberDisk.nodeIds(

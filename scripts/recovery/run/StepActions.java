@@ -9,6 +9,7 @@ import scripts.recovery.plan.Action;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.SafetyCopy;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -98,6 +99,7 @@ final class StepActions {
         return switch (step.action()) {
             case STOP_NODES -> () -> stopNodes(step.nodes());
             case KEEP_COPIES -> () -> forEach(step, this::keepCopies);
+            case RENEW_KEYS -> () -> forEach(step, this::renewKeys);
             case LAUNCH_NODES -> () -> launches().launch(step.zones());
             case SAVE_VOLUMES -> this::saveVolumes;
             case PROVIDE_VOLUMES -> () -> supply().provide(step.etcds());
@@ -115,7 +117,9 @@ final class StepActions {
             case FORM_QUORUM ->
                     () ->
                             startTogether(
-                                    step, etcd -> rejoin(etcd).startQuorum(), waits::awaitQuorum);
+                                    step,
+                                    etcd -> rejoin(etcd).startQuorum(),
+                                    (etcd, voters) -> rejoin(etcd).awaitQuorum(voters));
             case RESUME_API -> closing::resumeApi;
             case ADD_MEMBERS ->
                     () -> startTogether(step, etcd -> replacement(etcd).begin(), waits::awaitAdded);
@@ -148,7 +152,7 @@ final class StepActions {
     }
 
     private Rejoin rejoin(String etcd) {
-        return new Rejoin(seen, nodes, seen.plan().strategy().rebuild(etcd).orElseThrow());
+        return new Rejoin(seen, nodes, waits, seen.plan().strategy().rebuild(etcd).orElseThrow());
     }
 
     private Replacement replacement(String etcd) {
@@ -217,6 +221,14 @@ final class StepActions {
         for (SafetyCopy copy : SafetyCopy.missingFor(etcd, seen.now(), seen.plan().strategy())) {
             if (closing.attempt("A safety copy", () -> make(copy))) {
                 seen.record().copied(copy.key());
+            }
+        }
+    }
+
+    private void renewKeys(String etcd) throws Halt {
+        for (MemberDisk disk : seen.now().disks(etcd)) {
+            if (!disk.damagedKeyFiles(etcd).isEmpty()) {
+                programs.restartWithout(disk.damagedKeyFiles(etcd), etcd, disk);
             }
         }
     }

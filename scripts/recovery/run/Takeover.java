@@ -6,8 +6,10 @@ import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberUrls;
+import scripts.recovery.state.Rebuild;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -15,7 +17,7 @@ import java.util.TreeSet;
  * Gives empty volumes the token of a running member. Their etcd then takes over the id of the lost
  * member, votes, and receives the data.
  */
-record Takeover(Watch seen, NodeActions nodes, String etcd, MemberDisk running) {
+record Takeover(Watch seen, NodeActions nodes, NodeWaits waits, String etcd, MemberDisk running) {
     void start(List<MemberDisk> empty) throws Halt {
         if (empty.isEmpty()) {
             return;
@@ -33,13 +35,15 @@ record Takeover(Watch seen, NodeActions nodes, String etcd, MemberDisk running) 
     List<MemberUrls> checkedMembers() throws Halt {
         List<MemberUrls> members = MemberUrls.of(seen.now().etcd(etcd), seen.now());
         Set<String> expected = new TreeSet<>(members.stream().map(MemberUrls::peer).toList());
-        Set<String> known = nodes.knownPeers(etcd, running, members.get(0).peerPort());
+        Set<String> known = waits.knownPeers(etcd, running, members.get(0).peerPort());
         if (!known.equals(expected)) {
-            seen.record().of(etcd).begun().ifPresent(seen.record()::abandon);
-            throw new Halt(
-                    ProblemCode.STEP_FAILED,
+            String why =
                     "Member %s knows the peers %s, but the cluster should have %s."
-                            .formatted(running.member(), known, expected));
+                            .formatted(running.member(), known, expected);
+            Optional<Rebuild> begun = seen.record().of(etcd).begun();
+            begun.filter(Rebuild::rejoins).ifPresent(rejoin -> seen.record().giveUp(rejoin, why));
+            begun.ifPresent(seen.record()::abandon);
+            throw new Halt(ProblemCode.STEP_FAILED, why);
         }
         return members;
     }

@@ -28,7 +28,9 @@ record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Progra
                 mounting.put(etcd, waiting);
             }
         }
-        nodes.awaitMounts(mounting);
+        for (String etcd : mounting.keySet()) {
+            programs.waits().onNodes().awaitMounts(etcd, mounting.get(etcd));
+        }
     }
 
     /** A new volume can change the plan of the next one, but only in its own etcd cluster. */

@@ -10,6 +10,7 @@
 //SOURCES Launches.java
 //SOURCES MachineLock.java
 //SOURCES MemberWaits.java
+//SOURCES NodeWaits.java
 //SOURCES Preflight.java
 //SOURCES Programs.java
 //SOURCES Progress.java

@@ -29,7 +29,13 @@ public enum Cause {
             ProblemCode.CERTIFICATE_EXPIRED,
             "A certificate has expired",
             "certificates-expired.md, Procedure",
-            "x509: certificate has expired"),
+            "x509: certificate has expired(?!.* is before )"),
+    /** Go's crypto/x509 has one error for both ends of a certificate's validity. */
+    CLOCK_BEHIND(
+            ProblemCode.NODE_CLOCK_BEHIND,
+            "The node's clock is behind, so certificates are not valid yet",
+            "restore-troubleshooting.md, etcd does not start",
+            "not yet valid: current time .* is before "),
 
     /**
      * ENOSPC in Go's words, or a stopped etcd without room for a WAL file. It comes before damage,
@@ -64,7 +70,7 @@ public enum Cause {
 
     /**
      * etcd 3.4.13, wal/decoder.go, has a fixed limit. Versions that print recBytes compare with the
-     * file's size instead.
+     * file's size instead. A damaged length looks the same, so a failed trial outranks it.
      */
     WAL_ENTRY_TOO_LARGE(
             ProblemCode.WAL_ENTRY_TOO_LARGE,
@@ -79,23 +85,18 @@ public enum Cause {
             "one-member-volume-lost.md, Manual procedure",
             "permanently removed from the cluster"),
 
-    /**
-     * The alarm CORRUPT, or an exit with one of these errors. The first patterns are from bbolt
-     * 1.3.12 and 1.4.3 (errors, db, page, freelist). The others are from etcd 3.5.35 and 3.6.11
-     * (wal, backend.go, corrupt.go) and its raft/log.go. "failed to open database" is not among
-     * them, because a lack of memory causes it too.
-     */
+    /** {@link Damage} decides this, and its log only explains it. */
     DAMAGED(
             ProblemCode.MEMBER_DAMAGED,
             "The data is damaged",
             "restore-troubleshooting.md, Damaged data",
-            "invalid database|checksum error|file size too small|Page expected to be"
-                    + "|failed to get all reachable pages|invalid freelist page|already freed"
-                    + "|wal(pb)?: crc mismatch|wal: file not found|max entry size.*recBytes"
-                    + "|failed to read WAL, cannot be repaired|proto: (illegal|wrong wireType|Record:)"
-                    + "|failed to find database snapshot file|found data inconsistency with peers"
-                    + "|tocommit\\(\\d+\\) is out of range"),
-
+            ""),
+    /** A key or certificate in pki on the volume. etcd-manager replaces only missing ones. */
+    KEY_DAMAGED(
+            ProblemCode.KEY_DAMAGED,
+            "A TLS key or certificate on the volume is damaged",
+            "restore-troubleshooting.md, Damaged data",
+            ""),
     /** Its state file has another token than those of a quorum. */
     FOREIGN(
             ProblemCode.MEMBER_FOREIGN,
@@ -144,6 +145,33 @@ public enum Cause {
             "restore-troubleshooting.md, etcd does not start",
             "db file is flocked|file already locked"),
 
+    /**
+     * An error of the Go runtime, or a signal, as etcd-manager reports it (v3.0.20260707,
+     * pkg/etcd/etcdprocess.go and etcdserver.go).
+     */
+    OUT_OF_MEMORY(
+            ProblemCode.OUT_OF_MEMORY,
+            "etcd is killed or runs out of memory",
+            "restore-troubleshooting.md, etcd does not start",
+            "out of memory|cannot allocate memory|exitCode=-1|state=signal: killed"),
+    /** etcd 3.5.35, wal/wal.go and etcdserver/raft.go. */
+    DISK_SLOW(
+            ProblemCode.DISK_SLOW,
+            "The volume is too slow",
+            "restore-troubleshooting.md, etcd does not start",
+            "slow fdatasync|overloaded likely from slow disk"),
+    /** The error codes of EC2 and S3, in etcd-manager's log. */
+    NODE_DENIED(
+            ProblemCode.NODE_DENIED,
+            "AWS denies a call of etcd-manager",
+            "restore-troubleshooting.md, etcd does not start",
+            "UnauthorizedOperation|AccessDenied"),
+    /** etcd keeps exiting, and the node cannot check its files. */
+    FILES_UNCHECKED(
+            ProblemCode.FILES_UNCHECKED,
+            "etcd keeps exiting, and its files could not be checked",
+            "restore-troubleshooting.md, etcd does not start",
+            ""),
     UNKNOWN(
             ProblemCode.CAUSE_UNKNOWN,
             "The member does not respond, and the cause is unknown",
@@ -180,7 +208,16 @@ public enum Cause {
 
     /** Whether it also occurs for a moment while members start, or wait for each other. */
     public boolean mayPass() {
-        return List.of(POD_NOT_RUNNING, PEERS_UNREACHABLE, DATABASE_LOCKED, UNKNOWN).contains(this);
+        return List.of(
+                        POD_NOT_RUNNING,
+                        PEERS_UNREACHABLE,
+                        DATABASE_LOCKED,
+                        OUT_OF_MEMORY,
+                        DISK_SLOW,
+                        NODE_DENIED,
+                        FILES_UNCHECKED,
+                        UNKNOWN)
+                .contains(this);
     }
 
     /** Whether the member cannot be part of a quorum until somebody acts. */

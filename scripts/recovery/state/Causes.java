@@ -2,6 +2,7 @@ package scripts.recovery.state;
 
 import cluster.EtcdCluster;
 import cluster.Problem;
+import cluster.Volume;
 
 import report.Launcher;
 
@@ -27,6 +28,7 @@ public final class Causes {
         for (EtcdCluster etcd : now.etcds()) {
             List<MemberHealth> members = members(etcd, now);
             diagnose(etcd, members, now);
+            findings.addAll(deniedAttachments(etcd, now));
             if (!concern(etcd)) {
                 members.forEach(member -> warnings.addAll(member.warnings()));
             }
@@ -45,6 +47,7 @@ public final class Causes {
         boolean isOwnFault =
                 now.serves(etcd)
                         || found.cause() == Cause.POD_NOT_RUNNING
+                        || found.cause() == Cause.NODE_DENIED
                         || now.node(found.node()).orElseThrow().hasExited(etcd);
         return found.cause().mayPass() && (!isOwnFault || now.record().of(etcd).isStopped());
     }
@@ -66,6 +69,31 @@ public final class Causes {
         return members;
     }
 
+    /** The members whose volume is free, because AWS does not let a node of its zone attach it. */
+    private static List<Finding> deniedAttachments(EtcdCluster etcd, Observation now) {
+        List<Finding> denied = new ArrayList<>();
+        List<Node> waiting = new ArrayList<>(now.reachable());
+        waiting.removeIf(node -> now.holders(etcd).contains(node.id()));
+        for (EtcdCluster.Member member : etcd.members()) {
+            Optional<String> zone = member.volume().filter(Volume::isFree).map(Volume::zone);
+            for (Node node : waiting) {
+                Cause.NODE_DENIED
+                        .evidenceIn(node.startLog(etcd.etcd()))
+                        .filter(any -> zone.equals(Optional.of(node.instance().zone())))
+                        .map(
+                                line ->
+                                        new Finding(
+                                                Cause.NODE_DENIED,
+                                                etcd.etcd(),
+                                                member.name(),
+                                                node.id(),
+                                                line))
+                        .ifPresent(denied::add);
+            }
+        }
+        return denied;
+    }
+
     /** A member that only lacks a quorum, because of the others, gets no finding. */
     private void diagnose(EtcdCluster etcd, List<MemberHealth> members, Observation now) {
         List<MemberHealth> waiting = new ArrayList<>();
@@ -78,7 +106,7 @@ public final class Causes {
             } else if (unfit.contains(member.member())) {
                 findings.add(member.unfit(now.quorumToken(etcd.etcd()).orElse("")));
             } else if (!node.runs(etcd.etcd()) && !node.hasMountedEmpty(member.volume())) {
-                findings.add(member.unknown());
+                findings.add(member.unexplained());
             } else if (node.runs(etcd.etcd()) && !node.serves(etcd.etcd())) {
                 waiting.add(member);
             }
@@ -122,6 +150,7 @@ public final class Causes {
     public static boolean isRepairable(Cause cause) {
         return Set.of(
                         Cause.DAMAGED,
+                        Cause.KEY_DAMAGED,
                         Cause.REMOVED,
                         Cause.FOREIGN,
                         Cause.DIFFERS,

@@ -53,6 +53,12 @@ public record Confirmation(
         return new Confirmation(at, plans, kept, stops, risks, points, backups, volumes);
     }
 
+    public Confirmation withRebuilds(Collection<String> more) {
+        Set<String> all = new TreeSet<>(rebuilds);
+        all.addAll(more);
+        return new Confirmation(at, plans, all, stops, risks, points, backups, volumes);
+    }
+
     public Confirmation withVolumes(Collection<String> more) {
         Set<String> all = new TreeSet<>(volumes);
         all.addAll(more);

@@ -39,6 +39,7 @@ public final class EtcdRecord {
     private Rebuild begun;
     private StagedData staged;
     private Rebuild rebuilt;
+    private FailedRejoin failedRejoin;
     private String savedSet;
     private String returnSet;
 
@@ -132,6 +133,7 @@ public final class EtcdRecord {
             rebuilt = rebuild;
             returnSet = savedSet;
             rejected.clear();
+            failedRejoin = null;
         }
         isStopped = false;
     }
@@ -218,13 +220,21 @@ public final class EtcdRecord {
         backupLead = lead;
     }
 
-    /** Why etcd could not replay this copy in an earlier attempt. */
+    /** Why etcd could not replay or restore this copy in an earlier attempt. */
     public Optional<String> rejection(Rebuild.Data copy) {
         return Optional.ofNullable(rejected.get(copy.location()));
     }
 
     public void reject(Rebuild.Data copy, String why) {
         rejected.put(copy.location(), why);
+    }
+
+    public Optional<FailedRejoin> failedRejoin() {
+        return Optional.ofNullable(failedRejoin);
+    }
+
+    void failed(FailedRejoin rejoin) {
+        failedRejoin = rejoin;
     }
 
     /** Whether this recovery has formed its quorum on the nodes, which EC2 does not show. */

@@ -89,18 +89,28 @@ public record EtcdVersions(Observation now, String etcd) {
     }
 
     /**
-     * Why a removed member would not be added again. The etcd-manager with the lowest name leads,
-     * and does nothing without the configured version (v3.0.20260707, controller.go,
-     * verifyEtcdVersion).
+     * Why a removed member would not be added again. The etcd-manager with the lowest name leads.
+     * It does nothing without the configured version, and first stores a backup (v3.0.20260707,
+     * controller.go, verifyEtcdVersion and addNodeToCluster).
      */
     public Optional<String> whyNoMemberIsAdded() {
-        String why =
-                "etcd-manager on %s lacks the configured etcd %s, so it cannot add a member to %s.";
         return MemberDisk.of(now.etcd(etcd), now).stream()
                 .filter(disk -> disk.node().isPresent())
                 .min(Comparator.comparing(MemberDisk::member))
                 .flatMap(MemberDisk::node)
-                .filter(leader -> !specified().isEmpty() && leader.lacksVersion(specified()))
-                .map(leader -> why.formatted(leader.id(), specified(), etcd));
+                .flatMap(this::whyItAddsNoMember);
+    }
+
+    private Optional<String> whyItAddsNoMember(Node leader) {
+        if (!specified().isEmpty() && leader.lacksVersion(specified())) {
+            return Optional.of(
+                    "etcd-manager on %s lacks the configured etcd %s, so it cannot add a member to %s."
+                            .formatted(leader.id(), specified(), etcd));
+        }
+        return leader.failedUpload(etcd)
+                .map(
+                        error ->
+                                "etcd-manager on %s cannot store a backup, so it adds no member to %s: %s"
+                                        .formatted(leader.id(), etcd, error));
     }
 }

@@ -1,14 +1,12 @@
 package scripts.recovery.state;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 
-import image.Flaw;
-import image.Message;
-
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The file {@code state} on a volume, which tells etcd-manager what to start. It is the protobuf
@@ -20,19 +18,51 @@ import java.util.List;
 public record ManagerState(String token, String version) {
     static final ManagerState NONE = new ManagerState("", "");
 
-    /** A damaged file names no cluster. */
+    private static final Pattern TOKEN = Pattern.compile("[\\w.=-]+");
+    private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+[\\w.+-]*");
+    private static final Pattern WORD = Pattern.compile("[\\w.:/\\[\\]-]+");
+
+    /** A damaged file names no cluster. It has no checksum, so only its form can show damage. */
     static ManagerState parse(String base64) {
         try {
-            Message state = new Message(Base64.getDecoder().decode(base64));
-            return new ManagerState(
-                    text(new Message(state.bytes(2)).bytes(5)), text(state.bytes(3)));
-        } catch (Flaw | IllegalArgumentException damaged) {
+            UnknownFieldSet state = UnknownFieldSet.parseFrom(Base64.getDecoder().decode(base64));
+            UnknownFieldSet cluster = UnknownFieldSet.parseFrom(last(state, 2));
+            for (ByteString member : cluster.getField(7).getLengthDelimitedList()) {
+                checkMember(UnknownFieldSet.parseFrom(member));
+            }
+            return new ManagerState(text(cluster, 5, TOKEN), text(state, 3, VERSION));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException damaged) {
             return NONE;
         }
     }
 
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
+    /** Its name, and its three kinds of URL. */
+    private static void checkMember(UnknownFieldSet member) throws InvalidProtocolBufferException {
+        text(member, 1, WORD);
+        text(member, 2, WORD);
+        for (int field : List.of(3, 4)) {
+            for (ByteString url : member.getField(field).getLengthDelimitedList()) {
+                checked(url, WORD);
+            }
+        }
+    }
+
+    private static ByteString last(UnknownFieldSet message, int field) {
+        List<ByteString> all = message.getField(field).getLengthDelimitedList();
+        return all.isEmpty() ? ByteString.EMPTY : all.get(all.size() - 1);
+    }
+
+    private static String text(UnknownFieldSet message, int field, Pattern form)
+            throws InvalidProtocolBufferException {
+        return checked(last(message, field), form);
+    }
+
+    private static String checked(ByteString bytes, Pattern form)
+            throws InvalidProtocolBufferException {
+        if (!form.matcher(bytes.toStringUtf8()).matches()) {
+            throw new InvalidProtocolBufferException("unexpected text");
+        }
+        return bytes.toStringUtf8();
     }
 
     /** The file in Base64. A copy of another member's file would lack members that joined later. */

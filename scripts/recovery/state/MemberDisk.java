@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A member's volume, and what its node found on it.
@@ -31,9 +32,9 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         EMPTY,
         /** etcd-manager starts a member from it. */
         MEMBER,
-        /** etcd keeps exiting because its data is damaged, or is that of a removed member. */
+        /** Its files are damaged, or are those of a removed member. */
         DAMAGED,
-        /** It is not empty, but its state file names no cluster. */
+        /** etcd-manager has moved its data to the trashcan, or serves without a state file. */
         LEFTOVERS
     }
 
@@ -58,8 +59,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
     private static Kind kind(MemberHealth member, boolean isStoppedByUs) {
         Node node = member.node();
         Volume volume = member.volume();
-        boolean isDamaged = member.exitsOnDamage() || isStoppedByUs && member.hasEndedOnDamage();
-        if (isDamaged && !node.hasMountedEmpty(volume)) {
+        if (member.isDamaged(isStoppedByUs)) {
             return Kind.DAMAGED;
         }
         if (node.hasMountedEmpty(volume)) {
@@ -112,6 +112,25 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return node.map(holder -> holder.managerState(volume.get())).orElse(ManagerState.NONE);
     }
 
+    /** The token of its data, also if its state file is damaged. Empty if it has none. */
+    public String token() {
+        boolean isNamed = !state().token().isEmpty() || !is(Kind.DAMAGED);
+        return isNamed ? state().token() : node.orElseThrow().lastStarted(volume.orElseThrow());
+    }
+
+    /** etcd-manager exits on such a file, whereas it runs without one. */
+    public boolean hasUnreadableState() {
+        return is(Kind.DAMAGED) && node.orElseThrow().hasUnreadableState(volume.orElseThrow());
+    }
+
+    /** The files from which etcd-manager cannot start etcd, and which it can create again. */
+    public List<String> damagedKeyFiles(String etcd) {
+        return node.filter(holder -> !holder.serves(etcd)).stream()
+                .flatMap(holder -> holder.damagedKeys(volume.get()).stream())
+                .flatMap(pair -> Stream.of(pair + ".key", pair + ".crt"))
+                .toList();
+    }
+
     /** The copy of the state file from before a switch to this token. */
     Optional<ManagerState> stateBefore(String token) {
         return node.flatMap(holder -> holder.stateBefore(volume.get(), token));
@@ -136,20 +155,21 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return state().token().equals(token);
     }
 
-    boolean hasStarted(String token) {
+    public boolean hasStarted(String token) {
         return node.filter(holder -> holder.hasStarted(volume.get(), token)).isPresent();
     }
 
     /**
      * Whether it has data under this token that has never run. An etcd without TLS leaves no sign
-     * of its start, so a token in use counts only if a switch has put it there.
+     * of its start, and the sign can be lost with a member's keys. So a token in use counts only if
+     * a switch has put it there.
      */
     boolean awaitsSwitch(String token) {
         boolean wasSwitched = stateBefore(token).isPresent();
         return !token.isEmpty()
                 && hasData(token)
                 && !hasStarted(token)
-                && (wasSwitched || !starts(token));
+                && (wasSwitched || !token().equals(token));
     }
 
     /** Whether its node has mounted it, and does not run etcd-manager. */
@@ -186,6 +206,11 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return node.filter(holder -> holder.serves(etcd)).isPresent();
     }
 
+    /** The Raft index of its database, if its files were checked. Otherwise 0. */
+    public long applied(String etcd) {
+        return node.flatMap(holder -> holder.fileCheck(etcd)).map(FileCheck::applied).orElse(0L);
+    }
+
     public boolean differs(String etcd) {
         return node.flatMap(holder -> holder.difference(etcd)).isPresent();
     }
@@ -196,8 +221,8 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
             return Identity.UNKNOWN;
         }
         Set<String> others = new TreeSet<>(node.get().tokens(volume.get()));
-        others.removeIf(token -> token.isEmpty() || starts(token) || !hasStarted(token));
-        return new Identity(Set.of(), state().token(), others)
+        others.removeIf(token -> token.isEmpty() || token.equals(token()) || !hasStarted(token));
+        return new Identity(Set.of(), token(), others)
                 .with(List.of(node.get().memberId(etcd), node.get().clusterId(etcd)));
     }
 

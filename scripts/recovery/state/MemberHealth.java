@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the signals of {@link Cause} in what a node reports about one member. */
 public record MemberHealth(String etcd, String member, Node node, Volume volume) {
@@ -37,23 +38,51 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
     /** A cause that lies with this member. Empty if it may only be waiting for the others. */
     Optional<Finding> ownFault() {
         if (node.manager(etcd).isEmpty()) {
-            return Optional.of(finding(Cause.POD_NOT_RUNNING, whyNoPod()));
+            return Optional.of(withoutPod());
         }
         if (node.serves(etcd)) {
             return alarm("CORRUPT", Cause.DAMAGED)
                     .or(() -> node.difference(etcd).map(hashes -> finding(Cause.DIFFERS, hashes)))
                     .or(this::overQuota);
         }
+        return failedStart().or(this::overQuota);
+    }
+
+    /** An unreadable state file ends etcd-manager, and so can a lack of memory. */
+    private Finding withoutPod() {
+        Optional<Finding> killed =
+                node.memoryKill(etcd)
+                        .filter(any -> node.hasManifest(etcd) && node.runsKubelet())
+                        .map(line -> finding(Cause.OUT_OF_MEMORY, line));
+        return new Damage(etcd, node, volume)
+                .inFiles()
+                .flatMap(any -> failedStart())
+                .or(() -> killed)
+                .orElseGet(() -> finding(Cause.POD_NOT_RUNNING, whyNoPod()));
+    }
+
+    /** The causes that look like damage come first, because no other data would start either. */
+    private Optional<Finding> failedStart() {
         return expiredCertificate()
                 .or(this::fullVolume)
-                .or(() -> inLog(Cause.VERSION_MISSING))
+                .or(
+                        () ->
+                                inLog(Cause.VERSION_MISSING)
+                                        .filter(any -> !node.hasUnreadableState(volume)))
                 .or(() -> inLog(Cause.MOUNT_FAILED).filter(any -> !node.hasMounted(volume)))
-                .or(() -> inLog(Cause.INVALID_DOWNGRADE))
-                .or(() -> inLog(Cause.WAL_ENTRY_TOO_LARGE))
+                .or(() -> inLogOrTrial(Cause.INVALID_DOWNGRADE))
+                .or(
+                        () ->
+                                inLog(Cause.WAL_ENTRY_TOO_LARGE)
+                                        .filter(
+                                                any ->
+                                                        new Damage(etcd, node, volume)
+                                                                .inFiles()
+                                                                .isEmpty()))
                 .or(() -> inLog(Cause.REMOVED))
                 .or(() -> alarm("CORRUPT", Cause.DAMAGED))
                 .or(this::damage)
-                .or(this::overQuota);
+                .or(this::damagedKey);
     }
 
     /** For a member that does not serve although a quorum is running. */
@@ -61,26 +90,32 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
         return inLog(Cause.PEERS_UNREACHABLE)
                 .filter(any -> node.runs(etcd))
                 .map(this::unlessCertificateFails)
-                .orElseGet(this::unknown);
+                .orElseGet(this::unexplained);
     }
 
     /**
      * Only the latest attempt counts: a client's expired certificate is logged in the same words.
      */
     private Finding unlessCertificateFails(Finding unreachable) {
-        return narrowed(narrowed(unreachable, Cause.CERTIFICATE_EXPIRED), Cause.PEER_UNTRUSTED);
+        return narrowed(
+                unreachable, Cause.CERTIFICATE_EXPIRED, Cause.CLOCK_BEHIND, Cause.PEER_UNTRUSTED);
     }
 
-    private Finding narrowed(Finding found, Cause cause) {
-        return cause.evidenceIn(new StartLog(List.of(found.evidence())))
-                .map(line -> finding(cause, line))
+    private Finding narrowed(Finding found, Cause... causes) {
+        return Stream.of(causes)
+                .flatMap(cause -> inLine(found.evidence(), cause).stream())
+                .findFirst()
                 .orElse(found);
+    }
+
+    private Optional<Finding> inLine(String line, Cause cause) {
+        return cause.evidenceIn(new StartLog(List.of(line))).map(shown -> finding(cause, shown));
     }
 
     /** For a member that must be replaced, and shows no fault of its own. */
     Finding unfit(String quorumToken) {
         if (node.managerState(volume).token().equals(quorumToken)) {
-            return finding(Cause.DAMAGED, unknown().evidence());
+            return finding(Cause.DAMAGED, unexplained().evidence());
         }
         return finding(
                 Cause.FOREIGN,
@@ -88,31 +123,86 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
                         .formatted(node.managerState(volume).token(), quorumToken));
     }
 
-    Finding unknown() {
+    /** For a member that does not serve, and has no fault in itself. */
+    Finding unexplained() {
         Optional<String> error = node.etcdctlFailure(etcd).or(node.startLog(etcd)::lastError);
-        return narrowed(
-                finding(
-                        Cause.UNKNOWN,
-                        error.orElse("Its log has no error since its latest start.")),
-                Cause.DATABASE_LOCKED);
+        Finding last =
+                narrowed(
+                        finding(
+                                Cause.UNKNOWN,
+                                error.orElse("Its log has no error since its latest start.")),
+                        Cause.DATABASE_LOCKED,
+                        Cause.CLOCK_BEHIND);
+        if (last.cause() != Cause.UNKNOWN) {
+            return last;
+        }
+        return outOfMemory()
+                .or(() -> inLog(Cause.DISK_SLOW))
+                .or(() -> inLog(Cause.NODE_DENIED))
+                .orElseGet(() -> withFileCheck(last));
     }
 
-    /** Whether etcd-manager keeps starting etcd, and etcd keeps exiting because of its data. */
-    boolean exitsOnDamage() {
-        return ownFault().equals(damage()) && damage().isPresent();
+    private Optional<Finding> outOfMemory() {
+        return inLog(Cause.OUT_OF_MEMORY)
+                .map(
+                        found ->
+                                finding(
+                                        found.cause(),
+                                        node.memoryKill(etcd).orElse(found.evidence())));
     }
 
-    /** Whether its pod is stopped, and etcd last exited because of its data. */
-    boolean hasEndedOnDamage() {
-        return node.manager(etcd).isEmpty()
-                && fullVolume().isEmpty()
-                && inLog(Cause.WAL_ENTRY_TOO_LARGE).isEmpty()
-                && damage().isPresent();
+    private Finding withFileCheck(Finding unknown) {
+        Optional<FileCheck> check = node.fileCheck(etcd);
+        if (check.filter(each -> each.is(FileCheck.Result.INTACT)).isPresent()) {
+            return finding(Cause.UNKNOWN, "Its files are intact. " + unknown.evidence());
+        }
+        return check.filter(any -> node.hasExited(etcd))
+                .map(
+                        each ->
+                                finding(
+                                        Cause.FILES_UNCHECKED,
+                                        each.reason() + ". Its last error: " + unknown.evidence()))
+                .orElse(unknown);
+    }
+
+    /**
+     * Whether its data keeps it from starting, and nothing else does.
+     *
+     * @param isStoppedByUs whether the log of a stopped pod is that of a moment ago
+     */
+    boolean isDamaged(boolean isStoppedByUs) {
+        Optional<Finding> fault =
+                isStoppedByUs && node.manager(etcd).isEmpty() ? failedStart() : ownFault();
+        return damage().isPresent() && fault.equals(damage());
     }
 
     private Optional<Finding> damage() {
-        boolean isFailing = node.hasMounted(volume) && node.hasExited(etcd);
-        return inLog(Cause.REMOVED).or(() -> inLog(Cause.DAMAGED)).filter(any -> isFailing);
+        Damage damage = new Damage(etcd, node, volume);
+        boolean isFailing =
+                node.hasMounted(volume) && !node.hasMountedEmpty(volume) && node.hasExited(etcd);
+        return inLog(Cause.REMOVED)
+                .filter(any -> isFailing)
+                .or(
+                        () ->
+                                damage.inFiles()
+                                        .or(damage::inLog)
+                                        .map(why -> finding(Cause.DAMAGED, why)));
+    }
+
+    private Optional<Finding> damagedKey() {
+        return node.damagedKeys(volume).stream()
+                .findFirst()
+                .map(
+                        pair ->
+                                finding(
+                                        Cause.KEY_DAMAGED,
+                                        pair
+                                                + ".key or .crt is unreadable, or they do not match."));
+    }
+
+    private Optional<Finding> inLogOrTrial(Cause cause) {
+        return inLog(cause)
+                .or(() -> node.fileCheck(etcd).flatMap(check -> inLine(check.reason(), cause)));
     }
 
     private String whyNoPod() {

@@ -25,12 +25,14 @@ import java.util.stream.Stream;
  * What a running control-plane node says about itself.
  *
  * @param values the output of {@code describe_here} in {@code runbooks/on-a-node.sh}
+ * @param fileChecks by etcd cluster, for the members that were checked
  * @param failure why the node could not be asked
  */
 public record Node(
         Instance instance,
         Map<String, String> values,
         Map<String, StartLog> logs,
+        Map<String, FileCheck> fileChecks,
         Optional<String> failure) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -61,12 +63,13 @@ public record Node(
         if (isSuccess && values.containsKey("runtime")) {
             Map<String, StartLog> logs = new HashMap<>();
             logged.forEach((name, log) -> logs.put(name, new StartLog(log)));
-            return new Node(instance, values, logs, Optional.empty());
+            return new Node(instance, values, logs, Map.of(), Optional.empty());
         }
         // Each failed login has a line of its own.
         String failure = String.join("; ", lines).replace(instance.id() + ": ", "");
         return new Node(
                 instance,
+                Map.of(),
                 Map.of(),
                 Map.of(),
                 Optional.of(failure.isEmpty() ? "The node did not report its state." : failure));
@@ -156,6 +159,48 @@ public record Node(
 
     ManagerState managerState(Volume volume) {
         return value(volume.id() + ".state").map(ManagerState::parse).orElse(ManagerState.NONE);
+    }
+
+    /** Whether it has a state file that is not empty, and names no cluster. */
+    boolean hasUnreadableState(Volume volume) {
+        return value(volume.id() + ".state").isPresent() && managerState(volume).token().isEmpty();
+    }
+
+    /** The token that etcd-manager started last. Empty if the volume shows none. */
+    String lastStarted(Volume volume) {
+        return value(volume.id() + ".last_started").orElse("");
+    }
+
+    /** Whether etcd-manager has moved the data of that token to its trashcan. */
+    boolean wasReset(Volume volume) {
+        return value(volume.id() + ".was_reset").isPresent();
+    }
+
+    /** Changes whenever a data directory or a WAL is created or moved away. */
+    public String directories(Volume volume) {
+        return value(volume.id() + ".inodes").orElse("");
+    }
+
+    /**
+     * The paths of the unusable keys and certificates, without the extension. An empty member may
+     * get any token.
+     */
+    List<String> damagedKeys(Volume volume) {
+        String token = managerState(volume).token();
+        return value(volume.id() + ".damaged_keys").stream()
+                .flatMap(all -> Stream.of(all.split(" ")))
+                .filter(pair -> token.isEmpty() || pair.startsWith("pki/" + token + "/"))
+                .toList();
+    }
+
+    /** Why etcd-manager could not store its latest backup. */
+    Optional<String> failedUpload(String etcd) {
+        return value(etcd + ".failed_upload");
+    }
+
+    /** The kernel's latest message that it has killed an etcd or an etcd-manager. */
+    Optional<String> memoryKill(String etcd) {
+        return value(etcd + ".memory_kill");
     }
 
     /** The tokens under which the volume has data. */
@@ -268,7 +313,7 @@ public record Node(
     }
 
     /** Whether the manifest of etcd-manager is where the kubelet reads it. */
-    boolean hasManifest(String etcd) {
+    public boolean hasManifest(String etcd) {
         return value(etcd + ".manifest").isPresent();
     }
 
@@ -342,7 +387,11 @@ public record Node(
 
     /** Why it is unknown whether the running member has a quorum. */
     public Optional<String> etcdctlFailure(String etcd) {
+        // An etcd that crashes on damaged files can drop a connection in any way.
+        boolean isDamaged =
+                fileCheck(etcd).filter(check -> check.is(FileCheck.Result.DAMAGED)).isPresent();
         return value(etcd + ".error")
+                .filter(any -> !isDamaged)
                 .map(EtcdctlError::new)
                 .filter(error -> !error.meansNotServing())
                 .map(EtcdctlError::cause);
@@ -405,7 +454,17 @@ public record Node(
     Node differing(String etcd, String evidence) {
         Map<String, String> all = new HashMap<>(values);
         all.put(etcd + ".differs", evidence);
-        return new Node(instance, all, logs, failure);
+        return new Node(instance, all, logs, fileChecks, failure);
+    }
+
+    public Optional<FileCheck> fileCheck(String etcd) {
+        return Optional.ofNullable(fileChecks.get(etcd));
+    }
+
+    public Node with(String etcd, FileCheck check) {
+        Map<String, FileCheck> all = new HashMap<>(fileChecks);
+        all.put(etcd, check);
+        return new Node(instance, values, logs, all, failure);
     }
 
     /** 0 if the member does not answer. Its WAL can have later entries. */

@@ -1,10 +1,12 @@
 package scripts.recovery.state;
 
+import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Generation;
 import cluster.Instance;
 import cluster.Problem;
+import cluster.QuorumJudgement;
 import cluster.Volume;
 
 import restore.Proposals;
@@ -51,6 +53,34 @@ public record Observation(
         List<Instance> toStop,
         RecoveryRecord record,
         List<Problem> damagedRecords) {
+
+    public Observation with(List<Node> changed) {
+        return with(facts, etcds, changed);
+    }
+
+    /** The state that is expected once the volumes are like this. */
+    public Observation expecting(Facts changed) {
+        QuorumJudgement judgement = new QuorumJudgement(new Clusters(changed), cluster, generation);
+        return with(changed, judgement.judge(Set.of()), nodes);
+    }
+
+    private Observation with(Facts newFacts, List<EtcdCluster> newEtcds, List<Node> newNodes) {
+        return new Observation(
+                cluster,
+                time,
+                generation,
+                newFacts,
+                newEtcds,
+                newNodes,
+                apiNodes,
+                comparisons,
+                stateStore,
+                stores,
+                problems,
+                toStop,
+                record,
+                damagedRecords);
+    }
 
     public EtcdCluster etcd(String name) {
         return etcds.stream().filter(etcd -> etcd.etcd().equals(name)).findFirst().orElseThrow();
@@ -240,28 +270,11 @@ public record Observation(
                     disk.is(MemberDisk.Kind.MEMBER, MemberDisk.Kind.LEFTOVERS)
                             && token.isPresent()
                             && !disk.starts(token.get());
-            if (isForeign
-                    || disk.is(MemberDisk.Kind.DAMAGED)
-                    || disk.differs(etcd)
-                    || failsOnSwitchedData(etcd, disk)) {
+            if (isForeign || disk.is(MemberDisk.Kind.DAMAGED) || disk.differs(etcd)) {
                 unfit.add(disk);
             }
         }
         return unfit;
-    }
-
-    /**
-     * The quorum serves the same data, so whatever etcd logs, the fault is in this member's copy.
-     */
-    private boolean failsOnSwitchedData(String etcd, MemberDisk disk) {
-        if (!record.of(etcd).hasNewIds() || !serves(etcd) || !disk.is(MemberDisk.Kind.MEMBER)) {
-            return false;
-        }
-        Node node = disk.node().orElseThrow();
-        return node.hasExited(etcd)
-                && new MemberHealth(etcd, disk.member(), node, disk.volume().orElseThrow())
-                        .ownFault()
-                        .isEmpty();
     }
 
     /** The holders of the members that have data, and no known reason not to serve it. */
@@ -280,9 +293,45 @@ public record Observation(
         return voters;
     }
 
-    /** How the serving members differ, if no majority of independent copies settles it. */
+    /** How the members differ, if no majority of independent copies settles it. */
     public Optional<String> dispute(String etcd) {
-        return Optional.ofNullable(comparisons.get(etcd)).flatMap(found -> found.dispute(this));
+        return Optional.ofNullable(comparisons.get(etcd))
+                .flatMap(found -> found.dispute(this))
+                .or(
+                        () ->
+                                aheadOfQuorum(etcd).stream()
+                                        .findFirst()
+                                        .map(
+                                                disk ->
+                                                        "The database of %s is at Raft index %d, and the serving members are at %d."
+                                                                .formatted(
+                                                                        disk.member(),
+                                                                        disk.applied(etcd),
+                                                                        committedIndex(etcd))));
+    }
+
+    /**
+     * The silent members that have writes which the quorum lacks. A member that has lost its data
+     * joins again by itself, and can then give one with older data a quorum.
+     */
+    public List<MemberDisk> aheadOfQuorum(String etcd) {
+        long committed = committedIndex(etcd);
+        if (committed == 0 || nodes.stream().allMatch(node -> node.fileCheck(etcd).isEmpty())) {
+            return List.of();
+        }
+        String token = quorumToken(etcd).orElse("");
+        return disks(etcd).stream()
+                .filter(disk -> disk.starts(token) && disk.applied(etcd) > committed)
+                .toList();
+    }
+
+    /** 0 if no member serves. */
+    private long committedIndex(String etcd) {
+        return nodes.stream()
+                .filter(node -> node.serves(etcd))
+                .mapToLong(node -> node.committedIndex(etcd))
+                .max()
+                .orElse(0);
     }
 
     /** Whether several members serve, and it is unknown whether they have the same data. */

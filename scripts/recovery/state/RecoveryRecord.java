@@ -169,6 +169,12 @@ public final class RecoveryRecord {
         copies.remove(rebuild.key());
     }
 
+    /** The next plan keeps the same data by a switch. */
+    public void giveUp(Rebuild rejoin, String why) {
+        of(rejoin.etcd()).failed(new FailedRejoin(rejoin.survivors(), rejoin.loss(), why));
+        abandon(rejoin);
+    }
+
     /** The finished rebuilds: first those that replaced data, then the repairs. */
     public List<Rebuild> finishedRebuilds() {
         List<Rebuild> done = new ArrayList<>();

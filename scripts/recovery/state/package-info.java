@@ -4,11 +4,14 @@
 //SOURCES Check.java
 //SOURCES Comparison.java
 //SOURCES Confirmation.java
+//SOURCES Damage.java
 //SOURCES DataCopy.java
 //SOURCES EtcdRecord.java
 //SOURCES EtcdVersions.java
 //SOURCES EtcdctlError.java
 //SOURCES FailedLaunch.java
+//SOURCES FailedRejoin.java
+//SOURCES FileCheck.java
 //SOURCES Halt.java
 //SOURCES Identity.java
 //SOURCES LocalCopy.java

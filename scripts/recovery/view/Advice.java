@@ -270,7 +270,9 @@ public record Advice(
         report.next(read("restore-troubleshooting.md", "Members disagree"));
         for (String etcd : run.now().etcdNames()) {
             for (MemberDisk disk : run.now().disks(etcd)) {
-                if (run.now().dispute(etcd).isPresent() && disk.serves(etcd)) {
+                boolean isCandidate =
+                        disk.serves(etcd) || run.now().aheadOfQuorum(etcd).contains(disk);
+                if (run.now().dispute(etcd).isPresent() && isCandidate) {
                     report.next("# To plan with the data of " + etcd + "/" + disk.member());
                     report.next(recover("--to", disk.volumeId()));
                 }

@@ -1,0 +1,128 @@
+package scripts.recovery.observe;
+
+import aws.Connection;
+
+import report.Console;
+
+import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.state.FileCheck;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Has the nodes check the files of the members that do not answer. A check copies a member's data,
+ * so it is repeated only if the member has run or was restarted since.
+ */
+final class FileChecks {
+    /** The data of one member, until it is moved or created again. */
+    private record Data(String volume, String token, String directories) {
+        static Data of(MemberDisk disk) {
+            return new Data(
+                    disk.volumeId(),
+                    disk.state().token(),
+                    disk.node().orElseThrow().directories(disk.volume().orElseThrow()));
+        }
+    }
+
+    /**
+     * @param manager the process of etcd-manager at the time of the check
+     */
+    private record Checked(FileCheck check, Optional<String> manager, boolean hadExited) {}
+
+    private final NodeQueries queries;
+    private final Console console;
+    private final Map<Data, Checked> results = new HashMap<>();
+    private boolean isFirstLook = true;
+
+    FileChecks(NodeQueries queries, Console console) {
+        this.queries = queries;
+        this.console = console;
+    }
+
+    /** The same state, with the results. */
+    Observation addTo(Observation now) {
+        Map<String, Node> nodes = new LinkedHashMap<>();
+        now.nodes().forEach(node -> nodes.put(node.id(), node));
+        for (String etcd : now.etcdNames()) {
+            List<MemberDisk> silent = new ArrayList<>();
+            for (MemberDisk disk : now.disks(etcd)) {
+                if (disk.state().token().isEmpty()) {
+                    continue;
+                }
+                if (answers(etcd, disk.node().orElseThrow())) {
+                    results.remove(Data.of(disk));
+                } else {
+                    silent.add(disk);
+                }
+            }
+            check(etcd, silent.stream().filter(disk -> isDue(etcd, disk)).toList());
+            for (MemberDisk disk : silent) {
+                Optional.ofNullable(results.get(Data.of(disk)))
+                        .ifPresent(
+                                known ->
+                                        nodes.compute(
+                                                disk.nodeId(),
+                                                (id, node) -> node.with(etcd, known.check)));
+            }
+        }
+        isFirstLook = false;
+        return now.with(List.copyOf(nodes.values()));
+    }
+
+    private static boolean answers(String etcd, Node node) {
+        return node.serves(etcd) || node.revision(etcd).isPresent();
+    }
+
+    /** Later in a run, a silent member is usually one that the run has stopped or just started. */
+    private boolean isDue(String etcd, MemberDisk disk) {
+        Node node = disk.node().orElseThrow();
+        Checked known = results.get(Data.of(disk));
+        if (known != null) {
+            boolean isNewFailure = !known.hadExited || !known.manager.equals(node.manager(etcd));
+            return !known.check.is(FileCheck.Result.DAMAGED)
+                    && node.hasExited(etcd)
+                    && node.manager(etcd).isPresent()
+                    && isNewFailure;
+        }
+        if (node.manager(etcd).isPresent()) {
+            return isFirstLook || node.hasExited(etcd);
+        }
+        // After a switch, the log is that of the old data. A pod that is stopped logs an exit too.
+        boolean isSuspect =
+                isFirstLook
+                        ? node.hasManifest(etcd) || node.hasExited(etcd)
+                        : node.hasManifest(etcd) && node.hasExited(etcd);
+        return isSuspect && disk.hasStarted(disk.state().token());
+    }
+
+    private void check(String etcd, List<MemberDisk> disks) {
+        Map<MemberDisk, Supplier<FileCheck>> answers = new LinkedHashMap<>();
+        for (MemberDisk disk : disks) {
+            answers.put(disk, Connection.beside(() -> queries.checkFiles(etcd, disk)));
+        }
+        if (!disks.isEmpty()) {
+            console.err()
+                    .println(
+                            "Checking the files of "
+                                    + etcd
+                                    + "/"
+                                    + String.join(" and ", MemberDisk.names(disks)));
+        }
+        answers.forEach(
+                (disk, answer) -> {
+                    Node node = disk.node().orElseThrow();
+                    results.put(
+                            Data.of(disk),
+                            new Checked(answer.get(), node.manager(etcd), node.hasExited(etcd)));
+                });
+    }
+}

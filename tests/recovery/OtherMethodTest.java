@@ -1,0 +1,165 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import practice.Worlds;
+
+import scripts.recovery.nodes.NodeCommands;
+
+import support.Harness;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The operator confirms the data. Any method that keeps it may follow in the same run. */
+@Tag("ci")
+class OtherMethodTest extends ModelFixture {
+    private static final String TWO_PEERS =
+            "[{\"peerURLs\":[\"https://a:2380\"]},{\"peerURLs\":[\"https://b:2380\"]}]";
+
+    private void startWithRemovedMember() {
+        start("CURRENT DAMAGED NO_VOLUME", "OLDER", "OLDER");
+        outage.nodes.on("known_members").answer(TWO_PEERS);
+    }
+
+    @Test
+    void a_rejoin_that_cannot_work_is_followed_by_a_switch_to_the_same_data() {
+        startWithRemovedMember();
+        Harness.Ran ran = confirm().mustEnd("done", 0);
+        assertEquals(List.of("member_files"), ran.texts("rebuilds", "from"));
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+
+    @Test
+    void a_plain_yes_records_the_failed_method_and_asks_for_the_next() {
+        startWithRemovedMember();
+        String[] command = confirming();
+        outage.nodes.on("have_mounted").nth(1).after(call -> outage.nodes.kill());
+        outage.nodes.unlessKilled(() -> outage.recover(command));
+        outage.recover("--yes").mustEnd("partial", 21);
+        assertTrue(outage.recover("--yes").errors().contains("LOSS_NOT_CONFIRMED"));
+        assertFalse(outage.nodes.changes.contains("stage_database"));
+        assertTrue(screen().contains("A rejoin of main has failed"));
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void a_method_that_would_lose_more_needs_another_confirmation() {
+        start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
+        outage.nodes
+                .on("keep_backup")
+                .nth(1)
+                .before(call -> change("a", data -> data.damaged(Combination.Damage.BOTH.parts())));
+        confirm().mustEnd("partial", 21);
+        assertFalse(outage.nodes.changes.contains("stage_database"));
+        assertRecovers(1);
+    }
+
+    @Test
+    void a_survivor_that_is_killed_is_not_switched() {
+        start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
+        outage.nodes
+                .on("write_first_state")
+                .nth(1)
+                .after(call -> outage.nodes.member("main", "a").pod().isCrashing = true);
+        confirm().mustEnd("partial", 21);
+        assertFalse(screen().contains("A rejoin of main has failed"));
+        assertFalse(outage.nodes.changes.contains("stage_database"));
+    }
+
+    @Test
+    void the_first_plan_after_a_wrong_tag_counts_no_damaged_member() {
+        String volume = RecoverFixture.main("b");
+        outage =
+                new ModelOutage(
+                        Combination.parse(
+                                "NO_VOLUME CURRENT DAMAGED set=MISSING backup=OLDER damage=DATABASE"),
+                        home,
+                        world ->
+                                world.withVolume(
+                                        volume,
+                                        each -> each.detached().untag("KubernetesCluster")));
+        Harness.Ran plan = outage.recover();
+        assertEquals(
+                "none_if_survivor_current",
+                plan.json().at("/recovery/data_loss").asText(),
+                plan.shown());
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void a_survivor_without_a_WAL_does_not_outrank_the_backup_and_two_complete_WALs() {
+        start("CURRENT DAMAGED DAMAGED", "MISSING", "OLDER");
+        // etcd starts from nothing if its data directory is gone and a peer answers.
+        change("a", data -> data.with(List.of()));
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void new_keys_do_not_let_a_stale_member_start_before_the_switch() {
+        start("BEHIND DAMAGED DAMAGED", "MISSING", "OLDER");
+        outage.nodes
+                .member("main", "a")
+                .host()
+                .reported
+                .add(RecoverFixture.main("a") + ".damaged_keys=pki/main/peers/me");
+        assertRecovers(Combination.ALL);
+        assertFalse(outage.nodes.changes.contains("set_files_aside"));
+    }
+
+    @Test
+    void a_database_that_no_node_can_restore_is_followed_by_another_with_the_same_writes() {
+        start("DAMAGED", "OLDER", "OLDER");
+        outage.nodes
+                .on("stage_database")
+                .nth(1)
+                .instead(
+                        call -> {
+                            call.output().accept("cannot restore the database: panic");
+                            return NodeCommands.Exit.COPY_UNUSABLE;
+                        });
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void a_member_without_its_state_file_and_its_keys_is_not_taken_for_an_unfinished_switch() {
+        start("CURRENT DAMAGED DAMAGED", "MISSING", "OLDER");
+        disk("a").state = Optional.empty();
+        disk("a").started.clear();
+        assertTrue(outage.recover().json().get("unfinished").isNull());
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void a_rejoin_under_the_quota_alarm_needs_one_confirmation() {
+        start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
+        outage.main().alarms.add("NOSPACE");
+        assertRecovers(Combination.ALL);
+        assertEquals(Set.of(), outage.main().alarms);
+    }
+
+    @Test
+    void a_rejoin_of_events_leaves_the_API_servers_running() {
+        outage =
+                new ModelOutage(
+                        Combination.parse(
+                                "CURRENT CURRENT CURRENT set=MISSING backup=OLDER damage=DATABASE"),
+                        home,
+                        world ->
+                                world.without(Worlds.volumeId(Worlds.CLUSTER, "events", "b"))
+                                        .without(Worlds.volumeId(Worlds.CLUSTER, "events", "c")));
+        assertRecovers(Combination.ALL);
+        assertFalse(outage.nodes.changes.contains("stop_api_servers"));
+        assertTrue(
+                outage.nodes
+                        .quorum("events")
+                        .keys()
+                        .containsAll(Combination.keys(Combination.ALL)));
+    }
+}
