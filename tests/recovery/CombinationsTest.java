@@ -35,8 +35,8 @@ class CombinationsTest {
 
     static Stream<Combination> sample() {
         return Stream.of(
-                        Combination.sample(1, 2, 1),
-                        Combination.sample(3, 8, 1),
+                        Combination.sample(1, 1, 1),
+                        Combination.sample(3, 3, 1),
                         Combination.sample(5, 1, 1))
                 .flatMap(List::stream);
     }

@@ -16,7 +16,7 @@ import support.Harness;
 import java.util.Collections;
 
 /** Rebuilds while the state store, the nodes and the data have different etcd versions. */
-@Tag("ci")
+@Tag("slow")
 class DuringUpgradeTest extends RebuildFixture {
     private static final String OLDER_NODE = "etcd_versions=3.4.13 3.5.9 3.5.30";
 

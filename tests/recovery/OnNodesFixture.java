@@ -78,8 +78,8 @@ abstract class OnNodesFixture {
             throws Exception {
         Path manager = EtcdManagers.needs(managerVersion);
         assumeTrue(
-                EtcdProgram.installed().stream().anyMatch(e -> e.minor().matches("3\\.[56]")),
-                "etcd 3.5 or 3.6 is not on the PATH");
+                EtcdProgram.installed().stream().anyMatch(e -> e.minor().matches("3\\.[5-7]")),
+                "etcd 3.5 or later is not on the PATH");
         for (String tool : List.of("aws", "jq", "curl")) {
             assumeTrue(PracticeFixture.isInstalled(tool), tool + " is not installed");
         }

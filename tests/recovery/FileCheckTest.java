@@ -1,0 +1,129 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import etcd.EtcdProgram;
+
+import nodes.LocalEtcd;
+import nodes.LocalMember;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import support.Processes;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** Runs check_files and damaged_keys of {@code runbooks/on-a-node.sh} on a real member's files. */
+@Tag("ci")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class FileCheckTest {
+    private static final String FILES =
+            "cd \"$VOLUME\" && find . -type f -exec cksum {} + | sort && find . | sort";
+
+    @TempDir static Path folder;
+    private LocalMember member;
+
+    @BeforeAll
+    void write() throws Exception {
+        List<EtcdProgram> installed = EtcdProgram.installed();
+        assumeFalse(installed.isEmpty(), "etcd is not on the PATH");
+        try (LocalEtcd etcd =
+                new LocalEtcd("main", List.of("a"), installed.get(installed.size() - 1), folder)) {
+            etcd.form();
+            member = etcd.members.get(0);
+            new Clients().write(member.client, 80);
+            member.client.commit();
+        }
+        assertEquals(
+                0,
+                member.shell(
+                                "truncate -s 1M \"$VOLUME\"/data/*/member/wal/* && cp -R \"$VOLUME\" intact")
+                        .code());
+    }
+
+    @BeforeEach
+    void reset() throws Exception {
+        assertEquals(0, member.shell("rm -r \"$VOLUME\" && cp -R intact \"$VOLUME\"").code());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    true                                               | 0  | applied=8
+                    rm -r wal                                          | 65 | has no WAL
+                    rm snap/db                                         | 65 | the database is missing
+                    truncate -s 9000 snap/db                           | 65 | truncated to 9000 bytes
+                    dd if=/dev/zero of=snap/db count=16 conv=notrunc   | 65 | no valid meta page
+                    sed -i s/value-7/VALUE-7/g wal/*.wal               | 65 | does not start from the copy
+                    """)
+    void the_files_decide_and_stay_as_they_are(String damage, int code, String said)
+            throws Exception {
+        assertEquals(0, member.shell("cd \"$VOLUME\"/data/*/member && " + damage).code());
+        assertCheck("", code, said);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    df() { echo; echo - 0 0 300000; }                  | MiB on the volume
+                    available_memory() { echo 400000; }                | of available memory
+                    confined() { exec sh -c 'kill -KILL $$'; }         | etcd was killed
+                    confined() { echo flag provided; exit 2; }         | even without data
+                    """)
+    void a_failure_of_the_node_is_not_one_of_the_files(String failure, String said)
+            throws Exception {
+        assertCheck(failure + "; ", 1, said);
+    }
+
+    private void assertCheck(String setup, int code, String said) throws Exception {
+        String before = member.shell(FILES).out();
+        Processes.Ended ended =
+                member.shell(setup + "check_files any " + LocalEtcd.FIRST_TOKEN + " any");
+        assertEquals(code, ended.code(), ended.toString());
+        assertTrue(ended.toString().contains(said), ended.toString());
+        assertEquals(before, member.shell(FILES).out());
+    }
+
+    @Test
+    void the_copy_runs_with_a_memory_limit_and_is_killed_first() throws Exception {
+        assertEquals(
+                "300000\n1000\n",
+                member.shell("confined 300000 sh -c 'ulimit -d; cat /proc/self/oom_score_adj'")
+                        .out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, false",
+        "rm me.crt, false",
+        "rm me.*, false",
+        "rm me.key, true",
+        ": >me.crt, true",
+        "truncate -s 900 me.key, true",
+        "sed -i 5s/./?/ me.key, true",
+        "openssl genrsa -out me.key 2048, true"
+    })
+    void a_key_pair_is_damaged_unless_etcd_manager_can_complete_it(String change, boolean isDamaged)
+            throws Exception {
+        Processes.Ended ended =
+                member.shell(
+                        "(cd \"$VOLUME\"/pki/*/peers && "
+                                + change
+                                + ") && damaged_keys \"$VOLUME\"");
+        assertEquals(isDamaged ? "pki/first-token/peers/me\n" : "", ended.out());
+    }
+}
