@@ -116,7 +116,7 @@ public final class MavenTests {
                         "-DforkCount=1",
                         "-DtempDir=surefire-nodes",
                         "-Djunit.jupiter.execution.parallel.mode.classes.default=concurrent",
-                        "-Djunit.jupiter.execution.parallel.config.fixed.parallelism=4");
+                        "-Djunit.jupiter.execution.parallel.config.fixed.parallelism=2");
         List<String> others =
                 List.of(
                         "surefire:test",

@@ -39,7 +39,7 @@ import java.util.Set;
  * The group of a control-plane node moved to another zone, and its volumes stayed behind. A node
  * looks for volumes in its own zone only.
  */
-@Tag("ci")
+@Tag("slow")
 class MovedNodesTest {
     private static final String C = Worlds.CLUSTER;
     private static final String A = Worlds.REGION + "a";

@@ -24,7 +24,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** The size, type or performance of the volumes has changed since the snapshots of 20 GiB gp3. */
-@Tag("ci")
+@Tag("slow")
 class ResizedVolumesTest {
     private static final String A = TruthTable.vol("main", "a");
     private static final String B = TruthTable.vol("main", "b");

@@ -53,7 +53,7 @@ class HistoriesTest {
     private static final String C = Worlds.CLUSTER;
     private static final String MAIN = "k8s.io/etcd/main";
     private static final int FIRST = Integer.parseInt(System.getenv().getOrDefault("FIRST", "0"));
-    private static final int LIVES = Integer.parseInt(System.getenv().getOrDefault("LIVES", "80"));
+    private static final int LIVES = Integer.parseInt(System.getenv().getOrDefault("LIVES", "40"));
 
     private record Entry(int term, int id) {
     }

@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  * somebody pastes the first line that the commands print, again and again. What nodes do and what
  * etcd keeps is told by a model of their sources. LIVES=100000 runs overnight.
  */
-@Tag("ci")
 class LivesTest {
     private static final long FIRST = number("FIRST", 300);
     private static final int LIVES = (int) number("LIVES", 100);
@@ -33,12 +32,14 @@ class LivesTest {
         return Long.parseLong(System.getenv().getOrDefault(variable, Long.toString(usual)));
     }
 
+    @Tag("ci")
     @Test
     void whoever_follows_the_lines_gets_home_or_to_a_decision_and_loses_nothing() {
         assertEquals("", String.join("\n\n", Lives.from(0, 300).faults()));
     }
 
     /** Unlike a person, recover takes the next step at once. */
+    @Tag("slow")
     @Test
     void steps_that_are_seconds_apart_cause_no_fault() {
         Duration pause = Duration.ofSeconds(2);
@@ -57,6 +58,7 @@ class LivesTest {
     }
 
     /** A long run has other faults too. They are counted, and the design page reports them. */
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"ALLOWED, 0, 8", "DENIED, 8, 1", "SOMETIMES_DENIED, 9, 1"})
     void no_life_has_an_unacceptable_fault(Reads reads, int firstTenth, int tenths) {
@@ -71,6 +73,7 @@ class LivesTest {
     }
 
     /** Without the data, a question or a wrong verdict can be unavoidable. */
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"DENIED", "SOMETIMES_DENIED"})
     void denied_reads_lose_nothing_stop_no_quorum_and_cause_no_loop(Reads reads) {
@@ -106,6 +109,7 @@ class LivesTest {
      * an older set came first, since something had been restored from it; a stopped node was to
      * stop.
      */
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(
             longs = {
@@ -118,6 +122,7 @@ class LivesTest {
         assertEquals(List.of(), Lives.from(seed, 1).faults());
     }
 
+    @Tag("slow")
     @ParameterizedTest(name = "{2}")
     @CsvSource(
             delimiter = '|',
@@ -281,6 +286,7 @@ class LivesTest {
     }
 
     /** In these lives a verdict is wrong where only the data could tell. The lines do no harm. */
+    @Tag("slow")
     @ParameterizedTest(name = "{1}")
     @CsvSource(
             delimiter = '|',
@@ -312,6 +318,7 @@ class LivesTest {
     }
 
     /** In these lives a command could still help. The question is asked before anything is lost. */
+    @Tag("slow")
     @ParameterizedTest(name = "{2}")
     @CsvSource(
             delimiter = '|',
@@ -329,6 +336,7 @@ class LivesTest {
     }
 
     /** The data leaves a choice that the model could make. The operator is asked instead. */
+    @Tag("slow")
     @ParameterizedTest(name = "{1}")
     @CsvSource(
             delimiter = '|',

@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
  * give the same verdicts over HTTP, and print the same line first, which is not refused. LOOKS=1000
  * compares more lives.
  */
-@Tag("ci")
+@Tag("slow")
 class SameLookTest {
     static LongStream seeds() {
         long lives = Long.parseLong(System.getenv().getOrDefault("LOOKS", "10"));

@@ -407,7 +407,7 @@ class PruneSnapshotsTest {
     /** A set that is begun is finished. What happens before the second one is looked at must save it. */
     @ParameterizedTest
     @EnumSource(Act.class)
-    @Tag("ci")
+    @Tag("slow")
     void what_others_do_meanwhile_stops_the_deletion(Act act) throws Exception {
         List<Callable<String>> runs = new ArrayList<>();
         int calls = calls();
