@@ -1,5 +1,6 @@
 package nodes;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import practice.World;
@@ -11,6 +12,8 @@ import support.Harness;
 import support.RecoveryRules;
 import support.RestoreFixture;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,6 +124,18 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
      */
     public Hook onStep(int number, Harness harness) {
         return on(call -> harness.heard().contains("Step " + number + "/")).nth(1);
+    }
+
+    /** From now on, fetch_wal succeeds and brings nothing that can be read. */
+    public void sendEmptyWals() {
+        on("fetch_wal")
+                .after(
+                        call ->
+                                assertDoesNotThrow(
+                                        () ->
+                                                Files.write(
+                                                        Path.of(call.argument(0), "1.gz"),
+                                                        EtcdData.gzip(new byte[0]))));
     }
 
     /** From now on the run has no effect on the nodes, and neither has its clean-up. */

@@ -52,6 +52,9 @@ class OtherMethodTest extends ModelFixture {
     @Test
     void a_method_that_would_lose_more_needs_another_confirmation() {
         start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
+        // Only its status shows its writes, so no warning about its WAL stops the run instead.
+        outage.nodes.member("main", "a").pod().hasServed = true;
+        outage.nodes.sendEmptyWals();
         outage.nodes
                 .on("keep_backup")
                 .nth(1)

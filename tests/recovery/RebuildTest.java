@@ -1,13 +1,10 @@
 package recovery;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static support.RestoreFixture.C;
-
-import nodes.EtcdData;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,8 +17,6 @@ import practice.Worlds;
 
 import support.Harness;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
@@ -32,17 +27,6 @@ import java.util.Set;
 @Tag("ci")
 class RebuildTest extends RebuildFixture {
     private static final String NODE_A = Worlds.instanceId(C, "a");
-
-    private void loseWalOfSurvivor() {
-        nodes.on("fetch_wal")
-                .after(
-                        call ->
-                                assertDoesNotThrow(
-                                        () ->
-                                                Files.write(
-                                                        Path.of(call.argument(0), "1.gz"),
-                                                        EtcdData.gzip(new byte[0]))));
-    }
 
     @Test
     void exactly_a_quorum_joins_the_survivor_while_the_API_servers_are_off() {
@@ -98,7 +82,7 @@ class RebuildTest extends RebuildFixture {
     void a_backup_that_is_ahead_of_the_survivor_is_offered_first() {
         start(SURVIVOR);
         disk(main("a")).change(data -> data.with(List.of()));
-        loseWalOfSurvivor();
+        nodes.sendEmptyWals();
         Harness.Ran plan = recover().mustEnd("planned", 0);
         assertTrue(plan.warnings().contains("BACKUP_NEWER"), plan.shown());
         assertTrue(plan.next().get(0).contains("--to " + BACKUP), plan.shown());
@@ -119,7 +103,7 @@ class RebuildTest extends RebuildFixture {
     void a_silent_survivor_whose_WAL_is_unreadable_is_read_before_it_is_used() {
         start(SURVIVOR);
         nodes.host(NODE_A).pod("main").hasServed = false;
-        loseWalOfSurvivor();
+        nodes.sendEmptyWals();
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(List.of("member_files"), ran.texts("rebuilds", "from"));
         assertNoKeyLost("main");

@@ -209,6 +209,7 @@ class ResetTest extends ModelFixture {
         outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
         replace("first-attempt", List.of(), 7, ALL);
         reset();
+        assertFalse(screen().contains("A later cluster"), "a blank cluster is not offered");
         assertRecovers(7);
     }
 
