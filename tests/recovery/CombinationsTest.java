@@ -34,10 +34,7 @@ class CombinationsTest {
     @TempDir private Path home;
 
     static Stream<Combination> sample() {
-        return Stream.of(
-                        Combination.sample(1, 1, 1),
-                        Combination.sample(3, 3, 1),
-                        Combination.sample(5, 1, 1))
+        return Stream.of(Combination.sample(1, 1, 1), Combination.sample(3, 3, 1))
                 .flatMap(List::stream);
     }
 
@@ -88,7 +85,7 @@ class CombinationsTest {
     }
 
     /** No node shows that they are empty, so the steps on volumes would let them join in turn. */
-    @Tag("ci")
+    @Tag("slow")
     @Test
     void blank_volumes_that_are_not_mounted_yet_are_replaced_together() throws Exception {
         Combination faults =

@@ -94,7 +94,7 @@ class DamagedFilesTest {
         check(DamageSeed.of(seed));
     }
 
-    @Tag("ci")
+    @Tag("slow")
     @Test
     void a_member_that_is_killed_for_memory_is_not_replaced() throws Exception {
         start(new DamageSeed(0, List.of("a", "b", "c"), List.of("main"), true, true, List.of()));
