@@ -616,7 +616,7 @@ class PracticeCloudTest extends PracticeFixture {
     void every_world_is_tried_above() {
         assertEquals(List.of("three-masters", "one-volume-gone", "two-volumes-gone", "tags-wrong", "duplicate-volume",
                 "single-master", "five-masters", "kops-1.8", "kops-1.25", "with-noise", "cilium-and-leases", "nodes-gone",
-                "quorum-lost"),
+                "quorum-lost", "auto-scaling"),
                 Worlds.all().stream().map(World::name).toList());
     }
 

@@ -65,7 +65,7 @@ record RefereeCase(String name, String source, String moto, List<RefereeStep> st
                 keys(node, "name", "source", "moto", "given", "steps");
                 check(text(node, "name").matches("[a-z0-9-]+"), "a name is of lower-case letters, digits and dashes");
                 check(text(node, "source").matches("(API reference|EC2 User Guide|EC2 Developer Guide|EBS User Guide|"
-                        + "S3 API reference|S3 User Guide|model|measured|from memory): .+"), "no source of a known kind");
+                        + "Auto Scaling User Guide|S3 API reference|S3 User Guide|model|measured|from memory): .+"), "no source of a known kind");
                 check(text(node, "moto").matches("ok|deviates: .{10,}"), "moto is 'ok' or 'deviates: why'");
                 List<RefereeStep> steps = new ArrayList<>();
                 for (JsonNode fragment : node.path("given")) {

@@ -31,13 +31,14 @@ public record RefereeEndpoint(Function<String, URI> service, String region, AwsC
     }
 
     RefereeReply call(List<Map.Entry<String, String>> parameters) throws IOException, InterruptedException {
-        boolean sts = parameters.contains(Map.entry("Action", "GetCallerIdentity"));
+        String name = RefereeShapes.serviceOf(parameters.stream().filter(p -> p.getKey().equals("Action")).map(Map.Entry::getValue)
+                .findFirst().orElse(""));
         String form = parameters.stream().map(p -> encoded(p.getKey()) + "=" + encoded(p.getValue()))
                 .collect(Collectors.joining("&"));
         if (parameters.stream().noneMatch(p -> p.getKey().equals("Version"))) {
-            form += "&Version=" + (sts ? "2011-06-15" : "2016-11-15");
+            form += "&Version=" + Map.of("sts", "2011-06-15", "autoscaling", "2011-01-01", "ec2", "2016-11-15").get(name);
         }
-        return send(sts ? "sts" : "ec2", SdkHttpMethod.POST, "/",
+        return send(name, SdkHttpMethod.POST, "/",
                 Map.of("Content-Type", "application/x-www-form-urlencoded; charset=utf-8"), form);
     }
 

@@ -36,11 +36,11 @@ final class RefereeShapes {
         if (!root.getNodeName().equals(action + "Response")) {
             strange.add("the answer to " + action + " is a " + root.getNodeName());
         }
-        boolean sts = action.equals("GetCallerIdentity");
+        boolean isAwsQuery = !serviceOf(action).equals("ec2");
         for (Element element : children(root)) {
-            if (sts && element.getNodeName().equals(action + "Result")) {
+            if (isAwsQuery && element.getNodeName().equals(action + "Result")) {
                 children(element).forEach(inner -> check(inner, shape(action, "Response"), action, strange));
-            } else if (!OF_THE_ENVELOPE.contains(element.getNodeName()) && !sts) {
+            } else if (!OF_THE_ENVELOPE.contains(element.getNodeName()) && !isAwsQuery) {
                 check(element, shape(action, "Response"), action, strange);
             }
         }
@@ -52,15 +52,19 @@ final class RefereeShapes {
         List<String> strange = new ArrayList<>();
         for (String key : call.keySet()) {
             if (!Set.of("Action", "Version").contains(key)
-                    && !knows(shape(call.get("Action"), "Request"), List.of(key.split("\\.(?![.\\d]+})")))) {
+                    && !knows(shape(call.get("Action"), "Request"), List.of(key.replace(".member.", ".").split("\\.(?![.\\d]+})")))) {
                 strange.add(call.get("Action") + " has no " + key);
             }
         }
         return strange;
     }
 
+    static String serviceOf(String action) {
+        return action.equals("GetCallerIdentity") ? "sts" : action.contains("AutoScalingGroup") ? "autoscaling" : "ec2";
+    }
+
     private static SdkPojo shape(String action, String suffix) {
-        String service = action.equals("GetCallerIdentity") ? "sts" : "ec2";
+        String service = serviceOf(action);
         try {
             return (SdkPojo) Class.forName("software.amazon.awssdk.services." + service + ".model." + action + suffix)
                     .getMethod("builder").invoke(null);
@@ -78,7 +82,7 @@ final class RefereeShapes {
         } else if (field.marshallingType() == MarshallingType.LIST) {
             SdkField<?> member = field.getTrait(ListTrait.class).memberFieldInfo();
             for (Element item : children(element)) {
-                if (!item.getNodeName().equals("item")) {
+                if (!item.getNodeName().equals(where.contains("AutoScalingGroup") ? "member" : "item")) {
                     strange.add(here + " is a list, of items");
                 } else if (member.marshallingType() == MarshallingType.SDK_POJO) {
                     children(item).forEach(inner -> check(inner, member.constructor().get(), here, strange));

@@ -80,7 +80,8 @@ final class Access {
             return;
         }
         if (AutoScaling.VERSION.equals(call.form().get("Version"))) {
-            return; // Policies are not applied to Auto Scaling.
+            checkGroup(action, call.text(AutoScaling.GROUP).orElse(""));
+            return;
         }
         if (action.matches("(Describe|List).*")) {
             ask("ec2:" + action, "*", Map.of());
@@ -105,6 +106,15 @@ final class Access {
         if (!action.equals("DeleteTags")) {
             rules.refusals.checkTags(requestedTags(call.form()));
         }
+    }
+
+    /** Auto Scaling User Guide, "Amazon EC2 Auto Scaling API permissions". A group has the tags of its nodes. */
+    private void checkGroup(String action, String group) {
+        Map<String, List<String>> context = new TreeMap<>();
+        account.instances.all().stream().filter(node -> AutoScaling.groupOf(node).equals(group))
+                .forEach(node -> context.putAll(tags(node.id())));
+        String arn = "arn:aws:autoscaling:" + account.region + ":" + account.id + ":autoScalingGroup:0:autoScalingGroupName/" + group;
+        ask("autoscaling:" + action, action.startsWith("Describe") ? "*" : arn, action.startsWith("Describe") ? Map.of() : context);
     }
 
     private Set<String> resources(String action, Call call) {
@@ -231,7 +241,8 @@ final class Access {
                     + " on resource: " + resource + " " + why;
             String encoded = Base64.getUrlEncoder().withoutPadding()
                     .encodeToString(question.toString().getBytes(StandardCharsets.UTF_8));
-            throw Ec2Error.of(403, "UnauthorizedOperation", !action.startsWith("ec2:") ? message
+            String code = action.startsWith("autoscaling:") ? "AccessDenied" : "UnauthorizedOperation";
+            throw Ec2Error.of(403, code, !action.startsWith("ec2:") ? message
                     : "You are not authorized to perform this operation. " + message
                             + ". Encoded authorization failure message: " + encoded);
         });

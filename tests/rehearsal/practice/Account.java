@@ -46,6 +46,8 @@ final class Account {
     private final Access.Rules rules;
     final PrivateAddresses addresses;
     Workloads workloads = Workloads.NONE;
+    /** These instances fail their status checks, in addition to those of the settings. */
+    Set<String> impaired = Set.of();
 
     private final Map<Kind, SplittableRandom> ids = new EnumMap<>(Kind.class);
     private final Set<String> made = new TreeSet<>();

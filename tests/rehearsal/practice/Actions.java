@@ -48,7 +48,7 @@ final class Actions {
         add("DescribeRegions", zones::describeRegions, List.of("Filter.N.Name", "Filter.N.Value.N", "DryRun"), "RegionName.N",
                 "AllRegions");
         add("DescribeLockedSnapshots", locks::describe, LISTING, "SnapshotId.N");
-        add("DescribeImages", account.images::describe, LISTING, "Owner.N", "IncludeDisabled");
+        add("DescribeImages", account.images::describe, LISTING, "Owner.N", "ImageId.N", "IncludeDisabled");
         add("RegisterImage", account.images::register, List.of("DryRun"), "Name", "RootDeviceName",
                 "BlockDeviceMapping.N.DeviceName", "BlockDeviceMapping.N.Ebs.SnapshotId");
         add("CreateSnapshot", snapshots::create, MADE_TAGS, "Description", "VolumeId");
@@ -89,7 +89,11 @@ final class Actions {
         add("StopInstances", lifecycle::stop, List.of("DryRun"), "InstanceId.N", "Force");
         add("TerminateInstances", lifecycle::terminate, List.of("DryRun"), "InstanceId.N", "Force");
         autoScaling = new AutoScaling(account, lifecycle);
-        addAutoScaling("DescribeAutoScalingGroups", autoScaling::describeGroups);
+        addAutoScaling("CreateAutoScalingGroup", autoScaling::create, AutoScaling.GROUP, "InstanceId", "MinSize", "MaxSize",
+                "DesiredCapacity", AutoScaling.HOOKS + ".N.LifecycleHookName", AutoScaling.HOOKS + ".N.LifecycleTransition",
+                AutoScaling.HOOKS + ".N.HeartbeatTimeout");
+        addAutoScaling("DescribeAutoScalingGroups", autoScaling::describeGroups, "AutoScalingGroupNames.member.N",
+                "Filters.member.N.Name", "Filters.member.N.Values.member.N");
         addAutoScaling("DescribeAutoScalingInstances", autoScaling::describeInstances, "InstanceIds.member.N");
         addAutoScaling("DescribeScalingActivities", autoScaling::describeActivities, AutoScaling.GROUP);
         addAutoScaling("SuspendProcesses", autoScaling::suspend, AutoScaling.GROUP, "ScalingProcesses.member.N");

@@ -145,6 +145,11 @@ public final class Cloud implements AutoCloseable {
         actions.autoScaling.failLaunchesIn(zones);
     }
 
+    /** From now on, these instances fail their status checks. */
+    public synchronized void impair(Set<String> instances) {
+        account.impaired = instances;
+    }
+
     /** From now on, the account has this rule. Instances keep their role. */
     public synchronized void refuse(Refusal refusal) {
         account.access.refusals().add(refusal);

@@ -3,6 +3,7 @@ package practice;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Machine images, as far as they keep snapshots from being deleted. */
 final class Images {
@@ -32,13 +33,17 @@ final class Images {
         Filters<Map.Entry<String, String>> filters =
                 new Filters<Map.Entry<String, String>>()
                         .on("block-device-mapping.snapshot-id", Map.Entry::getValue);
+        List<String> ids = call.list("ImageId");
+        Stream<Map.Entry<String, String>> found =
+                snapshots.entrySet().stream()
+                        .filter(image -> ids.isEmpty() || ids.contains(image.getKey()));
         new Listing<>(
                         "imagesSet",
                         Map.Entry::getKey,
                         filters,
                         Images::write,
                         account.settings.pageCap())
-                .write(call, snapshots.entrySet().stream(), false, out);
+                .write(call, found, !ids.isEmpty(), out);
     }
 
     private static void write(Map.Entry<String, String> image, Xml item) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Starting, stopping and ending instances (EC2 User Guide, "Amazon EC2 instance state changes"). */
@@ -22,6 +23,7 @@ final class InstanceLifecycle {
     private final Account account;
     private final Instances instances;
     private final Volumes volumes;
+    private Consumer<Instant> onStop = now -> { };
 
     InstanceLifecycle(Account account, Instances instances, Volumes volumes) {
         this.account = account;
@@ -29,12 +31,17 @@ final class InstanceLifecycle {
         this.volumes = volumes;
     }
 
+    /** It is told whenever an instance begins to stop or to terminate. */
+    void onStop(Consumer<Instant> listener) {
+        onStop = listener;
+    }
+
     void run(Call call, Xml out) {
         instances.write(account.tokens.made(call, account.instances).orElseGet(() -> launched(call)), out);
     }
 
     /** The practice cloud always has capacity, so it launches MaxCount instances. */
-    private List<World.Instance> launched(Call call) {
+    List<World.Instance> launched(Call call) {
         int least = count(call, "MinCount");
         int most = count(call, "MaxCount");
         if (least > most) {
@@ -92,22 +99,26 @@ final class InstanceLifecycle {
             if (instance.state().equals("running")) {
                 account.workloads.stopped(instance);
                 become(instance.id(), "stopping", "stopped", now);
+                onStop.accept(now);
             }
         });
     }
 
     void terminate(Call call, Xml out) {
-        change(call, out, Set.of(), "terminated", (instance, now) -> {
-            if (!GONE.contains(instance.state())) {
-                if (ON.contains(instance.state())) {
-                    account.workloads.stopped(instance);
-                }
-                releaseVolumes(instance, now);
-                become(instance.id(), "shutting-down", "terminated", now);
-                account.dueChanges.at(now.plus(account.settings.instanceChanging()).plus(VISIBLE),
-                        () -> account.instances.remove(instance.id()));
+        change(call, out, Set.of(), "terminated", this::terminate);
+    }
+
+    void terminate(World.Instance instance, Instant now) {
+        if (!GONE.contains(instance.state())) {
+            if (ON.contains(instance.state())) {
+                account.workloads.stopped(instance);
             }
-        });
+            releaseVolumes(instance, now);
+            become(instance.id(), "shutting-down", "terminated", now);
+            account.dueChanges.at(now.plus(account.settings.instanceChanging()).plus(VISIBLE),
+                    () -> account.instances.remove(instance.id()));
+            onStop.accept(now);
+        }
     }
 
     /** All instances are checked before the first is changed. An instance that is in the wanted state already is left alone. */

@@ -36,6 +36,9 @@ final class InstanceStatuses {
     }
 
     private String status(World.Instance instance) {
-        return account.settings.isImpaired(instance.id()) ? "impaired" : "ok";
+        return account.settings.isImpaired(instance.id())
+                        || account.impaired.contains(instance.id())
+                ? "impaired"
+                : "ok";
     }
 }

@@ -74,7 +74,9 @@ public final class Worlds {
                         members("a", "b", "c"))
                         .called("cilium-and-leases", "etcd clusters main, events, cilium and leases"),
                 nodesGone(three),
-                quorumLost(three));
+                quorumLost(three),
+                three.withInstances(node -> node.tag(SelfHealingGroup.TAG, node.tags().get("Name")))
+                        .called("auto-scaling", "three-masters, whose Auto Scaling groups replace a stopped or terminated node"));
     }
 
     public static World fleet(int clusters) {
@@ -104,6 +106,9 @@ public final class Worlds {
         Matcher fleet = FLEET.matcher(name);
         if (fleet.matches()) {
             return fleet(Integer.parseInt(fleet.group(1)), fleet.group(2) == null ? 0 : Integer.parseInt(fleet.group(2)));
+        }
+        if (name.equals("large-account")) {
+            return large(named("three-masters"));
         }
         String current = name.equals("old-twin") ? "duplicate-volume" : name;
         return all().stream().filter(w -> w.name().equals(current)).findFirst().orElseThrow(() ->
@@ -218,6 +223,16 @@ public final class Worlds {
                 .plus(noise.toArray(World.Volume[]::new))
                 .called("with-noise", "three-masters plus CSI volumes, untagged volumes, a worker and a second "
                         + "cluster, staging.mycompany.tld");
+    }
+
+    /** For benchmarks. It is not listed, because it takes seconds to start. */
+    private static World large(World cluster) {
+        List<World.Volume> volumes = IntStream.range(0, 5000).mapToObj(n -> World.Volume.gp3(id("vol", "other/" + n), REGION + "a", 8, BUILT)
+                .tags(Map.of("Name", "data-" + n, "team", "shop", "environment", "production"))).toList();
+        return cluster.plus(volumes.toArray(World.Volume[]::new))
+                .plus(IntStream.range(0, 20_000).mapToObj(n -> World.Snapshot.of(id("snap", "other/" + n), volumes.get(n / 4), BUILT))
+                        .toArray(World.Snapshot[]::new))
+                .called("large-account", "three-masters, and 5,000 volumes and 20,000 snapshots of other workloads");
     }
 
     /** Quorum is lost a day after a set of snapshots was taken. */

@@ -38,6 +38,7 @@
 //SOURCES Refusal.java
 //SOURCES Refusals.java
 //SOURCES ResourceStore.java
+//SOURCES SelfHealingGroup.java
 //SOURCES Settings.java
 //SOURCES Snapshots.java
 //SOURCES StateStore.java

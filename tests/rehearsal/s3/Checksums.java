@@ -83,6 +83,7 @@ final class Checksums {
         return switch (name.substring(PREFIX.length())) {
             case "crc32" -> crc(new CRC32(), bytes);
             case "crc32c" -> crc(new CRC32C(), bytes);
+            case "crc64nvme" -> crc64(bytes);
             case "sha1" -> digest("SHA-1", bytes);
             case "sha256" -> digest("SHA-256", bytes);
             default -> throw S3Error.notImplemented("the header " + name);
@@ -92,6 +93,18 @@ final class Checksums {
     private static byte[] crc(Checksum checksum, byte[] bytes) {
         checksum.update(bytes);
         return ByteBuffer.allocate(4).putInt((int) checksum.getValue()).array();
+    }
+
+    /** The SDK has this checksum only in its native library. The polynomial is that of CRC-64/NVME, reflected. */
+    private static byte[] crc64(byte[] bytes) {
+        long crc = -1;
+        for (byte next : bytes) {
+            crc ^= next & 0xff;
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                crc = crc >>> 1 ^ -(crc & 1) & 0x9a6c9329ac4bc9b5L;
+            }
+        }
+        return ByteBuffer.allocate(Long.BYTES).putLong(~crc).array();
     }
 
     static String md5(byte[] bytes) {

@@ -23,7 +23,8 @@ final class Operations {
             "x-amz-user-agent", "x-amz-decoded-content-length", "x-amz-trailer", "x-amz-sdk-checksum-algorithm",
             "x-amz-checksum-mode", "x-amz-server-side-encryption", "x-amz-copy-source", "x-amz-checksum-crc32",
             "x-amz-checksum-crc32c", "x-amz-checksum-sha1", "x-amz-checksum-sha256", "x-amz-checksum-algorithm",
-            "x-amz-copy-source-range", "x-amz-copy-source-if-match");
+            "x-amz-copy-source-range", "x-amz-copy-source-if-match", "x-amz-checksum-crc64nvme",
+            "x-amz-object-annotation-directive");
     private static final List<String> LIST = List.of("prefix", "delimiter", "max-keys", "encoding-type");
 
     /**
