@@ -15,7 +15,8 @@ find_cache() { # sets the cache directory; empty where none can be written
 ours_alone() { # directory. True if it belongs to this user and nobody else can write there.
     # shellcheck disable=SC3067 # dash, bash, ksh and busybox all have -O
     [ -O "$1" ] || return 1
-    case $(LC_ALL=C ls -ldn "$1" 2>/dev/null) in drwx------[\ .]*) ;; *) return 1 ;; esac
+    # SELinux adds a dot to the mode, and macOS an @ for extended attributes.
+    case $(LC_ALL=C ls -ldn "$1" 2>/dev/null) in drwx------[\ .@]*) ;; *) return 1 ;; esac
 }
 
 forget() { # the builds that were used longest ago, when there are too many

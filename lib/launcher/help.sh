@@ -34,7 +34,7 @@ each_command() { # what to do with each name and description. A package has no t
                 alias=''
                 ;;
         esac
-    done <"$root/jbang-catalog.json"
+    done <"$COMMANDS"
 }
 
 show() { # name, description

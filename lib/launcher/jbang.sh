@@ -42,7 +42,7 @@ find_jbang() { # an installed JBang, or JBang's jar
     jar=$FETCHED_BEFORE
     [ -f "$jar" ] && is_genuine "$jar" && return
     fail "JBang $OLDEST or newer is not on the PATH, and version $VERSION cannot be downloaded: $why" \
-        'sudo apt-get install maven, or install JBang from https://www.jbang.dev/download'
+        "$INSTALL maven, or install JBang from https://www.jbang.dev/download"
 }
 
 find_installed() { # a JBang on the PATH that is no copy of this launcher and new enough

@@ -7,6 +7,8 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     if [ -d "$1" ]; then tarball='' catalog=${1%/}; fi
     find_java
     find_better_java
+    jar_tool=${java%/*}/jar
+    [ -x "$jar_tool" ] || fail "$java is not part of a JDK: jar not found" "$GET_JAVA"
     take_sum
     build_commands
     is_built "$cache" || fail 'packaging requires a writable cache directory' "$(shown) clear-cache"
@@ -14,7 +16,8 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     new=$cache/new.$$ folder=$new/etcd-ops
     mkdir -p "$folder/lib"
     cp -RL "$build/jars" "$build/start" "$build/completion.sh" "$folder" &&
-        cp -R "$root/jbang" "$root/jbang-catalog.json" "$folder" && copy_manual "$root" "$folder" &&
+        cp "$root/jbang" "$folder" && cp "$COMMANDS" "$folder/commands.json" && copy_manual "$root" "$folder" &&
+        (make_jar_executable) && print_catalog jars/etcd-ops.jar >"$folder/jbang-catalog.json" &&
         cp -R "$root/lib/launcher" "$folder/lib" && show_version >"$folder/version" &&
         chmod -R u=rwX,go=rX "$folder" && chmod a-w "$folder/jbang" && find "$folder" -exec touch -t 198001010000 {} + &&
         { [ -z "$catalog" ] || write_catalog "$catalog"; } && { [ -z "$tarball" ] || write_archive "$tarball"; }
@@ -37,7 +40,7 @@ copy_manual() { # from, to. The contributors' pages are included, because the ma
 }
 
 write_archive() { # file, or -. Each command is a link beside the launcher.
-    sed -n 's/^    "\([a-z-]*\)": {$/\1/p' "$root/jbang-catalog.json" | while IFS= read -r each; do
+    sed -n 's/^    "\([a-z-]*\)": {$/\1/p' "$COMMANDS" | while IFS= read -r each; do
         find_script "$each"
         case $script in scripts/*) ln -s jbang "$folder/$each" && touch -h -t 198001010000 "$folder/$each" ;; esac
     done
@@ -51,26 +54,35 @@ write_archive() { # file, or -. Each command is a link beside the launcher.
 }
 
 write_catalog() { # folder. Printed commands name the runbooks and docs next to the catalog.
-    jar=${java%/*}/jar
-    [ -x "$jar" ] || fail "$java is not part of a JDK: jar not found" "$GET_JAVA"
-    (write_fat_jar) && {
-        printf '{\n  "description": "etcd-ops: prebuilt commands",\n  "aliases": {'
-        comma=''
-        each_command add_alias
-        printf '\n  }\n}\n'
-    } >"$new/catalog" && mkdir -p "$1" && copy_manual "$folder" "$1" &&
+    (write_fat_jar) && print_catalog etcd-ops.jar >"$new/catalog" && mkdir -p "$1" && copy_manual "$folder" "$1" &&
         mv -f "$new/jar" "$1/etcd-ops.jar" && mv -f "$new/catalog" "$1/jbang-catalog.json"
+}
+
+print_catalog() { # the jar with the commands
+    printf '{\n  "description": "etcd-ops: prebuilt commands",\n  "aliases": {'
+    comma='' packaged=$1
+    each_command add_alias
+    printf '\n  }\n}\n'
+}
+
+make_jar_executable() { # JBang puts only one jar on the class path, so its manifest names the libraries.
+    mkdir "$new/META-INF" && cd "$new" || return
+    {
+        printf 'Manifest-Version: 1.0\nMain-Class: launcher.PackagedCommands\nBuild-Jdk: 17\nClass-Path: \n'
+        for each in "$folder"/jars/*.jar; do printf '  %s\n' "${each##*/}"; done
+    } >META-INF/MANIFEST.MF
+    touch -t 198001010000 META-INF/MANIFEST.MF && "$jar_tool" -u -0 -M -f "$folder/jars/etcd-ops.jar" META-INF/MANIFEST.MF
 }
 
 write_fat_jar() { # into $new/jar. JBang fetches one file for an alias, so this jar contains the libraries too.
     mkdir "$new/merged" && cd "$new/merged" || return
-    for each in "$build"/jars/*.jar; do "$jar" -J-XX:TieredStopAtLevel=1 -x -f "$each" || return; done
+    for each in "$build"/jars/*.jar; do "$jar_tool" -J-XX:TieredStopAtLevel=1 -x -f "$each" || return; done
     rm -rf module-info.class META-INF/versions
     mkdir runbooks && cp "$folder"/runbooks/*.sh runbooks || return # recover runs them
     printf 'Manifest-Version: 1.0\nMain-Class: launcher.PackagedCommands\nBuild-Jdk: 17\n' >META-INF/MANIFEST.MF
     find . -type f -exec touch -t 198001010000 {} +
     { echo META-INF/MANIFEST.MF && find . -type f ! -name MANIFEST.MF | LC_ALL=C sort; } >"$new/list"
-    "$jar" -c -M -f "$new/jar" "@$new/list"
+    "$jar_tool" -c -M -f "$new/jar" "@$new/list"
 }
 
 add_alias() { # name, description. What rehearses an incident needs a clone.
@@ -81,7 +93,7 @@ add_alias() { # name, description. What rehearses an incident needs a clone.
     . "$build/start"
     # shellcheck disable=SC2086 # several words
     options=$(printf '"%s", ' $options)
-    printf '%s\n    "%s": {\n      "script-ref": "etcd-ops.jar",\n      "arguments": ["%s"],\n' "$comma" "$1" "$1"
+    printf '%s\n    "%s": {\n      "script-ref": "%s",\n      "arguments": ["%s"],\n' "$comma" "$1" "$packaged" "$1"
     printf '      "runtime-options": [%s],\n      "description": "%s"\n    }' "${options%, }" "$2"
     comma=,
 }

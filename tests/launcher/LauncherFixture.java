@@ -171,7 +171,7 @@ public final class LauncherFixture {
         writeProgram("jbang", program);
     }
 
-    private void writeProgram(String name, String text) throws IOException {
+    void writeProgram(String name, String text) throws IOException {
         Path program = Files.writeString(bin.resolve(name), text);
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     }

@@ -101,6 +101,22 @@ class PackageTest {
         assertFalse(Files.exists(Path.of(at.env.get("JBANG_REPO"))));
     }
 
+    @Test
+    void the_catalog_in_a_package_starts_its_commands() throws Exception {
+        at.jbang("package", "ops.tar.gz");
+        LauncherFixture.delete(at.clone);
+        at.hideJbang();
+        at.install("0.132.1");
+
+        Processes.Ended ended =
+                at.run(
+                        "sh",
+                        "-c",
+                        "tar xzf ops.tar.gz && jbang catalog add --name ops etcd-ops/jbang-catalog.json && jbang stub@ops load picocli.CommandLine && jbang stub@ops a");
+
+        assertEquals("first[a]\n", ended.out(), ended.err());
+    }
+
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
             Path file = folder.resolve("site" + exchange.getRequestURI().getPath());
