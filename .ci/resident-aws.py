@@ -22,7 +22,14 @@ def address():
     return "/proc/self/fd/%d/socket" % os.open(FOLDER, os.O_RDONLY)
 
 
+def endpoint_option():
+    """Debian's AWS CLI is older than 2.13. It ignores AWS_ENDPOINT_URL, and would send a test's calls to AWS."""
+    is_needed = PLAIN_CLI == "/usr/bin/aws" and not any(word.startswith("--endpoint-url") for word in sys.argv)
+    return ["--endpoint-url=" + os.environ["AWS_ENDPOINT_URL"]] if is_needed and "AWS_ENDPOINT_URL" in os.environ else []
+
+
 def call():
+    sys.argv += endpoint_option()
     # A pager or a prompt needs the caller's terminal.
     if not os.path.isdir("/proc/self/fd") or any(os.isatty(stream) for stream in STREAMS):
         run_plain_cli()
@@ -81,11 +88,11 @@ def serve():
 
 def load_cli():
     import awscli.clidriver
-    from botocore.hooks import EventAliaser
+    import awscrt.io
     from botocore.loaders import JSONFileLoader, Loader
 
-    for kind, name in [(JSONFileLoader, "load_file"), (Loader, "list_available_services"), (Loader, "list_api_versions"),
-                       (EventAliaser, "_alias_event_name")]:
+    awscrt.io.init_logging = lambda *arguments: None  # it starts a thread, for which a fork would wait for ever
+    for kind, name in [(JSONFileLoader, "load_file"), (Loader, "list_available_services")]:
         setattr(kind, name, shared(getattr(kind, name)))
     driver = awscli.clidriver.create_clidriver()
     driver.main(["ec2", "describe-volumes", "--generate-cli-skeleton"])  # makes no request
