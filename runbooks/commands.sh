@@ -18,9 +18,23 @@ case $#:$0 in
     *) [ -s jbang ] || echo "./jbang is missing or empty. Do not trust its exit codes. Try: git checkout jbang" >&2 ;;
 esac
 
+# Runs the AWS CLI without the pager and the prompt that the user may have configured. Before version 2.13 it ignores the endpoint
+# variables, so that a rehearsal would reach AWS.
+run_aws() ( # service, argument...
+    export AWS_PAGER='' AWS_CLI_AUTO_PROMPT=off
+    case $1 in
+        ec2) url=${AWS_ENDPOINT_URL_EC2:-} ;;
+        ec2-instance-connect) url=${AWS_ENDPOINT_URL_EC2_INSTANCE_CONNECT:-} ;;
+        autoscaling) url=${AWS_ENDPOINT_URL_AUTO_SCALING:-} ;;
+        s3) url=${AWS_ENDPOINT_URL_S3:-} ;;
+    esac
+    case ${AWS_IGNORE_CONFIGURED_ENDPOINT_URLS:-} in [Tt][Rr][Uu][Ee]) url= ;; *) url=${url:-${AWS_ENDPOINT_URL:-}} ;; esac
+    aws "$@" ${url:+"--endpoint-url=$url"}
+)
+
 # Prints the control-plane nodes, of all zones or of one. A node that somebody stopped counts too: it may start again.
 nodes() { # [zone]
-    aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
+    run_aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
         "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master \
         Name=instance-state-name,Values=pending,running,stopping,stopped ${1:+"Name=availability-zone,Values=$1"}
 }
@@ -28,7 +42,7 @@ nodes() { # [zone]
 # Prints the nodes that run only an API server (kops v1.36.2, pkg/model/context.go), but only if the given nodes are the whole running
 # control plane. Those API servers can use any etcd member, so they are stopped and started together with all members.
 dedicated_api_nodes() ( # node...
-    roles=$(aws ec2 describe-instances --output text \
+    roles=$(run_aws ec2 describe-instances --output text \
         --query "Reservations[].Instances[].[InstanceId, Tags[?Key=='k8s.io/role/apiserver'].Key | [0]]" --filters \
         "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master,k8s.io/role/apiserver \
         Name=instance-state-name,Values=running) || exit
@@ -41,7 +55,7 @@ dedicated_api_nodes() ( # node...
 
 # Prints the addresses of these nodes. Where the nodes have public addresses only: ADDRESS=PublicIpAddress
 addresses() { # node...
-    aws ec2 describe-instances --output text --instance-ids "$@" --query "Reservations[].Instances[].[${ADDRESS:-PrivateIpAddress}]"
+    run_aws ec2 describe-instances --output text --instance-ids "$@" --query "Reservations[].Instances[].[${ADDRESS:-PrivateIpAddress}]"
 }
 
 # Prints PrivateIpAddress, PublicIpAddress, Ipv6Address or ImageId of a node, or None. `recover` passes what it has read in KNOWN_NODES.
@@ -64,7 +78,7 @@ own_hosts() { # node
 # Prints the login user of a node's image, or all usual ones (kops v1.36.2, util/pkg/distributions/distributions.go).
 image_users() ( # node
     [ -z "${INSTANCE_CONNECT_USER:-}" ] || { echo "$INSTANCE_CONNECT_USER" && exit; }
-    image=$(node_field "$1" ImageId) && image=$(aws ec2 describe-images --output text --image-ids "$image" --query 'Images[].[Name]')
+    image=$(node_field "$1" ImageId) && image=$(run_aws ec2 describe-images --output text --image-ids "$image" --query 'Images[].[Name]')
     case $(echo "$image" | tr '[:upper:]' '[:lower:]') in
         *ubuntu*) echo ubuntu ;;
         *debian*) echo admin ;;
@@ -153,7 +167,7 @@ log_in_with_new_key() ( # host, user
     keys=$(mktemp -d "$link.key.XXXXXX") || exit 3
     trap 'rm -rf "$keys"' EXIT
     trap 'exit 130' INT TERM HUP
-    error=$({ ssh-keygen -q -t ed25519 -N '' -C etcd-ops -f "$keys/key" && aws ec2-instance-connect send-ssh-public-key \
+    error=$({ ssh-keygen -q -t ed25519 -N '' -C etcd-ops -f "$keys/key" && run_aws ec2-instance-connect send-ssh-public-key \
         --instance-id "$node" --instance-os-user "$2" --ssh-public-key "file://$keys/key.pub"; } </dev/null 2>&1 >/dev/null) ||
         { echo "$node: EC2 Instance Connect failed: $(one_line "$error")" && exit 3; }
     log_in "$1" "$2" -oBatchMode=yes -oUser="$2" -oIdentityFile="$keys/key" -oIdentitiesOnly=yes -oAddKeysToAgent=no
@@ -296,13 +310,14 @@ check_tools() (
 
 # Succeeds if the AWS CLI is allowed to detach this volume. It changes nothing.
 can_detach() ( # volume
-    answer=$(aws ec2 detach-volume --dry-run --volume-id "$1" 2>&1)
+    answer=$(run_aws ec2 detach-volume --dry-run --volume-id "$1" 2>&1)
     case $answer in *DryRunOperation*) ;; *) echo "DetachVolume dry run failed for $1:" $answer >&2 && exit 1 ;; esac
 )
 
-# Succeeds when every running node accepts a login and has its etcd manifests.
-nodes_have_booted() (
-    all=$(runs_node '*') || exit
+# Succeeds when these nodes, or all running ones, accept a login and have their etcd manifests.
+nodes_have_booted() ( # [node...]
+    all=$*
+    [ -n "$all" ] || all=$(runs_node '*') || exit
     on_nodes 'check_manifest etcd-main' $all
 )
 
@@ -378,13 +393,13 @@ keep_backup() { # [backup store], [another backup than the newest]
     store=${1:-$(backup_store)} && [ -n "$store" ] || return
     to_keep=${2:-}
     if [ -z "$to_keep" ]; then
-        listing=$(aws s3 ls --recursive "$store/") || { echo "$store is empty or cannot be listed" >&2 && return 1; }
+        listing=$(run_aws s3 ls --recursive "$store/") || { echo "$store is empty or cannot be listed" >&2 && return 1; }
         to_keep=$(printf '%s\n' "$listing" | sed -n 's|.*/\(20[^/]*\)/_etcd_backup.meta$|\1|p' | tail -n 1)
     fi
     [ -n "$to_keep" ] || { echo "No backup found in $store" >&2 && return 1; }
     # The meta file makes a folder count as a backup, so it is copied last.
     for backup_file in etcd.backup.gz _etcd_backup.meta; do
-        aws s3 cp --only-show-errors "$store/$to_keep/$backup_file" "$store/0-kept-$to_keep/$backup_file" || return
+        run_aws s3 cp --only-show-errors "$store/$to_keep/$backup_file" "$store/0-kept-$to_keep/$backup_file" || return
     done
     echo "kept as 0-kept-$to_keep"
 }
@@ -421,8 +436,8 @@ pending_restores() ( # backup store
 # etcd-manager moves the data of all members away before it reads the backup (v3.0.20260707, pkg/controller/controller.go).
 check_backup() ( # backup store, backup, node...
     store=$1 backup=$1/$2 && shift 2
-    version=$(aws s3 cp "$backup/_etcd_backup.meta" - | jq -r .etcdVersion) && [ -n "$version" ] &&
-        aws s3 cp "$backup/etcd.backup.gz" - | gzip -t || { echo "Cannot read the backup $backup" >&2 && exit 1; }
+    version=$(run_aws s3 cp "$backup/_etcd_backup.meta" - | jq -r .etcdVersion) && [ -n "$version" ] &&
+        run_aws s3 cp "$backup/etcd.backup.gz" - | gzip -t || { echo "Cannot read the backup $backup" >&2 && exit 1; }
     case $version in 3.[0-5].*) ;; *) check_kops_version "$store" "$version" || exit ;; esac
     for node; do on_node "$node" can_restore "${version%.*}" || exit; done
 )
@@ -430,8 +445,8 @@ check_backup() ( # backup store, backup, node...
 # These versions of kops have etcd 3.6, and an etcd-manager that restores with `etcdctl snapshot restore`, which etcd 3.6 has
 # removed (etcd-manager v3.0.20260227, pkg/etcd/etcdprocess.go).
 check_kops_version() { # backup store, etcd version
-    kops_version=$(aws s3 cp "${1%/backups/etcd/*}/kops-version.txt" - 2>/dev/null) ||
-        kops_version=$(base=$(cluster_spec | jq -ner input.spec.configBase) && aws s3 cp "$base/kops-version.txt" -)
+    kops_version=$(run_aws s3 cp "${1%/backups/etcd/*}/kops-version.txt" - 2>/dev/null) ||
+        kops_version=$(base=$(cluster_spec | jq -ner input.spec.configBase) && run_aws s3 cp "$base/kops-version.txt" -)
     case ${kops_version%%[-+]*} in
         '') echo "Cannot read kops-version.txt, so it is unknown whether the nodes can restore etcd $2" >&2 ;;
         1.34.[012] | 1.35.0) echo "kops $kops_version cannot restore a backup of etcd $2. Restore from snapshots instead" >&2 ;;
@@ -464,7 +479,7 @@ cancel_restore() { # backup
 
 # The old data serves on for half a minute after the command. The restored data has a new cluster id.
 is_restored() { # backup store, cluster ids before, node...
-    waiting=$(aws s3 ls --recursive "$1/control/") || return
+    waiting=$(run_aws s3 ls --recursive "$1/control/") || return
     case $waiting in *_command.json*) echo "etcd-manager has not restored the backup yet" >&2 && return 1 ;; esac
     before=$2 && shift 2
     statuses "$@" | jq -ne --argjson before "$before" 'input | any(.[]; .header.cluster_id | IN($before[])) | not' >/dev/null ||
@@ -511,7 +526,7 @@ stop_etcd() { # node...
         stop_nodes "$(one_line "stop_here $volumes")" "$@" || return
         for volume in $volumes; do
             # EC2 refuses to detach a volume that an earlier run has detached already.
-            aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' || is_free "$volume" || return
+            run_aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' || is_free "$volume" || return
         done
         for volume in $volumes; do wait_until 300 is_free "$volume" || return; done
         volumes=$(attached_volumes "$@") || return
@@ -600,12 +615,12 @@ report_failures() ( # what happened to the nodes in $failed_jobs
 
 # Prints the volumes of etcd $ETCD that are attached to these nodes.
 attached_volumes() { # node...
-    aws ec2 describe-volumes --output text --query 'Volumes[].[VolumeId]' --filters \
+    run_aws ec2 describe-volumes --output text --query 'Volumes[].[VolumeId]' --filters \
         "Name=attachment.instance-id,Values=$(printf %s "$*" | tr ' ' ,)" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}"
 }
 
 is_free() { # volume
-    state=$(aws ec2 describe-volumes --volume-ids "$1" --output text --query 'Volumes[0].State') && echo "$1 $state" && [ "$state" = available ]
+    state=$(run_aws ec2 describe-volumes --volume-ids "$1" --output text --query 'Volumes[0].State') && echo "$1 $state" && [ "$state" = available ]
 }
 
 # Starts etcd on these nodes. Its API server stays off.
@@ -651,8 +666,8 @@ start_and_join() { # node...
 
 # Fails if these nodes cannot form a quorum, even together with the other nodes that hold a volume. The members are listed in the tags.
 check_quorum() ( # node...
-    tags=$(aws ec2 describe-volumes --output text --query "Volumes[].Tags[?Key=='k8s.io/etcd/${ETCD:-main}'][].[Value]" \
-        --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME") || exit
+    tags=$(run_aws ec2 describe-volumes --output text --query "Volumes[].Tags[?Key=='k8s.io/etcd/${ETCD:-main}'][].[Value]" \
+        --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}") || exit
     members=$(printf '%s\n' "$tags" | awk -F , '{ print NF }' | sort -n | head -n 1) # if the tags disagree, refuse the least
     named=$(printf '%s\n' "$@" | sort -u)
     count=$(($(printf '%s\n' "$named" | wc -l))) quorum=$((members / 2 + 1))
@@ -786,7 +801,7 @@ remove_lost_member() ( # node
 # no member without that version (v3.0.20260707, pkg/controller/controller.go, verifyEtcdVersion).
 missing_version() ( # node
     versions=$(on_node "$1" etcd_versions) && [ -n "$versions" ] && store=$(on_node "$1" manager_flag backup-store) || exit 0
-    version=$(aws s3 cp "${store%/}/control/etcd-cluster-spec" - | jq -r '.etcdVersion // empty')
+    version=$(run_aws s3 cp "${store%/}/control/etcd-cluster-spec" - | jq -r '.etcdVersion // empty')
     printf '%s\n' "$versions" | grep -qxF -e "$version" || echo "$version"
 )
 
@@ -828,7 +843,7 @@ empty_member() ( # node
     held=$(attached_volumes "$1") || exit
     for volume in $empty; do
         [ "$volume" = "$held" ] || continue
-        aws ec2 describe-volumes --output text --volume-ids "$volume" --query "Volumes[].Tags[?Key=='k8s.io/etcd/${ETCD:-main}'][].[Value]"
+        run_aws ec2 describe-volumes --output text --volume-ids "$volume" --query "Volumes[].Tags[?Key=='k8s.io/etcd/${ETCD:-main}'][].[Value]"
         exit
     done
 )
@@ -860,7 +875,7 @@ has_launched() { # zone
 launch_status() ( # zone
     groups=$(groups_in "$1") || exit
     reasons=$(for group in $(printf '%s\n' "$groups" | cut -f 1); do
-        aws autoscaling describe-scaling-activities --auto-scaling-group-name "$group" --no-paginate --output text \
+        run_aws autoscaling describe-scaling-activities --auto-scaling-group-name "$group" --no-paginate --output text \
             --query "Activities[:1] | [?StatusCode=='Failed' || StatusCode=='Cancelled'].[StatusMessage]" || exit
     done) || exit
     echo "Auto Scaling reports: $(one_line "${reasons:-no failure.}")"
@@ -870,18 +885,25 @@ launch_status() ( # zone
 request_nodes() { # zone...
     [ $# -gt 0 ] || { echo "No availability zone specified" >&2 && return 1; }
     for zone; do
-        stopped=$(aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
+        stopped=$(run_aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
             "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master \
             Name=instance-state-name,Values=stopped "Name=availability-zone,Values=$zone") || return
-        [ -z "$stopped" ] || stopped=$(without_terminating $stopped)
-        for node in $stopped; do aws ec2 start-instances --instance-ids "$node" --output text --query 'StartingInstances[].InstanceId' || return; done
-        [ -n "$stopped" ] || launch_node "$zone" || return
+        startable=
+        [ -z "$stopped" ] || startable=$(without_terminating $stopped)
+        for node in $stopped; do
+            case $startable in
+                *"$node"*) run_aws ec2 start-instances --instance-ids "$node" --output text --query 'StartingInstances[].InstanceId' ;;
+                *) release_volumes "$node" ;;
+            esac || return
+        done
+        [ -n "$startable" ] || launch_node "$zone" || return
     done
 }
 
 # Auto Scaling replaces a stopped instance once it has marked it unhealthy. A lifecycle hook can keep it in Terminating:Wait until then.
 without_terminating() ( # node...
-    terminating=$(aws autoscaling describe-auto-scaling-groups --output text \
+    terminating=$(run_aws autoscaling describe-auto-scaling-groups --output text \
+        --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" \
         --query "AutoScalingGroups[].Instances[?starts_with(LifecycleState, 'Terminat') ||
             HealthStatus=='Unhealthy' || HealthStatus=='UNHEALTHY'][].[InstanceId]") ||
         echo "WARNING: cannot check whether Auto Scaling is terminating $*" >&2
@@ -890,10 +912,29 @@ without_terminating() ( # node...
     done
 )
 
+# Detaches the volumes of all etcd clusters from stopped nodes, so that their replacements need not wait for the termination.
+release_volumes() ( # node...
+    are_named "$@" && states=$(run_aws ec2 describe-instances --output text --instance-ids "$@" \
+        --query "Reservations[].Instances[?State.Name!='stopped' && State.Name!='terminated'][].[InstanceId, State.Name]") || exit
+    [ -z "$states" ] || { echo "No volume was detached, because a node is not stopped: $(one_line "$states")" >&2 && exit 1; }
+    ETCD='*' && volumes=$(attached_volumes "$@") || exit
+    for volume in $volumes; do
+        run_aws ec2 detach-volume --volume-id "$volume" >/dev/null || hold_no_volumes "$@" >/dev/null || exit
+    done
+    wait_until 300 hold_no_volumes "$@"
+)
+
+# A replacement may attach a volume before it is seen as available.
+hold_no_volumes() ( # node...
+    held=$(attached_volumes "$@") || exit
+    [ -z "$held" ] || { echo "waiting for EC2 to detach" $held && exit 1; }
+    echo "The etcd volumes of $* are detached"
+)
+
 # Prints each control-plane Auto Scaling group of a zone, and the number of its instances.
 groups_in() { # zone
-    aws autoscaling describe-auto-scaling-groups --output text --query "AutoScalingGroups[?contains(AvailabilityZones, '$1') &&
-        Tags[?Key=='KubernetesCluster' && Value=='$KOPS_CLUSTER_NAME'] && Tags[?Key=='k8s.io/role/master']].[AutoScalingGroupName,
+    run_aws autoscaling describe-auto-scaling-groups --output text --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" \
+        --query "AutoScalingGroups[?contains(AvailabilityZones, '$1') && Tags[?Key=='k8s.io/role/master']].[AutoScalingGroupName,
         length(Instances[?starts_with(LifecycleState, 'Terminat') == \`false\`])]"
 }
 
@@ -909,8 +950,8 @@ launch_node() { # zone
     fi
     empty_groups=$(printf '%s\n' "$groups" | sed -n 's/[[:space:]]0$//p')
     for group in $empty_groups; do
-        aws autoscaling resume-processes --auto-scaling-group-name "$group" --scaling-processes Launch || return
-        aws autoscaling update-auto-scaling-group --auto-scaling-group-name "$group" --min-size 1 --max-size 1 --desired-capacity 1 || return
+        run_aws autoscaling resume-processes --auto-scaling-group-name "$group" --scaling-processes Launch || return
+        run_aws autoscaling update-auto-scaling-group --auto-scaling-group-name "$group" --min-size 1 --max-size 1 --desired-capacity 1 || return
     done
     [ -z "$empty_groups" ] || return 0
     [ "$(runs_node "$1" | wc -l)" -lt "$(printf '%s\n' "$groups" | wc -l)" ] ||
@@ -918,7 +959,7 @@ launch_node() { # zone
 }
 
 runs_node() { # zone
-    running=$(aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
+    running=$(run_aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
         "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master \
         Name=instance-state-name,Values=running "Name=availability-zone,Values=$1") && [ -n "$running" ] && echo "$running"
 }
@@ -931,15 +972,15 @@ detach_unused() { # node
     mounts=$(on_node "$1" cat /proc/mounts) || return
     for volume in $held; do
         case $mounts in *"master-$volume "*) echo "$volume is in use" && continue ;; esac
-        aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' && wait_until 300 is_free "$volume" || return
+        run_aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' && wait_until 300 is_free "$volume" || return
     done
 }
 
-# A node that fails, or is gone, keeps no other node from its turn.
+# A node that fails, or is gone, keeps no other node from its turn. `recover` sets ETCD_OPS_NO_WAIT if it checks the result later.
 start_there() { # etcd or kube-apiserver, node...
     program=$1 && shift
     are_named "$@" || return
-    on_nodes "start_here $program" "$@" || report_failures "did NOT start $program"
+    on_nodes "start_here $program${ETCD_OPS_NO_WAIT:+ --no-wait}" "$@" || report_failures "did NOT start $program"
 }
 
 # It ends at the first failure, so that the other nodes keep running.

@@ -435,14 +435,14 @@ is_released() { # volume
 
 # Starts a pod and waits for its process. For etcd this is etcd-manager, which may then wait for a volume. etcd-manager looks for its
 # volume only until it has one, so it is restarted if etcd is not running.
-start_here() ( # etcd or kube-apiserver
+start_here() ( # etcd or kube-apiserver, [--no-wait]
     select_pod "$1" && check_manifest "$MANIFEST" && server=$($FIND_SERVER) || exit
     if [ -n "$server" ]; then
         move_manifests "$MANIFEST" $ASIDE $MANIFESTS && start_kubelet || exit
     else
         find_runtime && without_kubelet replace_pod || exit
     fi
-    wait_for_pod
+    [ "${2:-}" = --no-wait ] || wait_for_pod
 )
 
 # Restarts a pod, unless it was stopped on purpose.
@@ -735,10 +735,11 @@ write_record() ( # record in Base64
     [ $copies -gt 0 ] || fail "cannot store the record of the recovery"
 )
 
-# Replaces a file in one step, and reads it back. The time limit is for a volume that hangs.
+# Replaces a file in one step, and reads it back. The time limit is for a volume that hangs. Without -d or -f, the sync of uutils
+# ignores its arguments and waits for every file system.
 write_file() { # path, contents in Base64
-    echo "$2" | timeout 30 sh -c 'umask 077 && mkdir -p "${1%/*}" && base64 -d >"$1.new" && sync "$1.new" && mv "$1.new" "$1" &&
-        sync "${1%/*}"' sh "$1" && [ "$(timeout 10 base64 -w 0 "$1")" = "$2" ]
+    echo "$2" | timeout 30 sh -c 'umask 077 && mkdir -p "${1%/*}" && base64 -d >"$1.new" && sync -d "$1.new" && mv "$1.new" "$1" &&
+        sync -d "${1%/*}"' sh "$1" && [ "$(timeout 10 base64 -w 0 "$1")" = "$2" ]
 }
 
 # The functions from here on rebuild a member for `recover`. They work in the folder etcd-ops of its volume, which etcd-manager
@@ -985,7 +986,7 @@ stage_member() ( # volume, version, token, revision, name, peer URL, initial clu
     fi
     "$program" snapshot restore db --data-dir data --name "$5" --initial-advertise-peer-urls "$6" --initial-cluster "$7" \
         --initial-cluster-token "$3" $bump </dev/null >log 2>&1 || explain_failed_restore $? || exit
-    sync && mv data "../staged/$3" && sync && echo "$INSTANCE: the data of $5 is staged"
+    sync -f . && mv data "../staged/$3" && sync -f . && echo "$INSTANCE: the data of $5 is staged"
 )
 
 # Under `recover`, it exits 65 if the database is at fault.
@@ -1013,10 +1014,10 @@ revert_member() ( # volume, token
     [ -z "$running" ] || fail "etcd $ETCD is running, so its data was not switched back" || exit
     if grep -qsF -e "$2" state; then
         # Without a copy, the volume had no state file before.
-        if [ -e "etcd-ops/state-before-$2" ]; then mv "etcd-ops/state-before-$2" state; else rm state; fi && sync || exit
+        if [ -e "etcd-ops/state-before-$2" ]; then mv "etcd-ops/state-before-$2" state; else rm state; fi && sync -f . || exit
     fi
     [ ! -d "data/$2" ] || { mkdir -p etcd-ops/staged && mv "data/$2" etcd-ops/staged; } || exit
-    rm -rf "pki/${2:?}" && sync && echo "$INSTANCE: etcd $ETCD is back on its old data"
+    rm -rf "pki/${2:?}" && sync -f . && echo "$INSTANCE: etcd $ETCD is back on its old data"
 )
 
 # etcd-manager looks for a state file on an empty volume every 10 s (v3.0.20260707, pkg/etcd/etcdserver.go, Run).
@@ -1027,7 +1028,7 @@ write_first_state() ( # volume, state in Base64
 )
 
 write_state() { # state in Base64
-    sync && write_file "$PWD/state" "$1" || fail "cannot write $PWD/state"
+    sync -f . && write_file "$PWD/state" "$1" || fail "cannot write $PWD/state"
 }
 
 # Prints a compressed WAL file, or no data if there are fewer files. A member that starts without a quorum answers nobody, so only its
@@ -1072,7 +1073,7 @@ set_aside() ( # volume
     for name in data data-trashcan state; do
         [ ! -e $name ] || { mkdir -p "$kept" && mv $name "$kept/"; } || exit
     done
-    sync && is_empty_volume . || fail "$1 is not empty" || exit
+    sync -f . && is_empty_volume . || fail "$1 is not empty" || exit
     [ ! -d "$kept" ] || echo "$INSTANCE: the old data is kept in $PWD/$kept"
 )
 
@@ -1084,7 +1085,7 @@ set_files_aside() ( # volume, file...
         [ -e "$file" ] || continue
         mkdir -p "$kept/$(dirname "$file")" && mv "$file" "$kept/$file" && echo "$INSTANCE: $file is kept in $PWD/$kept" || exit
     done
-    sync .
+    sync -f .
 )
 
 # Moves the trashcan of each etcd volume to where `recover` does not look, so that it accepts the cluster that serves now.
@@ -1093,7 +1094,7 @@ set_trashcan_aside() (
     for folder in $(mount_points 'vol-[^ /]*'); do
         [ -e "$folder/data-trashcan" ] || continue
         kept=$folder/etcd-ops/trashcan-$(date -u +%Y%m%d-%H%M%S)
-        (umask 077 && mkdir -p "$folder/etcd-ops") && mv -T "$folder/data-trashcan" "$kept" && sync "$folder" || exit
+        (umask 077 && mkdir -p "$folder/etcd-ops") && mv -T "$folder/data-trashcan" "$kept" && sync -f "$folder" || exit
         echo "$INSTANCE: the old data is kept in $kept"
     done
 )

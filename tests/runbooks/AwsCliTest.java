@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
 import practice.CommandRunner;
@@ -36,7 +37,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /** The shell functions with the real AWS CLI, which chooses credentials and evaluates queries. */
 @Tag("slow")
@@ -127,6 +130,37 @@ class AwsCliTest {
             assertEquals(
                     lifecycle.startsWith("Terminating"),
                     requests.toString().contains("ResumeProcesses"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"aws", "aws-1"})
+    void the_replacement_of_a_stopped_node_gets_its_volumes(String cli) throws Exception {
+        assumeTrue(PracticeFixture.isInstalled(cli), cli + " is not installed");
+        World world =
+                Worlds.named("auto-scaling").withInstance(NODE_A, node -> node.state("stopped"));
+        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick())) {
+            Map<String, String> env =
+                    new HashMap<>(new CommandRunner(cloud, world, Map.of()).settings());
+            env.put("EVIDENCE", folder.toString());
+            String load = "aws() { command " + cli + " \"$@\"; }; . runbooks/commands.sh; ";
+
+            sh(
+                    env,
+                    load
+                            + "! release_volumes "
+                            + Worlds.instanceId(Worlds.CLUSTER, "b")
+                            + " && start_nodes eu-central-1a");
+
+            assertEquals(
+                    Set.of(
+                            Worlds.volumeId(Worlds.CLUSTER, "main", "a"),
+                            Worlds.volumeId(Worlds.CLUSTER, "events", "a")),
+                    cloud.volumes().stream()
+                            .filter(volume -> volume.attachedTo().isEmpty())
+                            .map(World.Volume::id)
+                            .collect(Collectors.toSet()));
+            assertEquals("stopped", RestoreFixture.worldOf(cloud).instance(NODE_A).state());
         }
     }
 
