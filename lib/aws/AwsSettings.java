@@ -34,6 +34,8 @@ public final class AwsSettings {
     /** Regions become a part of a host's name. AWS may add a region at any time, so only the form can be checked. */
     private static final Pattern REGION = Pattern.compile("[a-z][a-z0-9]*(-[a-z0-9]+)*");
     private static final Pattern LINE = Pattern.compile("on line (\\d+)");
+    private static final Pattern NOT_FOR_SDK = Pattern.compile("[^\\w/.@:+-]");
+    private static final Pattern ENCODED = Pattern.compile("%(\\p{XDigit}{4})");
     private static final int HOST_LABEL = 63;
     static final int LAST_PORT = 65_535;
     private static final int SHOWN = 100;
@@ -100,6 +102,15 @@ public final class AwsSettings {
         return "'" + Characters.visible(cut.replace("\r", "\\r").replace("\n", "\\n")) + "'";
     }
 
+    /** The SDK ignores a profile whose name has another character, such as a space. So it only sees encoded names. */
+    static String encodedProfile(String name) {
+        return NOT_FOR_SDK.matcher(name).replaceAll(found -> String.format("%%%04x", (int) found.group().charAt(0)));
+    }
+
+    static String decodedProfile(String name) {
+        return ENCODED.matcher(name).replaceAll(found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
+    }
+
     /** The profile that is meant. AWS_DEFAULT_PROFILE is what the AWS CLI and kops read too, and the SDK for Java does not. */
     public static String profile(Optional<String> option, Map<String, String> env) {
         return option.or(() -> first(env, "AWS_PROFILE", "AWS_DEFAULT_PROFILE")).orElse(DEFAULT);
@@ -122,7 +133,7 @@ public final class AwsSettings {
     public static List<String> roles(Optional<String> option, Map<String, String> env) {
         List<String> roles = new ArrayList<>();
         try {
-            String name = profile(option, env);
+            String name = encodedProfile(profile(option, env));
             ProfileFile files = checked(env, name);
             Set<String> seen = new HashSet<>();
             while (seen.add(name)) {
@@ -166,7 +177,7 @@ public final class AwsSettings {
         ProfileFile credentials = read(files.get(1), ProfileFile.Type.CREDENTIALS);
         ProfileFile both = ProfileFile.aggregator().addFile(credentials).addFile(config).build();
         if (!profile.equals(DEFAULT) && both.profile(profile).isEmpty()) {
-            throw AwsFailure.noProfile(profile, both.profiles().keySet());
+            throw AwsFailure.noProfile(decodedProfile(profile),  both.profiles().keySet());
         }
         return both;
     }
@@ -194,7 +205,7 @@ public final class AwsSettings {
                     throw AwsFailure.badSetting(Kind.BAD_PROFILE, path.toString(), "the file is saved as " + encoding.get()
                             + ", which the AWS CLI cannot read either; save it as UTF-8 without a byte-order mark");
                 }
-                String text = AwsFile.forSdk(new String(content, StandardCharsets.UTF_8));
+                String text = AwsFile.forSdk(new String(content, StandardCharsets.UTF_8), type);
                 return ProfileFile.builder().content(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8))).type(type)
                         .build();
             }
@@ -224,14 +235,17 @@ public final class AwsSettings {
         private static final Pattern INDENT = Pattern.compile("^\\s*");
 
         private final List<String> lines = new ArrayList<>();
+        private final ProfileFile.Type type;
         private boolean isInProperty;
         private int indent;
 
-        private AwsFile() {}
+        private AwsFile(ProfileFile.Type type) {
+            this.type = type;
+        }
 
         /** The same lines, so that the SDK names the right one when it refuses a line. */
-        static String forSdk(String text) {
-            AwsFile file = new AwsFile();
+        static String forSdk(String text, ProfileFile.Type type) {
+            AwsFile file = new AwsFile(type);
             text.lines().forEach(file::add);
             return String.join("\n", file.lines);
         }
@@ -253,13 +267,21 @@ public final class AwsSettings {
             Matcher property = PROPERTY.matcher(bare);
             isInProperty = property.matches();
             if (isInProperty) {
-                String text = property.group(1).toLowerCase(Locale.ROOT) + " = " + property.group(2);
-                lines.add(QUOTED_REGION.matcher(text).replaceFirst("$1$3"));
+                String key = property.group(1).toLowerCase(Locale.ROOT);
+                String value = key.equals(ProfileProperty.SOURCE_PROFILE) ? encodedProfile(withoutComment(property.group(2))) : property.group(2);
+                lines.add(QUOTED_REGION.matcher(key + " = " + value).replaceFirst("$1$3"));
+            } else if (type == ProfileFile.Type.CREDENTIALS && bare.startsWith("[") && bare.contains("]")) {
+                lines.add("[" + encodedProfile(bare.substring(1, bare.indexOf(']')).strip()) + "]");
             } else if (section.matches()) {
-                lines.add("[" + section.group(1) + " " + section.group(3) + "]" + section.group(4));
+                String name = section.group(1).equals("profile") ? encodedProfile(section.group(3)) : section.group(3);
+                lines.add("[" + section.group(1) + " " + name + "]" + section.group(4));
             } else {
                 lines.add(bare);
             }
+        }
+
+        private static String withoutComment(String value) {
+            return value.replaceFirst("\\s+[#;].*", "");
         }
 
         /** The encoding that neither the AWS CLI nor the SDK reads, where a file has one. */

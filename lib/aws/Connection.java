@@ -61,6 +61,9 @@ public final class Connection {
         System.setProperty("http.maxConnections", "64");
     }
 
+    /** Without a terminal, the AWS CLI would wait for the MFA code on its input. */
+    private static final String EXPORT_CREDENTIALS =
+            "export AWS_CLI_AUTO_PROMPT=off; exec aws configure export-credentials --profile \"$1\" </dev/null";
     private static final String OF_EC2 = "AWS_ENDPOINT_URL_EC2";
 
     private final Region region;
@@ -90,7 +93,7 @@ public final class Connection {
      */
     public static Connection open(
             Optional<String> region, Optional<String> profile, Optional<URI> endpoint, Map<String, String> env) {
-        String name = AwsSettings.profile(profile, env);
+        String name = AwsSettings.encodedProfile(AwsSettings.profile(profile, env));
         ProfileFile files = AwsSettings.checked(env, name);
         Endpoints endpoints = new Endpoints(endpoint, env, files, name);
         Optional<URI> where = endpoints.of(OF_EC2);
@@ -132,7 +135,7 @@ public final class Connection {
         }
         if (signIn.filter(SignIn::isWithCode).isPresent()) { // the AWS CLI asks for the code, and keeps what it got
             return ProcessCredentialsProvider.builder()
-                    .command(List.of("aws", "configure", "export-credentials", "--profile", name)).build();
+                    .command(List.of("sh", "-c", EXPORT_CREDENTIALS, "sh", AwsSettings.decodedProfile(name))).build();
         }
         return ProfileCredentialsProvider.builder().profileFile(files).profileName(name).build();
     }
@@ -230,6 +233,11 @@ public final class Connection {
      */
     public <B extends AwsClientBuilder<B, C> & SdkSyncClientBuilder<B, C>, C> C ofS3(B builder, Duration call) {
         return client(builder, "AWS_ENDPOINT_URL_S3", c -> c.apiCallTimeout(call));
+    }
+
+    /** The same for Auto Scaling, which only recover needs. */
+    public <B extends AwsClientBuilder<B, C> & SdkSyncClientBuilder<B, C>, C> C ofAutoScaling(B builder) {
+        return client(builder, "AWS_ENDPOINT_URL_AUTO_SCALING", c -> c.scheduledExecutorService(AwsCalls.TIMER).apiCallTimeout(ATTEMPT));
     }
 
     /** Every client of this class is made here. Its profile is named, since the SDK would read the one of the process. */

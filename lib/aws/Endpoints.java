@@ -105,7 +105,7 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
                 .flatMap(section -> section.property(ofService))
                 .or(() -> said().flatMap(p -> p.property(ofService)))
                 .or(() -> said().flatMap(p -> p.property(ProfileProperty.ENDPOINT_URL)))
-                .map(value -> url(Kind.BAD_PROFILE, "profile " + profile, value));
+                .map(value -> url(Kind.BAD_PROFILE, SignIn.shown(profile), value));
     }
 
     /**
@@ -118,7 +118,7 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
                         () ->
                                 AwsFailure.badSetting(
                                         Kind.BAD_PROFILE,
-                                        "profile " + profile,
+                                        SignIn.shown(profile),
                                         "the AWS config files have no section [services "
                                                 + name
                                                 + "]"));

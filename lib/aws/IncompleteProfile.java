@@ -1,6 +1,5 @@
 package aws;
 
-import report.CommandWords;
 
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
@@ -82,7 +81,12 @@ final class IncompleteProfile {
         String source = settings.get(SOURCE);
         return files.profile(source).isPresent()
                 ? find(files, source, seen)
-                : error(name, "a " + SOURCE + " that does not exist: " + AwsSettings.shown(source));
+                : error(
+                        name,
+                        "a "
+                                + SOURCE
+                                + " that does not exist: "
+                                + AwsSettings.shown(AwsSettings.decodedProfile(source)));
     }
 
     private static Map<String, String> settings(ProfileFile files, String name) {
@@ -94,8 +98,8 @@ final class IncompleteProfile {
     }
 
     private static Optional<SignIn.Missing> error(String name, String defect) {
-        String command = "aws configure list" + CommandWords.option("--profile", name);
+        String command = SignIn.with("aws configure list", name);
         return Optional.of(
-                new SignIn.Missing("profile " + name + " has " + defect, command, List.of()));
+                new SignIn.Missing(SignIn.shown(name) + " has " + defect, command, List.of()));
     }
 }

@@ -32,7 +32,8 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
 
     /** As in the documentation of the AWS CLI, for programs that know no single sign-on. */
     private static final Pattern EXPORT =
-            Pattern.compile("\\baws\\b.* export-credentials\\b.*--profile[ =][\"']?([^\"' ]+)");
+            Pattern.compile(
+                    "\\baws\\b.* export-credentials\\b.*--profile[ =]([\"']?)(.+?)\\1(?:[ \"']|$)");
 
     /** No credentials came. Nobody needs to ask again before the user has signed in. */
     static final class Missing extends SdkClientException {
@@ -47,7 +48,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
         Missing(String message, String command, List<String> profiles) {
             super(SdkClientException.builder().message(message));
             this.command = command;
-            this.profiles = profiles;
+            this.profiles = profiles.stream().map(AwsSettings::decodedProfile).toList();
         }
 
         String command() {
@@ -89,13 +90,13 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
         String process = properties.getOrDefault(ProfileProperty.CREDENTIAL_PROCESS, "");
         Matcher export = EXPORT.matcher(process);
         if (export.find()) {
-            return of(files, export.group(1), seen);
+            return of(files, AwsSettings.encodedProfile(export.group(2)), seen);
         }
         return process.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         new SignIn(
-                                "the credential_process of profile " + name + " failed",
+                                "the credential_process of " + shown(name) + " failed",
                                 with("aws sts get-caller-identity", name),
                                 true,
                                 false));
@@ -103,7 +104,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
 
     private static SignIn expired(String what, String profile, String command) {
         return new SignIn(
-                what + " of profile " + profile + " has expired or was never started",
+                what + " of " + shown(profile) + " has expired or was never started",
                 with(command, profile),
                 false,
                 false);
@@ -112,14 +113,19 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
     /** Any call makes the AWS CLI ask for the code. It keeps what it got for an hour. */
     private static SignIn withCode(String profile) {
         return new SignIn(
-                "the role of profile " + profile + " requires an MFA code",
+                "the role of " + shown(profile) + " requires an MFA code",
                 with("aws sts get-caller-identity", profile),
                 true,
                 true);
     }
 
-    private static String with(String command, String profile) {
-        return command + CommandWords.option("--profile", profile);
+    /** A profile as messages name it. */
+    static String shown(String profile) {
+        return "profile " + AwsSettings.decodedProfile(profile);
+    }
+
+    static String with(String command, String profile) {
+        return command + CommandWords.option("--profile", AwsSettings.decodedProfile(profile));
     }
 
     /**
@@ -147,7 +153,7 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
             return failure;
         }
         String why = isOfProgram ? AwsFailure.oneLine(root.getMessage()) : "";
-        if (why.contains("usage:") || why.contains("not found")) {
+        if (isWithCode && (why.contains("usage: aws") || why.contains("aws: not found"))) {
             why = "AWS CLI version 2 is required";
         }
         why = why.replaceFirst("^Command returned .* error message: ", "");

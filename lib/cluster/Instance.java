@@ -29,6 +29,10 @@ public record Instance(
         return new Instance(id, "stopped", zone, rootDevice, account, tags, launchedAt);
     }
 
+    public Instance terminated() {
+        return new Instance(id, "terminated", zone, rootDevice, account, tags, launchedAt);
+    }
+
     /** Whether it runs or could be started again. */
     public boolean isThere() {
         return !state.equals("terminated") && !state.equals("shutting-down");

@@ -168,6 +168,13 @@ public record Reason(Code code, String key) implements ReportCode, Comparable<Re
                 Tags.NO_HELP,
                 "EC2 reports the volume as impaired; data may be damaged and I/O disabled",
                 "run aws ec2 describe-volume-status; re-enable I/O with aws ec2 enable-volume-io"),
+        ATTACHMENT_STUCK(
+                Counts.NEVER,
+                Data.UNCLEAR,
+                Tags.NO_HELP,
+                "the volume has been attaching for more than 10 minutes; its data is probably intact",
+                "do not restore it. If lsblk on the node does not list it, run aws ec2 detach-volume --force; see"
+                        + " runbooks/volumes-not-mounted.md, A volume is stuck attaching"),
         KEY_UNUSABLE(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,

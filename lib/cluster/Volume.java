@@ -17,6 +17,9 @@ public record Volume(
         String id, String state, String zone, Instant createdAt, int sizeGib, String type, int iops, int throughput,
         boolean encrypted, String kmsKey, String snapshot, List<Attachment> attachments, Map<String, String> tags) {
 
+    /** The state of an attachment that the instance has not completed. */
+    public static final String ATTACHING = "attaching";
+
     /**
      * Where a volume is attached. EBS lists one attachment, and several only with Multi-Attach.
      *
@@ -89,6 +92,11 @@ public record Volume(
     /** Whether it was attached to its instance before this time, and still is. */
     public boolean isAttachedSince(Instant time) {
         return attachments.stream().filter(Attachment::holds).anyMatch(a -> a.since().isBefore(time));
+    }
+
+    /** Whether its attachment began before this time, and has not completed. */
+    public boolean isAttachingSince(Instant time) {
+        return attachments.stream().anyMatch(a -> a.state().equals(ATTACHING) && a.since().isBefore(time));
     }
 
     /** Whether EC2 tells that it was attached later than the other one. */

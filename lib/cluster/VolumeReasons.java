@@ -153,7 +153,8 @@ final class VolumeReasons {
     private List<Reason> ofState(Volume volume) {
         List<Reason> reasons = new ArrayList<>();
         if (facts.troubles().containsKey(volume.id())) {
-            reasons.add(Reason.of(Code.IMPAIRED));
+            boolean isStuck = facts.troubles().get(volume.id()).equals(Volume.ATTACHING);
+            reasons.add(Reason.of(isStuck ? Code.ATTACHMENT_STUCK : Code.IMPAIRED));
         }
         if (facts.troubles().containsKey(volume.kmsKey())) {
             reasons.add(Reason.of(Code.KEY_UNUSABLE));

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 
 import aws.AwsFailure;
 import aws.Connection;
-import ec2.Ec2Queries;
+import ec2.ClusterSearch;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import cluster.Content;
@@ -110,7 +110,7 @@ public final class Inspection {
      *
      * @param wanted the etcd clusters to look at; empty: all
      */
-    public Facts withContents(Facts facts, Collection<String> clusters, Set<String> wanted, Ec2Queries queries) {
+    public Facts withContents(Facts facts, Collection<String> clusters, Set<String> wanted, ClusterSearch queries) {
         if (!isAsked) {
             return facts;
         }
@@ -182,7 +182,7 @@ public final class Inspection {
     }
 
     /** By volume, the newest snapshot that can be read. */
-    private static Map<String, Snapshot> newest(List<EtcdCluster> judged, Ec2Queries queries) {
+    private static Map<String, Snapshot> newest(List<EtcdCluster> judged, ClusterSearch queries) {
         List<String> ids = new ArrayList<>(untagged(judged));
         for (EtcdCluster etcd : judged) {
             etcd.tagged().keySet().forEach(volume -> ids.add(volume.id()));

@@ -85,7 +85,16 @@ public record Console(
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
             return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.equals("/dev/console");
         } catch (IOException | UnsupportedOperationException e) {
-            return System.console() != null;
+            return isTerminalByShell(descriptor);
+        }
+    }
+
+    /** From Java 22 to 24, System.console() exists even for a pipe. */
+    private static boolean isTerminalByShell(int descriptor) {
+        try {
+            return new ProcessBuilder("/bin/sh", "-c", "test -t " + descriptor).inheritIO().start().onExit().join().exitValue() == 0;
+        } catch (IOException noShell) {
+            return false;
         }
     }
 

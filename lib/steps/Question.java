@@ -27,6 +27,7 @@ public enum Question {
     WHOSE_VOLUME("volumes-not-mounted.md", "Untagged volume or removed member"),
     WHICH_MEMBERS("volumes-not-mounted.md", "Untagged volume or removed member"),
     FOREIGN_ATTACHMENT("volumes-not-mounted.md", "A volume on another machine"),
+    STUCK_ATTACHMENT("volumes-not-mounted.md", "A volume is stuck attaching"),
     WHICH_ZONE("volumes-not-mounted.md", "No node in the zone of a volume"),
     WHICH_TAGS("volumes-not-mounted.md", "Procedure"),
     WHAT_DATA("restore-troubleshooting.md", "Snapshots cannot be read"),
@@ -129,6 +130,22 @@ public enum Question {
             }
         }
         return WHICH_NODES_FIRST.ask("which nodes of " + etcd.etcd() + " start first");
+    }
+
+    /** It comes before any step, because a restore would give up data that is intact. */
+    static Optional<QuestionStep> ofStuckAttachments(List<EtcdCluster> etcds) {
+        List<Claim> stuck =
+                etcds.stream()
+                        .flatMap(etcd -> etcd.claimsNotRetired().stream())
+                        .filter(claim -> claim.has(Code.ATTACHMENT_STUCK))
+                        .toList();
+        return stuck.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        STUCK_ATTACHMENT.ask(
+                                "whether to force-detach "
+                                        + ids(stuck)
+                                        + ", which EC2 has not finished attaching"));
     }
 
     /** The S3 backup is the last resort, because it loses every later write. */

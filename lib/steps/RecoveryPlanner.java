@@ -45,8 +45,11 @@ public final class RecoveryPlanner {
     /** The steps of {@link #from}, with the advice that is printed with them. */
     public static Recovery plan(PlanningState state, List<PlannedChange> done, int maxSteps) {
         PlanBuilder plan = new PlanBuilder(state);
-        assumeNewNodesAttach(plan);
+        if (state.nodeReports().isEmpty()) {
+            assumeNewNodesAttach(plan);
+        }
         plan.steps().addAll(RestartAfterRetag.steps(done, plan.ledger()));
+        Question.ofStuckAttachments(plan.selected()).ifPresent(plan::endWith);
         Optional<Step> wait = new InspectionSteps(plan).waitForAttachments(done);
         while (!plan.isHealthy() && !plan.hasEnded() && plan.steps().size() < maxSteps) {
             if (!addNextStep(plan)) {
@@ -139,7 +142,7 @@ public final class RecoveryPlanner {
 
     /**
      * A node that has just been launched attaches its volumes by itself, so it needs no start step
-     * unless volumes were restored.
+     * unless volumes were restored. recover does need the step, because it waits for the result.
      */
     private static void assumeNewNodesAttach(PlanBuilder plan) {
         Instant now = plan.state().now();

@@ -1,11 +1,16 @@
 package store;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import aws.AwsSettings;
 import aws.Connection;
@@ -14,6 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import cluster.Clusters;
 import cluster.Problem;
+import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 
 /** The option that names kops' state store, and the backup stores that etcd-manager keeps for a cluster of it. */
@@ -21,6 +27,8 @@ public final class BackupStores {
     static final String VARIABLE = "KOPS_STATE_STORE";
     /** A URL stands in the commands that we print, so it has no character that a shell would read. */
     public static final String BUCKET = "s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[\\w.:=+@-]+)*/?";
+
+    private static final Pattern IN_KOPS_CONFIG = Pattern.compile("(?m)^(?i:kops_state_store): *[\"']?(" + BUCKET + ")");
 
     @Option(names = "--state-store", paramLabel = "s3://BUCKET", converter = Url.class,
             description = "kops state store, to also check etcd-manager's backups (or set KOPS_STATE_STORE)")
@@ -94,6 +102,26 @@ public final class BackupStores {
     /** The cluster's folder, with a placeholder if the state store is unknown. */
     static String folder(String stateStore, String cluster) {
         return (stateStore.matches(BUCKET) ? stateStore : "s3://BUCKET") + "/" + cluster;
+    }
+
+    /** A note about the state store in the configuration file of kops (v1.36.2, cmd/kops/root.go). It may be another cluster's. */
+    public static Optional<Problem> configuredForKops(Map<String, String> env) {
+        if (!env.containsKey("HOME") || !env.getOrDefault(VARIABLE, "").isEmpty()) {
+            return Optional.empty();
+        }
+        for (String name : List.of(".kops.yaml", ".kops/config")) {
+            try {
+                Matcher setting = IN_KOPS_CONFIG.matcher(Files.readString(Path.of(env.get("HOME"), name)));
+                if (setting.find()) {
+                    return Optional.of(Problem.note(ProblemCode.STORE_NOT_SET, setting.group(1),
+                            "~/" + name + " names the state store " + setting.group(1) + ", but this command does not read that file",
+                            "to use it, add --state-store " + setting.group(1)));
+                }
+            } catch (IOException missing) {
+                continue;
+            }
+        }
+        return Optional.empty();
     }
 
     /** The state store that the option or the environment names. Empty if neither does. */

@@ -1,6 +1,7 @@
 package aws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ec2.Ec2Queries;
@@ -18,8 +19,10 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * AWS files are read as the AWS CLI reads them. Connections are only made here, and call nobody.
@@ -104,6 +107,27 @@ class AwsFilesTest {
         mustFail(
                 "# mine\n\n[profile prod]\nregion eu-west-3".getBytes(StandardCharsets.UTF_8),
                 "line 4 is neither");
+    }
+
+    @Test
+    void a_profile_name_can_have_a_space() throws IOException {
+        String config =
+                "[profile \"My Prod\"]\nregion = eu-west-3\nrole_arn = r\nsource_profile = My Keys\n[profile 'My Keys']\nrole_arn = k";
+        System.setProperty(
+                "aws.configFile", Files.writeString(folder.resolve("config"), config).toString());
+
+        assertEquals(
+                "eu-west-3",
+                Connection.open(
+                                Optional.empty(),
+                                Optional.of("My Prod"),
+                                Optional.empty(),
+                                Map.of())
+                        .region());
+        assertEquals(List.of("r", "k"), AwsSettings.roles(Optional.of("My Prod"), Map.of()));
+        AwsFailure unknown =
+                assertThrows(AwsFailure.class, () -> AwsSettings.checked(Map.of(), "other"));
+        assertEquals(Set.of("My Prod", "My Keys"), Set.copyOf(unknown.profiles()));
     }
 
     private void mustFail(byte[] config, String why) throws IOException {

@@ -165,6 +165,10 @@ class SignInTest {
                 "exported",
                 "credential_process = aws configure export-credentials --profile old\n",
                 "aws sso login --profile old");
+        profile(
+                "missing",
+                "credential_process = sh -c 'echo vault: not found >&2; exit 127'\n",
+                "aws sts get-caller-identity --profile missing");
         profile("keys", KEYS, "");
         profile(
                 "code",
@@ -187,6 +191,7 @@ class SignInTest {
                 told.get("code").contains("requires an MFA code: no terminal"), told.get("code"));
         assertTrue(
                 signed.toString().contains("FROM-THE-CLI"), "whose code the AWS CLI has asked for");
+        assertTrue(told.get("missing").contains("vault: not found"), told.get("missing"));
         assertTrue(told.get("process").contains(": no ticket"), told.get("process"));
     }
 
@@ -275,7 +280,7 @@ class SignInTest {
                 case $* in
                     'configure export-credentials --profile coded')
                         echo '{"Version":1,"AccessKeyId":"FROM-THE-CLI","SecretAccessKey":"s","SessionToken":"t"}' ;;
-                    *) echo no terminal >&2; exit 255 ;;
+                    *) read -r code; echo no terminal >&2; exit 255 ;;
                 esac
                 """);
         program.toFile().setExecutable(true);

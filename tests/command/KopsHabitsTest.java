@@ -1,0 +1,56 @@
+package command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import practice.Cloud;
+import practice.StateStore;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** A user of kops brings its options and its configuration file. */
+class KopsHabitsTest {
+    @Test
+    void the_options_of_kops_lead_to_ours() {
+        Harness.Ran ran =
+                new Harness(null).verify("--name", Worlds.CLUSTER, "--state=s3://my-kops-state");
+
+        assertEquals(2, ran.code());
+        assertTrue(
+                ran.err()
+                        .contains(
+                                "--cluster "
+                                        + Worlds.CLUSTER
+                                        + " --state-store=s3://my-kops-state"),
+                ran.err());
+    }
+
+    @Test
+    void a_state_store_in_the_file_of_kops_is_named_and_not_read(@TempDir Path home)
+            throws IOException {
+        Files.writeString(home.resolve(".kops.yaml"), "kops_state_store: \"s3://my-kops-state\"\n");
+        try (Cloud cloud = Cloud.start(Worlds.named("three-masters"))) {
+            Harness harness = Harness.in(cloud).with(Map.of("HOME", home.toString()));
+
+            String table = harness.verify("-o", "table").out();
+
+            assertTrue(table.contains("add --state-store s3://my-kops-state"), table);
+            assertTrue(
+                    cloud.journal().stream().noneMatch(call -> call.action().equals("GetObject")));
+            assertFalse(
+                    harness.verify("--state-store", StateStore.URL)
+                            .out()
+                            .contains("STORE_NOT_SET"));
+        }
+    }
+}
