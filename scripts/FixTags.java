@@ -110,7 +110,7 @@ public final class FixTags extends VolumeCommand {
 
     @Override
     protected Outcome work() {
-        Facts seen = session().queries().facts(volume == null ? Set.of() : Set.of(volume));
+        Facts seen = session().search().facts(volume == null ? Set.of() : Set.of(volume));
         String cluster = names().clusters(seen).get(0);
         if (!QuorumJudgement.clusters(seen).contains(cluster)) {
             throw names().refuseForWantOfVolumes();

@@ -1,20 +1,20 @@
-///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Recover etcd, from lost quorum to running API servers. Shows a plan first.
-//JAVA 17+
-//RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
-//SOURCES FixTags.java
-//SOURCES RestoreVolume.java
-//SOURCES SnapshotAll.java
-//SOURCES VerifyQuorumVolumes.java
-//SOURCES ../lib/etcd/package-info.java
-//SOURCES export/package-info.java
-//SOURCES proof/package-info.java
-//SOURCES recovery/nodes/package-info.java
-//SOURCES recovery/observe/package-info.java
-//SOURCES recovery/plan/package-info.java
-//SOURCES recovery/run/package-info.java
-//SOURCES recovery/state/package-info.java
-//SOURCES recovery/view/package-info.java
+/// usr/bin/env jbang "$0" "$@" ; exit $?
+// DESCRIPTION Recover etcd, from lost quorum to running API servers. Shows a plan first.
+// JAVA 17+
+// RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+// SOURCES FixTags.java
+// SOURCES RestoreVolume.java
+// SOURCES SnapshotAll.java
+// SOURCES VerifyQuorumVolumes.java
+// SOURCES ../lib/etcd/package-info.java
+// SOURCES export/package-info.java
+// SOURCES proof/package-info.java
+// SOURCES recovery/nodes/package-info.java
+// SOURCES recovery/observe/package-info.java
+// SOURCES recovery/plan/package-info.java
+// SOURCES recovery/run/package-info.java
+// SOURCES recovery/state/package-info.java
+// SOURCES recovery/view/package-info.java
 
 package scripts;
 
@@ -32,9 +32,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.ClusterOptions;
 import command.OpsCommand;
-import command.ReportingCommand;
 import command.TextForm;
 
+import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
 import guide.RecoverySteps;
@@ -55,6 +55,7 @@ import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.observe.Databases;
 import scripts.recovery.observe.EvidenceFolders;
+import scripts.recovery.observe.FollowedCluster;
 import scripts.recovery.observe.Observer;
 import scripts.recovery.plan.Request;
 import scripts.recovery.run.RecoveryRun;
@@ -276,18 +277,22 @@ public final class Recover extends OpsCommand {
                 .equals("yes");
     }
 
+    /** This is the only search of the whole region. */
     private String resolveCluster() {
-        Facts seen = session().queries().facts();
-        List<String> clusters = names().clusters(seen, !hasOnlyNodes(seen));
-        names().mustHaveTrace(survey().withRecords(seen, clusters), clusters.get(0));
-        return clusters.get(0);
+        Ec2Queries ec2 = session().queries();
+        Facts region = ec2.facts();
+        String cluster = names().clusters(region, !hasOnlyNodes(region)).get(0);
+        Facts all = ec2.withAllOf(List.of(cluster), region);
+        names().mustHaveTrace(all, cluster);
+        session().searchWith(new FollowedCluster(ec2, cluster, all));
+        return cluster;
     }
 
     /** Running nodes show that the account and the region are right, even without any volume. */
     private boolean hasOnlyNodes(Facts seen) {
         String cluster = namedCluster();
         return !QuorumJudgement.clusters(seen).contains(cluster)
-                && !survey().withRecords(seen, List.of(cluster)).runningNodes(cluster).isEmpty();
+                && !session().queries().withNodes(seen).runningNodes(cluster).isEmpty();
     }
 
     private Map<String, String> awsVariables() {
@@ -301,7 +306,7 @@ public final class Recover extends OpsCommand {
             List<String> given,
             Optional<String> store,
             PrintStream progress) {
-        ReportingCommand command =
+        OpsCommand command =
                 switch (which) {
                     case SNAPSHOT_ALL -> new SnapshotAll();
                     case VERIFY_QUORUM_VOLUMES -> new VerifyQuorumVolumes();
@@ -316,7 +321,7 @@ public final class Recover extends OpsCommand {
         store.ifPresent(url -> env.put("KOPS_STATE_STORE", url));
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Console around = new Console(nowhere, progress, false, false, env, console().time());
-        return command.runWithin(stop(), arguments, around);
+        return command.runWithin(session(), arguments, around);
     }
 
     @Override

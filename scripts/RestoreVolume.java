@@ -212,7 +212,7 @@ public final class RestoreVolume extends VolumeCommand {
 
     @Override
     protected Outcome work() {
-        Facts seen = session().queries().facts();
+        Facts seen = session().search().facts();
         inspection.begin(session().connection(), console(), report(), true);
         names().clusters(seen);
         ClusterState state = survey().load(seen, cluster, stores.named(console().env()), inspection::withContents);

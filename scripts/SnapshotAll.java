@@ -134,7 +134,7 @@ public final class SnapshotAll extends OpsCommand {
         Ec2Writer writer = new Ec2Writer(session().connection());
         BooleanSupplier isLate = () -> !console().time().instant().isBefore(report().startedAt().plus(timeout));
         Admission admission = new Admission(session().queries(), isLate, this::say);
-        Facts seen = session().queries().facts();
+        Facts seen = session().search().facts();
         List<String> clusters = names().clusters(seen);
         Clusters index = new Clusters(survey().withRecords(seen, clusters));
         clusters.forEach(c -> names().mustHaveTrace(index.facts(), c));

@@ -104,7 +104,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
     protected Outcome work() {
         inspection.begin(session().connection(), console(), report(), true);
         awaitHealth();
-        Facts seen = session().queries().facts();
+        Facts seen = session().search().facts();
         List<String> clusters = names().clusters(seen);
         if (clusters.isEmpty()) {
             throw refuseForOtherRegions();
@@ -158,7 +158,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
     }
 
     private boolean isHealthy() {
-        Facts seen = session().queries().facts();
+        Facts seen = session().search().facts();
         List<String> clusters = scope().clusters(seen);
         Report discarded = new Report(name(), console().time());
         List<ClusterState> states = survey().reportingTo(discarded)

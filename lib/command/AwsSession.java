@@ -2,6 +2,7 @@ package command;
 
 import aws.Connection;
 
+import ec2.ClusterSearch;
 import ec2.Ec2Queries;
 
 import process.Stop;
@@ -20,6 +21,7 @@ public final class AwsSession {
     private final Consumer<Connection> onOpen;
     private Connection connection;
     private Ec2Queries queries;
+    private Optional<ClusterSearch> search = Optional.empty();
 
     AwsSession(
             AwsOptions aws,
@@ -45,6 +47,15 @@ public final class AwsSession {
     public Ec2Queries queries() {
         queries = queries == null ? new Ec2Queries(connection()) : queries;
         return queries;
+    }
+
+    public ClusterSearch search() {
+        return search.orElseGet(this::queries);
+    }
+
+    /** Replaces the search of the whole region from now on. */
+    public void searchWith(ClusterSearch other) {
+        search = Optional.of(other);
     }
 
     /** Opens a separate connection to another region, optionally with another profile. */

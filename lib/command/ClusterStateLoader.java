@@ -14,8 +14,9 @@ import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
+import cluster.Volume;
 
-import ec2.Ec2Queries;
+import ec2.ClusterSearch;
 
 import report.CommandWords;
 import report.Foreseen;
@@ -49,12 +50,15 @@ public record ClusterStateLoader(
     /** EC2 rejects requests with more skew, so a later snapshot means the local clock is wrong. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
+    /** An attachment usually takes seconds. */
+    private static final Duration LONGEST_ATTACHMENT = Duration.ofMinutes(10);
+
     /** Adds what the volumes' snapshots contain. */
     public interface ContentReader {
-        ContentReader NONE = (facts, clusters, etcds, queries) -> facts;
+        ContentReader NONE = (facts, clusters, etcds, search) -> facts;
 
         Facts withContents(
-                Facts facts, Collection<String> clusters, Set<String> etcds, Ec2Queries queries);
+                Facts facts, Collection<String> clusters, Set<String> etcds, ClusterSearch search);
     }
 
     /** A loader for a check whose findings do not belong in the command's report. */
@@ -108,7 +112,7 @@ public record ClusterStateLoader(
     private List<ClusterState> complete(
             Facts listed, List<String> clusters, String stateStore, ContentReader contents) {
         Facts facts = withVolumeAndKeyStates(listed, clusters);
-        facts = contents.withContents(facts, clusters, scope.etcds(), session.queries());
+        facts = contents.withContents(facts, clusters, scope.etcds(), session.search());
         return withStores(new Clusters(facts), clusters, stateStore);
     }
 
@@ -130,7 +134,8 @@ public record ClusterStateLoader(
     }
 
     /**
-     * Adds impaired volumes and unusable KMS keys. A failed call only adds a note to the report.
+     * Adds impaired volumes, stuck attachments and unusable KMS keys. A failed call only adds a
+     * note to the report.
      */
     private Facts withVolumeAndKeyStates(Facts facts, List<String> clusters) {
         Clusters index = new Clusters(facts);
@@ -142,9 +147,17 @@ public record ClusterStateLoader(
         Supplier<Map<String, String>> unusable = Connection.beside(() -> keys.unusable(used));
         Map<String, String> troubles = new HashMap<>();
         try {
-            session.queries().impaired().forEach(volume -> troubles.put(volume, "impaired"));
+            session.search().impaired().forEach(volume -> troubles.put(volume, "impaired"));
         } catch (AwsFailure failure) {
             noteUnknown("", failure.getMessage());
+        }
+        for (String cluster : clusters) {
+            index.volumes(cluster).stream()
+                    .filter(
+                            volume ->
+                                    volume.isAttachingSince(
+                                            report.startedAt().minus(LONGEST_ATTACHMENT)))
+                    .forEach(volume -> troubles.putIfAbsent(volume.id(), Volume.ATTACHING));
         }
         troubles.putAll(unusable.get());
         keys.untold()
@@ -160,7 +173,7 @@ public record ClusterStateLoader(
     }
 
     private Facts withAllOf(List<String> clusters, Facts facts) {
-        return clusters.isEmpty() ? facts : session.queries().withAllOf(clusters, facts);
+        return clusters.isEmpty() ? facts : session.search().withAllOf(clusters, facts);
     }
 
     private List<String> unhealthy(Facts facts, List<String> clusters) {
@@ -210,13 +223,9 @@ public record ClusterStateLoader(
             return;
         }
         try {
-            List<Deleted> bin = session.queries().recycled();
+            List<Deleted> bin = session.search().recycled();
             if (!bin.isEmpty()) {
-                DeletedData.of(
-                                cluster,
-                                statuses,
-                                session.queries().snapshotsOfCluster(cluster),
-                                bin)
+                DeletedData.of(cluster, statuses, session.search().snapshotsOfCluster(cluster), bin)
                         .forEach(this::reportDeleted);
             }
         } catch (AwsFailure failure) {

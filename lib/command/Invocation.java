@@ -50,6 +50,11 @@ public final class Invocation {
         return given;
     }
 
+    /** Whether the command has this option, and the command line does not use it. */
+    boolean omits(String option) {
+        return spec.findOption(option) != null && !given().containsKey(option);
+    }
+
     private static List<String> texts(Object value) {
         return (value instanceof Collection<?> all ? all.stream() : Stream.of(value))
                 .map(String::valueOf)

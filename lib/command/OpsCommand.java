@@ -11,7 +11,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
+import report.Console;
 import report.Foreseen;
+import report.Report;
+
+import store.BackupStores;
 
 import java.io.PrintStream;
 import java.util.List;
@@ -32,6 +36,7 @@ public abstract class OpsCommand extends ReportingCommand {
     private boolean iamPolicy;
 
     private AwsSession session;
+    private Optional<AwsSession> outer = Optional.empty();
     private NameResolver names;
 
     /** The options that select the cluster and its etcd clusters. */
@@ -92,8 +97,17 @@ public abstract class OpsCommand extends ReportingCommand {
         return new Scope(options().cluster(console().env()), options().etcds(), aws.generation());
     }
 
+    /** Runs as a step of another command, with its sign-in and with what it has found. */
+    public final Report runWithin(AwsSession shared, List<String> args, Console around) {
+        outer = Optional.of(shared);
+        return runWithin(shared.connection().stop(), args, around);
+    }
+
     protected final AwsSession session() {
-        if (session == null) {
+        if (session == null && outer.isPresent()) {
+            session = outer.get();
+            report().where("", session.connection().region(), scope().cluster().orElse(""));
+        } else if (session == null) {
             session = new AwsSession(aws, console(), stop(), this::say, this::opened);
         }
         return session;
@@ -112,6 +126,9 @@ public abstract class OpsCommand extends ReportingCommand {
                             + ".";
             report().add(Problem.warning(ProblemCode.REGION_CONFLICT, "", conflict));
             say("Warning: " + conflict);
+        }
+        if (invocation().omits("--state-store")) {
+            BackupStores.configuredForKops(console().env()).ifPresent(report()::add);
         }
     }
 

@@ -11,6 +11,7 @@ import report.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -144,6 +145,10 @@ public final class Typed {
                 Pattern.compile(
                         "(?s)[-\u2010-\u2015\u2212]{1,3}([A-Za-z][A-Za-z-]*)(?:(=|[\\s\\p{Z}]+)(.*))?");
 
+        /** Our names for the options of kops. */
+        private static final Map<String, String> OF_KOPS =
+                Map.of("--state", "--state-store", "--name", "--cluster");
+
         private final CommandSpec spec;
         private final List<String> meant = new ArrayList<>();
 
@@ -252,10 +257,7 @@ public final class Typed {
             for (String word : typed) {
                 String name = word.replaceFirst("(?s)=.*", "");
                 boolean isUnknown = name.startsWith("--") && !spec.optionsMap().containsKey(name);
-                Optional<String> near =
-                        isUnknown
-                                ? new Names(spec.optionsMap().keySet()).nearly(name)
-                                : value(wrong, word);
+                Optional<String> near = isUnknown ? option(spec, name) : value(wrong, word);
                 if (isUnknown && near.isEmpty()
                         || !TerminalText.withoutPassword(word).equals(word)) {
                     return Optional.empty();
@@ -272,6 +274,12 @@ public final class Typed {
                 meant.removeIf("--yes"::equals);
             }
             return Optional.of(meant);
+        }
+
+        private static Optional<String> option(CommandSpec spec, String unknown) {
+            return Optional.ofNullable(OF_KOPS.get(unknown))
+                    .filter(spec.optionsMap()::containsKey)
+                    .or(() -> new Names(spec.optionsMap().keySet()).nearly(unknown));
         }
 
         /** A value of an option that takes only some words. */

@@ -47,7 +47,7 @@ import aws.Connection;
 import aws.Pages;
 
 /** The one class that reads EC2. Every list is read to its last page. */
-public final class Ec2Queries {
+public final class Ec2Queries implements ClusterSearch {
     private static final Facts NOTHING = new Facts(List.of(), Map.of(), Map.of());
     private static final int PAGE = 500;
     /** EC2 sends no larger page (API reference, DescribeSnapshots). */
@@ -75,6 +75,7 @@ public final class Ec2Queries {
      * All that the judgement needs. Every volume of the region is read without a filter, since the volume that is looked for
      * may have lost its tags. Then come the instances that hold etcd volumes, and the snapshots that etcd volumes came from.
      */
+    @Override
     public Facts facts() {
         return facts(Set.of());
     }
@@ -86,6 +87,7 @@ public final class Ec2Queries {
     }
 
     /** The same, and as much of further volumes that the operator named by hand. */
+    @Override
     public Facts facts(Set<String> also) {
         List<Volume> volumes = volumes();
         List<Volume> etcd = volumes.stream().filter(v -> isEtcd(v) || also.contains(v.id())).toList();
@@ -233,12 +235,20 @@ public final class Ec2Queries {
     }
 
     /** The volumes of the region that EC2 calls impaired: it cannot read them, or it switched them off to protect their data. */
+    @Override
     public List<String> impaired() {
         return paged("describing impaired volumes in " + region, token -> {
             var reply = ec2.describeVolumeStatus(r -> r.maxResults(PAGE).nextToken(token)
                     .filters(filter("volume-status.status", List.of("impaired"))));
             return new Page<>(reply.volumeStatuses().stream().map(v -> text(v.volumeId())).toList(), reply.nextToken());
         });
+    }
+
+    /** The same among these volumes. It fails if one of them is gone. */
+    public List<String> impaired(Collection<String> ids) {
+        return inBatches(ids, batch -> connection.ask("describing the status of " + String.join(", ", batch),
+                () -> ec2.describeVolumeStatus(r -> r.volumeIds(batch).filters(filter("volume-status.status", List.of("impaired"))))
+                        .volumeStatuses().stream().map(v -> text(v.volumeId())).toList()));
     }
 
     /** Those of these instances whose system or instance status check fails. */
@@ -376,6 +386,7 @@ public final class Ec2Queries {
     }
 
     /** The snapshots of these volumes, whoever took them. */
+    @Override
     public List<Snapshot> snapshotsOfVolumes(Collection<String> ids) {
         return inBatches(ids, batch -> described("describing the snapshots of volumes", List.of("self"),
                 filter("volume-id", batch)));
@@ -388,12 +399,14 @@ public final class Ec2Queries {
     }
 
     /** Every snapshot of ours that was taken, with our record, of a cluster's etcd volumes. */
+    @Override
     public List<Snapshot> snapshotsOfCluster(String cluster) {
         return described("describing the snapshots of " + cluster, List.of("self"),
                 filter("tag:" + OwnTags.CLUSTER, List.of(cluster)));
     }
 
     /** The facts with all that EC2 can tell of these clusters: their nodes, and their snapshots. */
+    @Override
     public Facts withAllOf(List<String> clusters, Facts facts) {
         Facts all = withNodes(facts);
         for (String cluster : clusters) {
@@ -484,6 +497,7 @@ public final class Ec2Queries {
     }
 
     /** What the Recycle Bin still has. Beyond so many pages nobody finds anything by reading. */
+    @Override
     public List<Deleted> recycled() {
         int pages = 20;
         List<Deleted> all = new ArrayList<>(paged("listing volumes in the Recycle Bin of " + region, upTo(pages), token -> {

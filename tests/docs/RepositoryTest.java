@@ -85,7 +85,7 @@ public class RepositoryTest {
             "scripts/recovery/nodes", List.of("java.", "cluster.", "steps.", "process.", "report.", "aws.", "ec2.", "store.",
                     "com.fasterxml.jackson.", "scripts.recovery.state."),
             "scripts/recovery/observe", List.of("java.", "cluster.", "sets.", "restore.", "report.", "aws.", "ec2.", "store.", "image.",
-                    "command.", "etcd.", "scripts.export.", "scripts.proof.", "com.fasterxml.jackson.", "scripts.recovery.state.",
+                    "command.", "etcd.", "software.amazon.awssdk.services.autoscaling.", "scripts.export.", "scripts.proof.", "com.fasterxml.jackson.", "scripts.recovery.state.",
                     "scripts.recovery.plan.", "scripts.recovery.nodes."),
             "scripts/recovery/run", List.of("java.", "image.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.",
                     "store.", "scripts.recovery.state.", "scripts.recovery.plan.", "scripts.recovery.nodes.",

@@ -26,6 +26,7 @@ public record Call(
                     "save_members",
                     "keep_backup",
                     "request_nodes",
+                    "release_volumes",
                     "stop_api_servers",
                     "start_api_servers",
                     "pause_etcd",

@@ -72,6 +72,7 @@ record Functions(
                             onPods(call, etcd, node -> machines.host(node).pod(etcd).restart()),
                             () -> waits.forSameData(call, etcd));
             case "request_nodes" -> done(() -> machines.launch(call.argument(0)));
+            case "release_volumes" -> release(call);
             case "wait_for_leader" -> waits.forLeader(call, etcd);
             case "wait_for_members" -> waits.forMembers(call, etcd);
             case "same_data" -> waits.forSameData(call, etcd);
@@ -179,6 +180,12 @@ record Functions(
                         stored.takeLock(node, seconds, holder)
                                 ? Exit.SUCCESS
                                 : call.fail("another recovery is in progress"));
+    }
+
+    private Exit release(Call call) {
+        return call.nodes().stream().anyMatch(machines.controlPlane()::contains)
+                ? call.fail("No volume was detached, because a node is not stopped")
+                : done(() -> call.nodes().forEach(machines::release));
     }
 
     private Exit pause(Call call, String etcd) {

@@ -7,9 +7,11 @@ import support.RestoreFixture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The nodes, and the volumes that they hold in the simulated EC2. */
 final class Machines {
@@ -19,6 +21,7 @@ final class Machines {
     private final RestoreFixture account;
     private final Volumes volumes;
     private final Map<String, Host> hosts = new HashMap<>();
+    private final Set<String> booted = new HashSet<>();
     private List<World.Instance> running = List.of();
     private List<Member> members = List.of();
 
@@ -55,6 +58,14 @@ final class Machines {
             }
         }
         members = found;
+        for (World.Instance node : running) {
+            // A node that Auto Scaling has launched by itself takes the free volumes of its zone.
+            if (node.tags().containsKey("aws:autoscaling:groupName") && booted.add(node.id())) {
+                SimulatedNodes.ETCDS.stream()
+                        .filter(etcd -> member(etcd, node.id()).isEmpty())
+                        .forEach(etcd -> start(etcd, node.id()));
+            }
+        }
     }
 
     Host host(String node) {
@@ -123,6 +134,14 @@ final class Machines {
         pass(Duration.ofSeconds(10));
     }
 
+    void release(String node) {
+        SimulatedNodes.ETCDS.stream()
+                .flatMap(etcd -> volumes(etcd).stream())
+                .filter(volume -> volume.attachedTo().equals(node))
+                .forEach(volume -> account.ec2().detachVolume(r -> r.volumeId(volume.id())));
+        pass(Duration.ofSeconds(10));
+    }
+
     void terminate(String node) {
         launchable.add(account.now().instance(node));
         account.ec2().terminateInstances(r -> r.instanceIds(node));
@@ -133,7 +152,9 @@ final class Machines {
     void launch(String zone) {
         List<String> booting = new ArrayList<>();
         for (World.Instance node : account.cloud().instances()) {
-            if (node.zone().equals(zone) && node.state().equals("stopped")) {
+            if (node.zone().equals(zone)
+                    && node.state().equals("stopped")
+                    && !node.tags().containsKey("aws:autoscaling:groupName")) {
                 account.ec2().startInstances(r -> r.instanceIds(node.id()));
                 booting.add(node.id());
             }

@@ -477,6 +477,19 @@ class CausesTest extends RecoverFixture {
     }
 
     @Test
+    void a_wrong_clock_is_not_blamed_on_IAM() {
+        start(HEALTHY);
+        nodes.on("can_detach")
+                .fail("DetachVolume dry run failed for vol-1: An error occurred (AuthFailure)");
+        reportOnAllNodes("time=" + account.cloud().clock().now().plusSeconds(600).getEpochSecond());
+
+        String shown = recover().mustEnd("refused", 20).shown();
+
+        assertTrue(
+                shown.contains("this machine's clock") && !shown.contains("--iam-policy"), shown);
+    }
+
+    @Test
     void nodes_that_may_be_a_quorum_by_themselves_are_stopped_only_if_they_are_impaired() {
         hang();
         nodes.host(NODE_A).reported.addAll(List.of("main.serves=", "events.serves="));

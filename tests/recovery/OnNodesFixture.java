@@ -99,6 +99,10 @@ abstract class OnNodesFixture {
         cluster.orElseThrow().cloud().failLaunchesIn(zones);
     }
 
+    void impair(Set<String> instances) {
+        cluster.orElseThrow().cloud().impair(instances);
+    }
+
     void put(String key) throws Exception {
         for (String etcd : ETCDS) {
             shell("ETCD=" + etcd + " on_any_node etcdctl --command-timeout 60s put " + key + " v");

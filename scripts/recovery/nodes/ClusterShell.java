@@ -2,6 +2,8 @@ package scripts.recovery.nodes;
 
 import ec2.NodeLogin;
 
+import scripts.recovery.nodes.NodeCommands.Exit;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +26,7 @@ public final class ClusterShell implements NodeCommands {
         shared = new ConcurrentHashMap<>(aws);
         shared.put("AWS_REGION", region);
         shared.put("AWS_DEFAULT_REGION", region); // Version 1 of the AWS CLI reads only this one.
-        shared.put("AWS_PAGER", "");
+
         shared.put("KOPS_CLUSTER_NAME", cluster);
     }
 

@@ -87,6 +87,12 @@ public record NodeActions(
         run(List.of(etcd), call(nodes, "start_etcd"));
     }
 
+    /** Does not wait for etcd-manager, so that those of several etcd clusters start together. */
+    public void beginStartingEtcd(String etcd, List<String> nodes) throws Halt {
+        run(List.of(etcd), call(nodes, "start_etcd"), Map.of("ETCD_OPS_NO_WAIT", "yes"))
+                .haltIfFailed();
+    }
+
     /** Does not wait for the node. Returns why the request failed. */
     public Optional<String> requestNode(String zone) {
         return run(List.of(), List.of("request_nodes", zone), Map.of()).failure();
@@ -289,8 +295,13 @@ public record NodeActions(
         run(List.of(store.etcd()), List.of("keep_backup", store.url(), name));
     }
 
-    public void awaitBoot() throws Halt {
-        run(List.of(), List.of("wait_until", "600", "nodes_have_booted"));
+    public void awaitBoot(List<String> nodes) throws Halt {
+        run(List.of(), call(nodes, "wait_until", "600", "nodes_have_booted"));
+    }
+
+    /** Detaches the volumes of all etcd clusters from stopped nodes. */
+    public void releaseVolumes(List<String> nodes) throws Halt {
+        run(List.of(), call(nodes, "release_volumes"));
     }
 
     /** Waits for a part of the time limit. Returns whether one of the members serves. */

@@ -23,6 +23,7 @@ import scripts.recovery.state.RestoreSupport;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -262,6 +263,13 @@ public final class NodeQueries {
             }
         }
         return Optional.empty();
+    }
+
+    /** The next description shows whether they have. */
+    public void awaitBoot(List<String> nodes, Duration longest) {
+        ask(
+                "main",
+                call(nodes, "wait_until", Long.toString(longest.toSeconds()), "nodes_have_booted"));
     }
 
     public Optional<String> checkTools() {

@@ -30,6 +30,7 @@ import store.BackupStores;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,6 +43,8 @@ import java.util.TreeMap;
 /** Checks the cluster as {@code verify-quorum-volumes --inspect} does, and asks the nodes too. */
 public final class Observer {
 
+    private static final Duration USUAL_BOOT = Duration.ofMinutes(5);
+
     private final String cluster;
     private final ClusterStateLoader template;
     private final AwsSession session;
@@ -51,6 +54,7 @@ public final class Observer {
     private final List<String> stopNodes;
     private final Comparisons comparisons;
     private final FileChecks fileChecks;
+    private final Terminations terminations;
     private Optional<String> stateStore;
 
     /**
@@ -67,6 +71,7 @@ public final class Observer {
         this.stopNodes = stopNodes;
         this.comparisons = new Comparisons(queries);
         this.fileChecks = new FileChecks(queries, console);
+        this.terminations = new Terminations(loader.session().connection());
         this.cluster = loader.scope().cluster().orElseThrow();
         this.template = loader;
         this.session = loader.session();
@@ -92,6 +97,13 @@ public final class Observer {
         toStop.removeIf(node -> !stopNodes.contains(node.id()));
         toStop.removeIf(node -> record.hasForceStopped(node.id()));
         state = afterStop(state, toStop);
+        List<Instance> leaving =
+                new ArrayList<>(
+                        terminations.among(
+                                state.facts(), cluster, why -> loader.noteUnknown("", why)));
+        Facts present = state.facts();
+        state = afterTermination(state, leaving);
+        leaving.removeIf(node -> !Terminations.isInTheWay(node, present));
         Facts facts = state.facts();
         Collection<String> etcds = QuorumJudgement.etcds(state.index(), cluster);
         List<Node> nodes = queries.describe(facts.runningNodes(cluster), etcds);
@@ -133,8 +145,38 @@ public final class Observer {
                         backups,
                         findings.problems(),
                         toStop,
+                        leaving,
                         record,
                         damagedRecords));
+    }
+
+    /**
+     * The first observation. Auto Scaling has often just launched a node, which would fail the
+     * checks. If no other node answers either, the access is more likely at fault.
+     */
+    Observation observeOnceBooted(RecoveryRecord record) {
+        Observation now = observe(record, List.of());
+        List<String> booting =
+                now.nodes().stream()
+                        .filter(
+                                node ->
+                                        !node.hasBooted()
+                                                && node.wasLaunchedWithin(USUAL_BOOT, now.time()))
+                        .map(Node::id)
+                        .toList();
+        if (booting.isEmpty() || now.reachable().isEmpty()) {
+            return now;
+        }
+        console.err().println("Waiting for " + String.join(" and ", booting) + " to boot");
+        queries.awaitBoot(booting, USUAL_BOOT);
+        return observe(record, List.of());
+    }
+
+    private static ClusterState afterTermination(ClusterState state, List<Instance> nodes) {
+        return nodes.isEmpty()
+                ? state
+                : new ClusterState(
+                        new Clusters(Terminations.without(nodes, state.facts())), state.store());
     }
 
     /** The plan shows what follows the stop, so that one confirmation covers both. */
@@ -170,7 +212,7 @@ public final class Observer {
         Console silent = new Console(nowhere, nowhere, false, false, Map.of(), console.time());
         Inspection inspection = readings.inspection();
         inspection.begin(session.connection(), silent, loader.report(), true);
-        return loader.load(session.queries().facts(), cluster, "", inspection::withContents);
+        return loader.load(session.search().facts(), cluster, "", inspection::withContents);
     }
 
     /** By default, kops puts etcd-manager's backup store below the state store. */

@@ -34,7 +34,7 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
      */
     public Found find(String subject, String operator, Instant time) {
         RecoveryRecord fresh = RecoveryRecord.begunAt(time, subject, operator);
-        Observation now = observer.observe(fresh, List.of());
+        Observation now = observer.observeOnceBooted(fresh);
         StoredRecords stored = StoredRecords.everywhere(now.nodes(), folders, subject);
         Optional<RecoveryRecord> open = stored.current().filter(RecoveryRecord::isOpen);
         RecoveryRecord record = open.orElse(fresh);

@@ -3,6 +3,7 @@
 //SOURCES Databases.java
 //SOURCES EvidenceFolders.java
 //SOURCES FileChecks.java
+//SOURCES FollowedCluster.java
 //SOURCES IncidentFile.java
 //SOURCES MemberCopies.java
 //SOURCES Observer.java
@@ -11,8 +12,10 @@
 //SOURCES RecordSearch.java
 //SOURCES Salvaging.java
 //SOURCES StoredRecords.java
+//SOURCES Terminations.java
 //SOURCES WalReader.java
 //SOURCES Workers.java
+//DEPS software.amazon.awssdk:autoscaling:2.59.7@fatjar
 
 /** Reads EC2, the nodes, S3, snapshots and the stored records. */
 package scripts.recovery.observe;

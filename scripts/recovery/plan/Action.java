@@ -8,6 +8,10 @@ import java.util.Set;
 /** The kinds of step. The report names them in lower case. */
 public enum Action {
     STOP_NODES(0, Effect.ONLY_PREPARES),
+    /** A node that is being terminated may write until it has stopped. */
+    AWAIT_TERMINATION(300, Effect.ONLY_PREPARES, Effect.ONLY_WAITS),
+    /** From a stopped node that is being terminated. */
+    RELEASE_VOLUMES(20, Effect.ONLY_PREPARES),
     KEEP_COPIES(0, Effect.ONLY_PREPARES),
     /** etcd-manager then creates them again. */
     RENEW_KEYS(20, Effect.ONLY_PREPARES),

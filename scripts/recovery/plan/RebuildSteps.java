@@ -29,10 +29,7 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
         if (launchesNodes()) {
             steps.add(PlannedStep.launching(withoutQuorum(), now));
         }
-        List<RebuildVolumes> volumes =
-                withoutQuorum().stream()
-                        .map(etcd -> new RebuildVolumes(etcd, strategy.rebuild(etcd), now))
-                        .toList();
+        List<RebuildVolumes> volumes = withoutQuorum().stream().map(this::volumes).toList();
         RebuildVolumes.step(volumes, this::mountedForQuorum).ifPresent(steps::add);
         steps.addAll(switches.staging());
         Action.CHECK_SURVIVORS
@@ -61,13 +58,15 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
 
     /** The etcd clusters whose quorum these steps form. */
     List<String> withoutQuorum() {
-        return strategy.onNodes().stream()
-                .filter(etcd -> !now.serves(etcd) || formsQuorum(etcd))
-                .toList();
+        return strategy.onNodes().stream().filter(etcd -> volumes(etcd).lacksQuorum()).toList();
+    }
+
+    private RebuildVolumes volumes(String etcd) {
+        return new RebuildVolumes(etcd, strategy.rebuild(etcd), now);
     }
 
     private boolean formsQuorum(String etcd) {
-        return strategy.rebuild(etcd).filter(r -> !r.keepsData() || r.isBump()).isPresent();
+        return strategy.rebuild(etcd).filter(Rebuild::formsQuorum).isPresent();
     }
 
     private boolean electsByItself(String etcd) {
@@ -109,7 +108,7 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
         List<MemberDisk> members =
                 new ArrayList<>(formsQuorum(etcd) ? now.disks(etcd) : Survivors.voters(etcd, now));
         members.removeAll(launchesNodes() ? placement.leftOut() : placement.absent());
-        return members;
+        return volumes(etcd).forQuorum(members);
     }
 
     private static List<String> etcds(List<Rebuild> rebuilds, Predicate<Rebuild> wanted) {

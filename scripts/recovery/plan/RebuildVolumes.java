@@ -8,14 +8,17 @@ import restore.Proposal;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Finds the volumes that the members of an etcd cluster still need. */
 public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation now) {
@@ -33,14 +36,45 @@ public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation
         return proposals(now.placement(etcd).present());
     }
 
+    /** Those that are created now. */
+    public List<Proposal> due() {
+        return lacksQuorum()
+                ? proposals(forQuorum(now.placement(etcd).present()))
+                : forRunningNodes();
+    }
+
+    /** Whether no quorum serves the data that the plan keeps. */
+    boolean lacksQuorum() {
+        return !now.serves(etcd) || rebuild.filter(Rebuild::formsQuorum).isPresent();
+    }
+
+    /** Leaves out the members whose empty volumes can wait until the API is back. */
+    List<MemberDisk> forQuorum(List<MemberDisk> members) {
+        Placement placement = now.placement(etcd);
+        Predicate<MemberDisk> cannotStart =
+                disk -> placement.nodeOf(disk).filter(node -> node.cannotStart(etcd)).isPresent();
+        List<MemberDisk> missing =
+                members.stream()
+                        .filter(disk -> disk.is(Kind.MISSING) && snapshotFor(disk).isEmpty())
+                        .sorted(
+                                Comparator.<MemberDisk, Boolean>comparing(cannotStart::test)
+                                        .thenComparing(disk -> placement.nodeOf(disk).isEmpty()))
+                        .toList();
+        long able =
+                members.stream()
+                        .filter(disk -> !missing.contains(disk) && !cannotStart.test(disk))
+                        .count();
+        List<MemberDisk> later =
+                missing.stream().skip(Math.max(0, now.etcd(etcd).quorum() - able)).toList();
+        return members.stream().filter(disk -> !later.contains(disk)).toList();
+    }
+
     private List<Proposal> proposals(List<MemberDisk> disks) {
         List<Proposal> all = new ArrayList<>();
         for (MemberDisk disk : disks) {
             Optional<Snapshot> snapshot = snapshotFor(disk);
             if (snapshot.isPresent() && !disk.is(Kind.EMPTY)) {
-                all.add(
-                        0,
-                        now.proposalsForRebuild().ofSnapshot(snapshot.get(), etcd, disk.member()));
+                all.add(now.proposalsForRebuild().ofSnapshot(snapshot.get(), etcd, disk.member()));
             } else if (disk.is(Kind.MISSING)) {
                 all.add(now.proposalsForRebuild().ofNothing(etcd, disk.member()));
             }

@@ -125,6 +125,7 @@ public record RecoveryPlan(
                 strategy.hasRebuilds()
                         || !strategy.volumeSteps().isEmpty()
                         || !now.emptyMembers().isEmpty()
+                        || !now.leaving().isEmpty()
                         || has(Action.LAUNCH_NODES)
                         || has(Action.PROVIDE_VOLUMES)
                         || has(Action.AWAIT_LEADER)

@@ -31,12 +31,18 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
             return afterApiIsBack(members);
         }
         List<PlannedStep> steps = new ArrayList<>(preparations());
+        int prepared = steps.size();
         steps.addAll(new UndoSteps(now, history).ofDiscontinued(strategy));
         List<PlannedStep> onNodes = quorum.steps();
         steps.addAll(onNodes.isEmpty() ? waits() : onNodes);
         List<PlannedStep> onVolumes = strategy.volumeSteps().stream().map(PlannedStep::of).toList();
         int forQuorum = volumeStepsForQuorum();
         steps.addAll(onVolumes.subList(0, forQuorum));
+        // A quorum that serves without the nodes that are being terminated does not wait for them.
+        boolean releasesFirst = steps.size() > prepared || !bumps.isEmpty() || !now.hasLeaders();
+        if (releasesFirst) {
+            steps.addAll(prepared, releases());
+        }
         if (strategy.endsWithQuestion()) {
             return steps;
         }
@@ -45,7 +51,8 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         }
         bumps.forEach(etcd -> steps.addAll(SwitchSteps.ofBump(etcd, now)));
 
-        List<PlannedStep> others = new ArrayList<>(members.steps());
+        List<PlannedStep> others = new ArrayList<>(releasesFirst ? List.of() : releases());
+        others.addAll(members.steps());
         Optional<PlannedStep> replacement = members.replacingLost(history);
         for (PlannedStep step : onVolumes.subList(forQuorum, onVolumes.size())) {
             others.add(replacement.map(step::before).orElse(step));
@@ -117,6 +124,28 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
                         now.etcdNames().stream().filter(this::needsNewKeys).toList(),
                         "set the damaged TLS keys of %s aside")
                 .ifPresent(steps::add);
+        return steps;
+    }
+
+    /** All later steps assume that the nodes which are being terminated are gone. */
+    private List<PlannedStep> releases() {
+        List<String> off = new ArrayList<>();
+        List<String> on = new ArrayList<>();
+        now.leaving().forEach(node -> (node.isOff() ? off : on).add(node.id()));
+        List<PlannedStep> steps = new ArrayList<>();
+        if (!off.isEmpty()) {
+            String does = "detach the volumes of %s, which Auto Scaling is terminating";
+            steps.add(
+                    Action.RELEASE_VOLUMES.on(
+                            List.of(), off, does.formatted(String.join(" and ", off))));
+        }
+        if (!on.isEmpty()) {
+            steps.add(
+                    Action.AWAIT_TERMINATION.on(
+                            List.of(),
+                            on,
+                            "wait for the termination of " + String.join(" and ", on)));
+        }
         return steps;
     }
 

@@ -96,14 +96,7 @@ record ControlLoop(
     }
 
     private void observe() throws Halt {
-        List<String> known = seen.now().nodeIds();
-        seen.refresh();
-        // Auto Scaling can launch a node at any time. It will start etcd, so it must be asked too.
-        if (seen.now().nodes().stream()
-                .anyMatch(node -> !known.contains(node.id()) && !node.hasBooted())) {
-            actions.awaitBoot();
-            seen.refresh();
-        }
+        actions.launches().refreshOnceBooted();
         try {
             lock.extendTo(seen.now());
         } catch (IOException e) {

@@ -1,13 +1,12 @@
 package scripts.recovery.run;
 
-import cluster.Instance;
 import cluster.ProblemCode;
 
-import ec2.Ec2Queries;
-
 import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.plan.Action;
 import scripts.recovery.state.FailedLaunch;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Node;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -18,11 +17,43 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Has nodes launched, and records the availability zones in which that takes too long. */
-record Launches(
-        Watch seen, NodeActions nodes, VolumeActions volumes, Ec2Queries ec2, Progress progress) {
+/** Waits for Auto Scaling, and records the availability zones in which a launch takes too long. */
+record Launches(Watch seen, NodeActions nodes, VolumeActions volumes, Progress progress) {
     private static final Duration LONGEST = Duration.ofMinutes(3);
     private static final Duration REPORTED_AFTER = Duration.ofSeconds(45);
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(15);
+
+    /** Twice the lifecycle hook of kops. */
+    private static final Duration LONGEST_TERMINATION = Duration.ofMinutes(10);
+
+    /** Auto Scaling can launch a node at any time. It will start etcd, so it must be asked too. */
+    void refreshOnceBooted() throws Halt {
+        List<String> known = seen.now().nodeIds();
+        seen.refresh();
+        List<String> booting =
+                seen.now().nodes().stream()
+                        .filter(node -> !known.contains(node.id()) && !node.hasBooted())
+                        .map(Node::id)
+                        .toList();
+        if (!booting.isEmpty()) {
+            nodes.awaitBoot(booting);
+            seen.refresh();
+        }
+    }
+
+    /** Ends when every node that is being terminated has stopped, or has given up its volumes. */
+    void awaitTermination() throws Halt {
+        Instant limit = progress.clock().instant().plus(LONGEST_TERMINATION);
+        while (seen.plan().has(Action.AWAIT_TERMINATION)) {
+            if (progress.clock().instant().isAfter(limit)) {
+                throw new Halt(
+                        ProblemCode.STEP_FAILED,
+                        "Auto Scaling has not terminated the node within 10 minutes. To stop it now, add --stop-node INSTANCE.");
+            }
+            progress.pause(BETWEEN_LOOKS);
+            refreshOnceBooted();
+        }
+    }
 
     /**
      * Ends as soon as the plan needs no other node. Throws if it needs one that was not launched.
@@ -62,16 +93,12 @@ record Launches(
     /** Returns whether no further node is needed. */
     private boolean awaitNodes(List<String> zones, Instant limit) throws Halt {
         do {
-            List<Instance> running =
-                    ec2.withNodes(seen.now().facts()).runningNodes(seen.now().cluster());
-            if (!seen.now().nodeIds().containsAll(running.stream().map(Instance::id).toList())) {
-                nodes.awaitBoot();
-                seen.recheck();
-            }
+            refreshOnceBooted();
+            Preflight.checkBeforeStep(seen.now());
             if (awaited(zones).isEmpty()) {
                 return true;
             }
-            progress.pause(Duration.ofSeconds(15));
+            progress.pause(BETWEEN_LOOKS);
         } while (progress.clock().instant().isBefore(limit));
         return false;
     }

@@ -36,6 +36,7 @@ import steps.Step;
 
 import store.BackupStore;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,6 +53,8 @@ import java.util.function.Function;
  */
 public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, Ec2Writer writer) {
     public static final String SNAPSHOT_SET = "snapshot set";
+
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
     private Observation now() {
         return plan.now();
@@ -292,7 +295,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
             now().etcds().forEach(etcd -> trialRestore(etcd).ifPresent(proposals::add));
         }
         List<String> failures = new ArrayList<>();
-        String hint = "recover --iam-policy prints the permissions that a recovery needs.";
+        boolean isPermanent = false;
         try {
             etcdVolumes().stream().findFirst().ifPresent(this::trySnapshot);
             proposals.forEach(this::tryChanges);
@@ -302,9 +305,31 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
             detached.stream().findFirst().flatMap(nodes::checkDetach).ifPresent(failures::add);
         } catch (AwsFailure failure) {
             failures.add(failure.getMessage());
-            hint = failure.permanent().isPresent() ? "" : hint;
+            isPermanent = failure.permanent().isPresent();
         }
-        return new Check("EC2 dry runs", failures, hint, true);
+        return new Check(
+                "EC2 dry runs",
+                failures,
+                isPermanent ? "" : remedy(String.join(" ", failures)),
+                true);
+    }
+
+    private String remedy(String failure) {
+        if (failure.contains("UnauthorizedOperation")) {
+            return "recover --iam-policy prints the permissions that a recovery needs.";
+        }
+        // EC2 reports a wrong clock as AuthFailure, like a wrong key.
+        boolean isClockWrong =
+                now().reachable().stream()
+                        .anyMatch(
+                                node ->
+                                        Duration.between(node.time(), now().time())
+                                                        .abs()
+                                                        .compareTo(MAX_CLOCK_SKEW)
+                                                > 0);
+        return isClockWrong || failure.contains("RequestExpired")
+                ? "Check this machine's clock with date -u. AWS rejects a request that is more than five minutes off."
+                : "Check that the AWS CLI works here: aws sts get-caller-identity";
     }
 
     private List<Volume> volumesToDetach() {

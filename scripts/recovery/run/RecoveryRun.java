@@ -1,5 +1,7 @@
 package scripts.recovery.run;
 
+import cluster.Clusters;
+import cluster.Instance;
 import cluster.ProblemCode;
 
 import process.Clock;
@@ -118,7 +120,8 @@ public final class RecoveryRun {
     private void checkStopNodes() throws Halt {
         String cluster = now().cluster();
         for (String id : record().isOpen() ? List.<String>of() : request.stopNodes()) {
-            if (now().facts().nodes(cluster).stream().noneMatch(node -> node.id().equals(id))) {
+            Instance node = now().facts().instances().get(id);
+            if (node == null || !Clusters.isNodeOf(cluster, node)) {
                 throw new Halt(
                         ProblemCode.CHECK_FAILED,
                         id + " is not a control-plane node of " + cluster + ".");

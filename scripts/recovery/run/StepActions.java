@@ -62,10 +62,6 @@ final class StepActions {
         return closing.newSet();
     }
 
-    void awaitBoot() throws Halt {
-        nodes.awaitBoot();
-    }
-
     boolean isGivenUp(String etcd, String node) {
         return waits.isGivenUp(etcd, node, seen.now());
     }
@@ -98,6 +94,8 @@ final class StepActions {
     private Progress.Work work(PlannedStep step) {
         return switch (step.action()) {
             case STOP_NODES -> () -> stopNodes(step.nodes());
+            case AWAIT_TERMINATION -> launches()::awaitTermination;
+            case RELEASE_VOLUMES -> () -> nodes.releaseVolumes(step.nodes());
             case KEEP_COPIES -> () -> forEach(step, this::keepCopies);
             case RENEW_KEYS -> () -> forEach(step, this::renewKeys);
             case LAUNCH_NODES -> () -> launches().launch(step.zones());
@@ -159,8 +157,8 @@ final class StepActions {
         return new Replacement(seen, nodes, programs, etcd);
     }
 
-    private Launches launches() {
-        return new Launches(seen, nodes, volumes, hungNodes.ec2(), progress);
+    Launches launches() {
+        return new Launches(seen, nodes, volumes, progress);
     }
 
     private Compaction compaction(PlannedStep step) {

@@ -1,5 +1,7 @@
 package scripts.recovery.run;
 
+import aws.Connection;
+
 import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -35,6 +37,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** Carries out the steps that are commands of etcd-ops, and keeps their reports as evidence. */
 public final class VolumeActions {
@@ -58,7 +63,8 @@ public final class VolumeActions {
     private final Journal journal;
     private final Evidence evidence;
     private final Progress progress;
-    private final List<Change> changes = new ArrayList<>();
+    private final List<Change> changes = new CopyOnWriteArrayList<>();
+    private final AtomicInteger runs = new AtomicInteger();
 
     VolumeActions(Wiring tools, Watch seen, Journal journal, Evidence evidence, Progress progress) {
         this.tools = tools;
@@ -78,7 +84,8 @@ public final class VolumeActions {
                 seen.record().of(point.etcd()).restoring(RestorePoint.of(point));
             }
             seen.record().changingVolumes();
-            seen.changed(apply(change, List.of()));
+            announce(change.proposal());
+            seen.changed(finish(run(change, options(change.proposal()))));
         } else if (step instanceof CommandStep.Save) {
             awaitReads(startSet(List.of()).runId());
         } else {
@@ -86,13 +93,27 @@ public final class VolumeActions {
         }
     }
 
-    /** Creates one volume for a rebuild. An empty one can stay if the recovery is aborted. */
-    void create(Proposal proposal) throws Halt {
-        if (proposal.kind() == Proposal.Kind.RESTORE) {
-            seen.record().changingVolumes();
+    /**
+     * Creates volumes for a rebuild, all at once. Empty ones can stay if the recovery is aborted.
+     */
+    void create(List<Proposal> proposals) throws Halt {
+        for (Proposal proposal : proposals) {
+            if (proposal.kind() == Proposal.Kind.RESTORE) {
+                seen.record().changingVolumes();
+            }
+            announce(proposal);
         }
-        CommandStep.Change step = new CommandStep.Change(proposal, false, "", 0);
-        apply(step, List.of(GuardOverride.FOR_REBUILD.option()));
+        List<Supplier<Report>> running = new ArrayList<>();
+        for (Proposal proposal : proposals) {
+            List<String> options = options(proposal);
+            options.add(GuardOverride.FOR_REBUILD.option());
+            running.add(
+                    Connection.beside(
+                            () -> run(new CommandStep.Change(proposal, false, "", 0), options)));
+        }
+        for (Report report : running.stream().map(Supplier::get).toList()) {
+            finish(report);
+        }
     }
 
     /**
@@ -154,18 +175,23 @@ public final class VolumeActions {
         return isRestorable ? sets.stream().map(SnapshotSet::set).findFirst() : Optional.empty();
     }
 
-    private List<PlannedChange> apply(CommandStep.Change step, List<String> more) throws Halt {
-        Proposal proposal = step.proposal();
+    /** The record names the tags before they change. */
+    private void announce(Proposal proposal) throws Halt {
         for (PlannedChange change : proposal.plan().changes()) {
             Retag.of(change, seen.now()).ifPresent(seen.record()::retagging);
         }
         journal.save();
+    }
+
+    private List<String> options(Proposal proposal) {
         List<String> options = new ArrayList<>(List.of("--yes", "--plan", proposal.plan().id()));
-        options.addAll(more);
         if (proposal.kind() == Proposal.Kind.RESTORE) {
             tools.initRate().ifPresent(rate -> options.add("--init-rate=" + rate));
         }
-        Report report = run(step, options);
+        return options;
+    }
+
+    private List<PlannedChange> finish(Report report) throws Halt {
         report.problems().stream()
                 .filter(VolumeActions::needsFollowUp)
                 .forEach(seen.record()::followUp);
@@ -209,10 +235,11 @@ public final class VolumeActions {
 
     private Report run(CommandStep step, List<String> options) {
         String file =
-                Report.RUN_TIME.format(progress.clock().instant())
-                        + "-"
-                        + step.command().alias()
-                        + ".json";
+                "%s-%d-%s.json"
+                        .formatted(
+                                Report.RUN_TIME.format(progress.clock().instant()),
+                                runs.incrementAndGet(),
+                                step.command().alias());
         List<String> arguments = new ArrayList<>(step.arguments());
         arguments.addAll(options);
         arguments.addAll(List.of("--report", evidence.folder().resolve(file).toString()));

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Gives every member that has a node a volume, and has the nodes mount them. */
+/** Creates the volumes that are due, and has the nodes mount them. */
 record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Programs programs) {
     void provide(List<String> etcds) throws Halt {
         create(etcds);
@@ -24,7 +24,7 @@ record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Progra
             if (!waiting.isEmpty()) {
                 // A restart spares the minute that etcd-manager sleeps between its searches for a
                 // volume.
-                nodes.startEtcd(etcd, waiting);
+                nodes.beginStartingEtcd(etcd, waiting);
                 mounting.put(etcd, waiting);
             }
         }
@@ -33,25 +33,24 @@ record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Progra
         }
     }
 
-    /** A new volume can change the plan of the next one, but only in its own etcd cluster. */
     private void create(List<String> etcds) throws Halt {
-        int rounds = 0;
         for (String etcd : etcds) {
             if (needed(etcd).mustDetach()) {
                 programs.stopAndDetach(etcd);
                 seen.recheck();
             }
-            rounds = Math.max(rounds, needed(etcd).forRunningNodes().size());
         }
-        for (int round = 0; round < rounds; round++) {
-            List<Proposal> next =
+        // Empty volumes take their settings from a restored one, so that comes first.
+        for (Proposal.Kind kind : List.of(Proposal.Kind.RESTORE, Proposal.Kind.CREATE_EMPTY)) {
+            List<Proposal> due =
                     etcds.stream()
-                            .flatMap(etcd -> needed(etcd).forRunningNodes().stream().limit(1))
+                            .flatMap(etcd -> needed(etcd).due().stream())
+                            .filter(proposal -> proposal.kind() == kind)
                             .toList();
-            for (Proposal volume : next) {
-                volumes.create(volume);
+            if (!due.isEmpty()) {
+                volumes.create(due);
+                seen.recheck();
             }
-            seen.recheck();
         }
     }
 

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import image.KubeSystem;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -118,6 +119,11 @@ public record Node(
 
     public boolean hasBooted() {
         return value("booted").isPresent();
+    }
+
+    public boolean wasLaunchedWithin(Duration time, Instant now) {
+        return !instance.launchedAt().equals(Instant.MAX)
+                && instance.launchedAt().plus(time).isAfter(now);
     }
 
     public boolean hasRuntime() {
@@ -304,7 +310,7 @@ public record Node(
     }
 
     /** By the node's clock, which decides whether a certificate has expired. */
-    Instant time() {
+    public Instant time() {
         return Instant.ofEpochSecond(number("time"));
     }
 

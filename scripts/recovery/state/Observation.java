@@ -35,6 +35,8 @@ import java.util.stream.Stream;
  * @param comparisons by etcd cluster, unless its serving members could not be compared
  * @param stateStore empty if neither the user nor a node names one
  * @param toStop the nodes after --stop-node. Everything else describes the state without them
+ * @param leaving the nodes that are being terminated, and still run or hold an etcd volume. The
+ *     same applies
  * @param record of the unfinished recovery, or a new one
  * @param damagedRecords the copies of a record that could not be read when this run began
  */
@@ -51,6 +53,7 @@ public record Observation(
         List<BackupStore> stores,
         List<Problem> problems,
         List<Instance> toStop,
+        List<Instance> leaving,
         RecoveryRecord record,
         List<Problem> damagedRecords) {
 
@@ -78,6 +81,7 @@ public record Observation(
                 stores,
                 problems,
                 toStop,
+                leaving,
                 record,
                 damagedRecords);
     }

@@ -13,31 +13,26 @@ import java.util.Optional;
 /** Which members of an etcd cluster have a node, can still get one, or must be left out. */
 public final class Placement {
     private final Observation now;
-    private final List<MemberDisk> present = new ArrayList<>();
+    private final Map<MemberDisk, Node> nodesOfPresent = new LinkedHashMap<>();
     private final Map<MemberDisk, String> zonesOfAbsent = new LinkedHashMap<>();
     private final List<MemberDisk> leftOut = new ArrayList<>();
 
     Placement(EtcdCluster etcd, Observation now) {
         this.now = now;
         List<MemberDisk> disks = new ArrayList<>(now.disks(etcd.etcd()));
-        if (now.nodes().size() >= disks.size()) {
-            present.addAll(disks);
-            return;
-        }
         List<String> holders = now.holders(etcd);
-        List<String> waiting = new ArrayList<>();
-        now.nodes().stream()
-                .filter(node -> !holders.contains(node.id()))
-                .forEach(node -> waiting.add(node.instance().zone()));
+        List<Node> waiting = new ArrayList<>(now.nodes());
+        waiting.removeIf(node -> holders.contains(node.id()));
         // A waiting node takes any free volume of its zone, so the existing ones come first.
         disks.sort(Comparator.comparing(disk -> disk.volume().isEmpty()));
         for (MemberDisk disk : disks) {
             String zone =
                     disk.volume().map(Volume::zone).orElseGet(() -> zoneOfNewVolume(etcd, disk));
-            boolean isHeld = disk.volume().flatMap(now::holderOf).isPresent();
             boolean isFree = disk.volume().flatMap(Volume::attachedTo).isEmpty();
-            if (isHeld || isFree && waiting.remove(zone)) {
-                present.add(disk);
+            Optional<Node> node =
+                    isFree ? take(waiting, zone) : disk.volume().flatMap(now::holderOf);
+            if (node.isPresent()) {
+                nodesOfPresent.put(disk, node.get());
             } else {
                 zonesOfAbsent.put(disk, zone);
             }
@@ -46,6 +41,16 @@ public final class Placement {
         if (disks.size() - leftOut.size() < etcd.quorum()) {
             leftOut.clear(); // Only another attempt can help.
         }
+    }
+
+    /** An unknown zone fits any node. */
+    private static Optional<Node> take(List<Node> waiting, String zone) {
+        Optional<Node> node =
+                waiting.stream()
+                        .filter(each -> zone.isEmpty() || each.instance().zone().equals(zone))
+                        .findFirst();
+        node.ifPresent(waiting::remove);
+        return node;
     }
 
     /** Empty if it is unknown. The check of the new volume then refuses the plan. */
@@ -66,7 +71,12 @@ public final class Placement {
 
     /** The members whose volume a running node holds or is waiting for. */
     public List<MemberDisk> present() {
-        return present;
+        return List.copyOf(nodesOfPresent.keySet());
+    }
+
+    /** Empty if the member is absent. */
+    public Optional<Node> nodeOf(MemberDisk disk) {
+        return Optional.ofNullable(nodesOfPresent.get(disk));
     }
 
     public List<MemberDisk> absent() {

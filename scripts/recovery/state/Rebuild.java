@@ -136,6 +136,11 @@ public record Rebuild(
         return loss == DataLoss.NONE && !replacesDatabase();
     }
 
+    /** Whether the quorum that serves afterwards is a new one. */
+    public boolean formsQuorum() {
+        return !keepsData() || isBump();
+    }
+
     /** Whether empty members join the survivors. */
     public boolean rejoins() {
         return origin == Origin.SURVIVORS || origin == Origin.LONE_SNAPSHOT;

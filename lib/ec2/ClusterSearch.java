@@ -1,0 +1,36 @@
+package ec2;
+
+import cluster.Deleted;
+import cluster.Facts;
+import cluster.Snapshot;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The reads whose cost can grow with the account. {@link Ec2Queries} searches the region for each.
+ * A command that looks many times can remember what it has found.
+ */
+public interface ClusterSearch {
+    /** The volumes, with the instances and snapshots that are needed to check them. */
+    Facts facts();
+
+    /**
+     * @param also further volumes that the operator has named
+     */
+    Facts facts(Set<String> also);
+
+    /** Adds all nodes and snapshots of these clusters. */
+    Facts withAllOf(List<String> clusters, Facts facts);
+
+    List<Snapshot> snapshotsOfVolumes(Collection<String> ids);
+
+    List<Snapshot> snapshotsOfCluster(String cluster);
+
+    /** The ids of the volumes that EC2 reports as impaired. */
+    List<String> impaired();
+
+    /** What the Recycle Bin has. */
+    List<Deleted> recycled();
+}
