@@ -1,20 +1,20 @@
-/// usr/bin/env jbang "$0" "$@" ; exit $?
-// DESCRIPTION Recover etcd, from lost quorum to running API servers. Shows a plan first.
-// JAVA 17+
-// RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
-// SOURCES FixTags.java
-// SOURCES RestoreVolume.java
-// SOURCES SnapshotAll.java
-// SOURCES VerifyQuorumVolumes.java
-// SOURCES ../lib/etcd/package-info.java
-// SOURCES export/package-info.java
-// SOURCES proof/package-info.java
-// SOURCES recovery/nodes/package-info.java
-// SOURCES recovery/observe/package-info.java
-// SOURCES recovery/plan/package-info.java
-// SOURCES recovery/run/package-info.java
-// SOURCES recovery/state/package-info.java
-// SOURCES recovery/view/package-info.java
+///usr/bin/env jbang "$0" "$@" ; exit $?
+//DESCRIPTION Recover etcd, from lost quorum to running API servers. Shows a plan first.
+//JAVA 17+
+//RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES FixTags.java
+//SOURCES RestoreVolume.java
+//SOURCES SnapshotAll.java
+//SOURCES VerifyQuorumVolumes.java
+//SOURCES ../lib/etcd/package-info.java
+//SOURCES export/package-info.java
+//SOURCES proof/package-info.java
+//SOURCES recovery/nodes/package-info.java
+//SOURCES recovery/observe/package-info.java
+//SOURCES recovery/plan/package-info.java
+//SOURCES recovery/run/package-info.java
+//SOURCES recovery/state/package-info.java
+//SOURCES recovery/view/package-info.java
 
 package scripts;
 
