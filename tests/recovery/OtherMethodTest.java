@@ -40,7 +40,7 @@ class OtherMethodTest extends ModelFixture {
     void a_plain_yes_records_the_failed_method_and_asks_for_the_next() {
         startWithRemovedMember();
         String[] command = confirming();
-        outage.nodes.on("have_mounted").nth(1).after(call -> outage.nodes.kill());
+        outage.nodes.on("keep_backup").nth(1).after(call -> outage.nodes.kill());
         outage.nodes.unlessKilled(() -> outage.recover(command));
         outage.recover("--yes").mustEnd("partial", 21);
         assertTrue(outage.recover("--yes").errors().contains("LOSS_NOT_CONFIRMED"));

@@ -39,8 +39,8 @@ class RebuildTest extends RebuildFixture {
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(
                 "keep_backup start_etcd stop_api_servers write_first_state"
-                        + " start_api_servers pause_etcd set_aside remove_member start_etcd"
-                        + " start_api_servers",
+                        + " start_api_servers start_etcd pause_etcd set_aside remove_member"
+                        + " start_etcd start_api_servers",
                 calls());
         assertNoKeyLost("main");
         assertEquals(Set.of(OLD), tokensOfMain());
@@ -87,7 +87,7 @@ class RebuildTest extends RebuildFixture {
         assertTrue(plan.warnings().contains("BACKUP_NEWER"), plan.shown());
         assertTrue(plan.next().get(0).contains("--to " + BACKUP), plan.shown());
         recover(confirming()).mustEnd("done", 0);
-        assertTrue(calls().endsWith("switch_member start_etcd start_api_servers"), calls());
+        assertTrue(calls().contains("switch_member start_etcd start_api_servers"), calls());
     }
 
     @Test

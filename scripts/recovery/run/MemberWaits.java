@@ -167,6 +167,8 @@ final class MemberWaits {
         }
         List<Finding> findings = new Causes(now, false).of(etcd);
         List<String> left = new ArrayList<>(now.nodeIds());
+        left.removeIf(
+                node -> !awaited.contains(node) && !now.holders(now.etcd(etcd)).contains(node));
         List<String> reasons = new ArrayList<>();
         for (String node : awaited) {
             Optional<String> reason = whyInVain(etcd, node, findings, now);

@@ -44,12 +44,15 @@ public final class Causes {
     /** Whether it may only follow from the lost quorum, or from what the recovery has stopped. */
     private static boolean isPartOfRecovery(Finding found, Observation now) {
         String etcd = found.etcd();
+        Node node = now.node(found.node()).orElseThrow();
         boolean isOwnFault =
                 now.serves(etcd)
                         || found.cause() == Cause.POD_NOT_RUNNING
                         || found.cause() == Cause.NODE_DENIED
-                        || now.node(found.node()).orElseThrow().hasExited(etcd);
-        return found.cause().mayPass() && (!isOwnFault || now.record().of(etcd).isStopped());
+                        || node.hasExited(etcd);
+        boolean isCrashing = node.manager(etcd).isPresent() && node.hasExited(etcd);
+        boolean isStopped = now.record().of(etcd).isStopped() && !isCrashing;
+        return found.cause().mayPass() && (!isOwnFault || isStopped);
     }
 
     private static List<MemberHealth> members(EtcdCluster etcd, Observation now) {
