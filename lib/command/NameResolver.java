@@ -19,6 +19,8 @@ import report.Outcome;
 import report.Report;
 import report.ReportView;
 
+import sets.OtherTools;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -181,7 +183,7 @@ public final class NameResolver {
         String name = meant(typed, sets.all());
         if (name != null && !sets.contain(name)) {
             String what = cluster + " has no snapshot set " + name + beside(sets, name);
-            String otherTool = "for a snapshot from another tool, use restore-volume --snapshot";
+            String otherTool = "if another tool took one, " + OtherTools.howToExport("SNAP");
             String remedy = sets.all().isEmpty() ? otherTool : ProblemCode.NO_SNAPSHOT.remedy();
             Problem problem = Problem.error(ProblemCode.NO_SNAPSHOT, name, what, remedy);
             String list = commands.of("list-snapshots", "--cluster", cluster);

@@ -22,6 +22,7 @@ import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.MemberSource;
 import restore.RestoreRequest.Stage;
 
+import sets.OtherTools;
 import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSet.Part;
@@ -189,8 +190,8 @@ final class RestoreChoice {
                 set,
                 cluster + " has no snapshot set with this name",
                 names.isEmpty()
-                        ? "the cluster has no snapshot sets. For a snapshot from another"
-                                + " tool, use --snapshot"
+                        ? "the cluster has no snapshot sets. If another tool took a snapshot, "
+                                + OtherTools.howToExport("SNAP")
                         : "latest snapshot sets: " + newest);
     }
 

@@ -22,6 +22,9 @@ import cluster.Volume;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 
+import sets.OtherTools;
+import sets.SnapshotSets;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,8 +178,8 @@ final class RestoreGuards {
                         + " members can be restored"
                         + survived
                         + needed(),
-                "use another snapshot set. A single readable volume needs etcd's"
-                        + " --force-new-cluster, isolated from all nodes");
+                "use another snapshot set, or "
+                        + export().orElse("run recover, which needs only one copy"));
     }
 
     /** Whether a removed member's volume could be mistaken for a current member's. */
@@ -284,8 +287,25 @@ final class RestoreGuards {
                             + request.members().size()
                             + " members"
                             + needed(),
-                    "use a snapshot set: restore-volume --set");
+                    howToRestoreQuorum());
         }
+    }
+
+    private String howToRestoreQuorum() {
+        boolean hasSet =
+                SnapshotSets.withOtherTools(request.cluster(), facts, Optional.empty()).stream()
+                        .anyMatch(
+                                set ->
+                                        set.etcd().equals(request.etcd())
+                                                && SnapshotSets.mayBringQuorum(set));
+        return export().filter(any -> !hasSet).orElse("use a snapshot set: restore-volume --set");
+    }
+
+    private Optional<String> export() {
+        return request.sources().stream()
+                .flatMap(source -> source.snapshot().stream())
+                .findFirst()
+                .map(snapshot -> OtherTools.howToExport(snapshot.id()));
     }
 
     /** Whether the member keeps all its data, and only follows its node to another zone. */

@@ -72,6 +72,56 @@ public final class OtherTools {
             members.put(set.etcd(), set.membersExpected());
         }
         recordedByOthers(Set.copyOf(sources.keySet()));
+        ofCurrentVolumes();
+    }
+
+    /** The only way to use one snapshot of several members, or one that nothing identifies. */
+    public static String howToExport(String snapshot) {
+        return "export the snapshot as an S3 backup, then run recover: inspect-snapshot "
+                + snapshot
+                + " --export s3://STATE_STORE --yes";
+    }
+
+    /** The snapshots of an AMI have no tags. Their volume names the member, while it exists. */
+    private void ofCurrentVolumes() {
+        Map<Membership, List<Volume>> claims = new HashMap<>();
+        for (Volume volume : facts.volumes()) {
+            if (volume.exists()
+                    && EtcdTag.isOn(volume)
+                    && Clusters.evidence(volume).contains(cluster)) {
+                for (String etcd : EtcdTag.etcdsOn(volume)) {
+                    EtcdTag.listed(volume, etcd)
+                            .ifPresent(
+                                    tag ->
+                                            claims.computeIfAbsent(
+                                                            new Membership(etcd, tag.member()),
+                                                            any -> new ArrayList<>())
+                                                    .add(volume));
+                }
+            }
+        }
+        claims.forEach(
+                (member, volumes) -> {
+                    if (volumes.size() == 1 && !hasSource(member)) {
+                        addUntagged(member, volumes.get(0));
+                    }
+                });
+    }
+
+    private boolean hasSource(Membership member) {
+        return sources.getOrDefault(member.etcd(), Map.of()).values().stream()
+                .anyMatch(source -> source.part.member().equals(member.member()));
+    }
+
+    private void addUntagged(Membership member, Volume volume) {
+        Optional<Snapshot> newest =
+                newestOf(volume.id(), Instant.MAX)
+                        .filter(each -> SnapshotRecord.of(each).membership().isEmpty());
+        if (newest.isPresent()) {
+            add(member.etcd(), new Part(member.member(), volume.zone(), newest.get()), Instant.MIN);
+            members.putIfAbsent(
+                    member.etcd(), EtcdTag.listed(volume, member.etcd()).orElseThrow().members());
+        }
     }
 
     private void add(String etcd, Part part, Instant since) {
