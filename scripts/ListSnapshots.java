@@ -49,6 +49,8 @@ import scripts.listing.Inventory;
 
 import sets.SnapshotSets;
 
+import store.BackupFiles;
+import store.BackupStore;
 import store.BackupStores;
 import store.StoreContents;
 
@@ -62,6 +64,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Lists the backups of one or all clusters, including clusters that have no volumes left. */
 @Command(
@@ -155,11 +158,24 @@ public final class ListSnapshots extends OpsCommand {
         List<String> keys = snapshots.stream().map(Snapshot::kmsKey).toList();
         Set<String> unusable = new KeyStates(session().connection()).unusable(keys).keySet();
         Protection.Holds holds = new Protection.Holds(locked, survey().imagesOf(snapshots));
-        return new Inventory(name, facts, members, holds, unusable, report().startedAt())
-                .backups(
-                        store.backups(),
-                        etcd -> scope().etcds().isEmpty() || scope().etcds().contains(etcd),
-                        listsAll);
+        List<Backup> backups =
+                new Inventory(name, facts, members, holds, unusable, report().startedAt())
+                        .backups(
+                                store.backups(),
+                                etcd -> scope().etcds().isEmpty() || scope().etcds().contains(etcd),
+                                listsAll);
+        store.backups().forEach(each -> sayHowToUnarchive(each, backups));
+        return backups;
+    }
+
+    /** Only for the newest archived backup that is listed, because there can be hundreds. */
+    private void sayHowToUnarchive(BackupStore store, List<Backup> listed) {
+        listed.stream()
+                .filter(backup -> backup.etcds().containsKey(store.etcd()))
+                .flatMap(backup -> Stream.ofNullable(store.files().get(backup.name())))
+                .filter(BackupFiles::isArchived)
+                .findFirst()
+                .ifPresent(files -> report().add(files.archivedProblem(Problem.Severity.WARNING)));
     }
 
     /** An unreadable backup store is only a note elsewhere, but here it leaves rows out. */

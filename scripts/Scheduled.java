@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -49,6 +50,7 @@ import report.Outcome;
 import report.Report;
 import command.ReportingCommand;
 import command.Typed;
+import scripts.backups.BackupCheck;
 import scripts.retention.KeepOptions;
 import scripts.schedule.AgeMetric;
 import scripts.schedule.CronJobs;
@@ -120,13 +122,18 @@ public final class Scheduled implements Callable<Integer> {
     private String region;
 
     @Option(names = "--state-store", paramLabel = "s3://BUCKET", converter = StateStoreUrl.class,
-            description = "the kops state store, from which snapshot sets record the etcd and kops versions "
+            description = "the kops state store, to check the S3 backups and to record the etcd and kops versions "
                     + "(default: KOPS_STATE_STORE)")
     private String stateStore;
 
     @Option(names = "--interval", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "1h",
             description = "the time between snapshot sets: " + Schedule.INTERVALS + " (default: ${DEFAULT-VALUE})")
     private Duration interval;
+
+    @Option(names = "--max-backup-age", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
+            description = "fail the hourly check if etcd-manager's latest S3 backup is older than this, missing or unusable "
+                    + "(default with a state store: 2h)")
+    private Duration maxBackupAge;
 
     @Mixin
     private KeepOptions keep;
@@ -192,15 +199,23 @@ public final class Scheduled implements Callable<Integer> {
     }
 
     private Schedule schedule() {
-        boolean isCustom = spec.commandLine().getParseResult().hasMatchedOption("--interval") || !keep.arguments(Map.of()).isEmpty();
+        boolean isCustom = spec.commandLine().getParseResult().hasMatchedOption("--interval") || maxBackupAge != null
+                || !keep.arguments(Map.of()).isEmpty();
         if (isCustom && (zip != null || fleet || dockerfile)) {
-            throw new ParameterException(spec.commandLine(), "--interval and the --keep options require --template, --systemd or --cronjob");
+            throw new ParameterException(spec.commandLine(), "--interval, --max-backup-age and the --keep options require --template, --systemd or --cronjob");
         }
         if (!Schedule.supports(interval)) {
             throw new ParameterException(spec.commandLine(),
                     "--interval must be at least 5m, and divide an hour or a day evenly. Use one of " + Schedule.INTERVALS);
         }
-        return Schedule.of(interval, keep);
+        Schedule schedule = Schedule.of(interval, keep);
+        if (namedStateStore().isPresent()) {
+            return schedule.checkingBackups(Objects.requireNonNullElse(maxBackupAge, BackupCheck.DEFAULT_MAX_AGE));
+        }
+        if (maxBackupAge != null) {
+            throw new ParameterException(spec.commandLine(), "--max-backup-age needs --state-store or KOPS_STATE_STORE");
+        }
+        return schedule;
     }
 
     private Target target(String named) {
@@ -216,13 +231,17 @@ public final class Scheduled implements Callable<Integer> {
         return "";
     }
 
+    private Optional<String> namedStateStore() {
+        return Optional.of(Objects.requireNonNullElse(stateStore, console.env().getOrDefault("KOPS_STATE_STORE", "")))
+                .filter(url -> url.matches(BackupStores.BUCKET));
+    }
+
     private String stateStore() {
-        String url = Objects.requireNonNullElse(stateStore, console.env().getOrDefault("KOPS_STATE_STORE", ""));
-        if (url.matches(BackupStores.BUCKET)) {
-            return url;
+        if (namedStateStore().isPresent()) {
+            return namedStateStore().get();
         }
-        console.err().println("Warning: no S3 state store is set, so snapshot sets will not record the etcd version. "
-                + "Add --state-store s3://BUCKET.");
+        console.err().println("Warning: no S3 state store is set, so S3 backups are not checked, and snapshot sets will not "
+                + "record the etcd version. Add --state-store s3://BUCKET.");
         return "";
     }
 

@@ -13,6 +13,7 @@
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES backups/package-info.java
 //SOURCES metrics/package-info.java
 //SOURCES proof/package-info.java
 
@@ -39,6 +40,7 @@ import command.SafetyOptions;
 import command.TextForm;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import image.ClusterIdentity;
 import image.Inspection;
 import image.SnapshotReader;
 import image.Judged;
@@ -52,6 +54,13 @@ import etcd.PrivateFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import report.Row;
+import report.RowText;
+import report.Rows;
+import scripts.backups.BackupCheck;
+import scripts.backups.BackupView;
+import scripts.backups.NewestBackup;
+import scripts.backups.ResetWatch;
 import scripts.proof.EtcdPrograms.EtcdOptions;
 import scripts.proof.StartOptions;
 import scripts.proof.Workplace;
@@ -70,6 +79,7 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 import store.BackupStores;
 import cluster.Clusters;
+import store.StoreContents;
 
 /** Reads the volumes, which show today's members, and all snapshots that belong to sets. Tells when backups have stopped. */
 @Command(name = "verify-snapshots",
@@ -79,7 +89,7 @@ import cluster.Clusters;
             "0:every etcd cluster has a restorable snapshot set of its current members that is no older than --max-age",
             "1:internal error, or JBang could not build the script",
             "2:usage error",
-            "20:an etcd cluster has no such snapshot set",
+            "20:an etcd cluster has no such snapshot set, or fails --max-backup-age",
             "21:every etcd cluster has one, but snapshot start times differ by more than --max-skew, or a member could not start",
             "22:AWS API error, or the metrics could not be written",
             "130:interrupted"},
@@ -93,6 +103,11 @@ public final class VerifySnapshots extends OpsCommand {
     @Option(names = "--max-age", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "26h",
             description = "exit 20 if the latest restorable snapshot set is older than this (default: ${DEFAULT-VALUE})")
     private Duration maxAge;
+
+    @Option(names = "--max-backup-age", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
+            description = "exit 20 if etcd-manager's latest S3 backup is older than this, missing or unusable; needs a state store "
+                    + "(default: warn above 2h)")
+    private Duration maxBackupAge;
 
     @Option(names = "--max-skew", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
             description = "exit 21 if snapshot start times differ by more than this, such as 2s (default: warn above 10s)")
@@ -118,6 +133,9 @@ public final class VerifySnapshots extends OpsCommand {
     private final List<Freshness> judged = new ArrayList<>();
     /** Those of which no volume is left, so that no new set can hold them. */
     private final List<Freshness> withoutVolumes = new ArrayList<>();
+    /** By cluster. Empty without a state store. */
+    private final Map<String, StoreContents> stored = new TreeMap<>();
+    private List<NewestBackup> newestBackups = List.of();
 
     @Override
     protected ClusterOptions options() {
@@ -129,6 +147,9 @@ public final class VerifySnapshots extends OpsCommand {
         etcds.wrongUsage().ifPresent(why -> {
             throw wrongUsage(why);
         });
+        if (maxBackupAge != null && stores.named(console().env()).isEmpty()) {
+            throw wrongUsage("--max-backup-age needs --state-store or KOPS_STATE_STORE");
+        }
         if (metrics != null && !new OutputFile(metrics).isWritable()) {
             throw wrongUsage("--metrics " + metrics + ": not a writable file");
         }
@@ -155,23 +176,59 @@ public final class VerifySnapshots extends OpsCommand {
         if (start.isAsked()) {
             judged.forEach(of -> of.counts().ifPresent(this::prove));
         }
+        BackupCheck backups = checkBackups();
+        ResetWatch resets = checkResets(backups);
         Outcome outcome = report(clusters.size());
-        write(SetMetrics.of(session().connection().region(), judged, now));
-        return outcome;
+        write(SetMetrics.of(session().connection().region(), judged, newestBackups, resets.results(), now));
+        if (backups.hasFailed() || resets.hasFailed()) {
+            return Outcome.STALE;
+        }
+        return backups.isUnknown() && outcome != Outcome.STALE ? Outcome.UNKNOWN : outcome;
+    }
+
+    private BackupCheck checkBackups() {
+        BackupCheck.Depth depth = inspection.isAsked() ? BackupCheck.Depth.CONTENTS : BackupCheck.Depth.LISTING;
+        BackupCheck backups = new BackupCheck(session().connection(), workplace(),
+                start.isAsked() ? BackupCheck.Depth.RESTORE_TEST : depth, Optional.ofNullable(maxBackupAge), report());
+        for (Freshness of : judged) {
+            if (stored.containsKey(of.cluster()) && stored.get(of.cluster()).covers(List.of(of.etcd()))) {
+                backups.check(stored.get(of.cluster()), of.etcd());
+            }
+        }
+        newestBackups = backups.results();
+        return backups;
+    }
+
+    private ResetWatch checkResets(BackupCheck backups) {
+        ResetWatch resets = new ResetWatch(backups, inspection, workplace(), report(), commands());
+        for (Freshness of : judged) {
+            if (inspection.isAsked() && of.etcd().equals(ClusterIdentity.ETCD)) {
+                resets.check(of, Optional.ofNullable(stored.get(of.cluster())).flatMap(store -> store.backupsOf(of.etcd())));
+            }
+        }
+        return resets;
     }
 
     private Clusters told(Clusters index, String cluster) {
-        return stores.told(index, session().connection(), console().env(), cluster, report()::add);
+        if (stores.named(console().env()).isEmpty()) {
+            return index;
+        }
+        StoreContents contents = stores.look(session().connection(), console().env(), cluster, QuorumJudgement.etcds(index, cluster));
+        contents.problems().forEach(report()::add);
+        stored.put(cluster, contents);
+        return contents.addTo(index);
     }
 
     /** Starts real etcds from the set that counts. */
     private void prove(SnapshotSet set) {
         List<Snapshot> snapshots = set.parts().stream().map(SnapshotSet.Part::snapshot).toList();
         Judged data = Judged.ofSet(set.etcd(), SnapshotReader.read(session().connection(), snapshots, false, Integer.MAX_VALUE, console()));
-        start.prove(new StartOptions.Asked(set.cluster(), set.set(), data),
-                new Workplace((of, reading) -> SnapshotReader.open(session().connection(), of.resource(), console(), reading),
-                        etcds.programs(console().env()), PrivateFolder.parent(console().env()), stop()::isAsked, this::say),
-                report());
+        start.prove(new StartOptions.Asked(set.cluster(), set.set(), data), workplace(), report());
+    }
+
+    private Workplace workplace() {
+        return new Workplace((of, reading) -> SnapshotReader.open(session().connection(), of.resource(), console(), reading),
+                etcds.programs(console().env()), PrivateFolder.parent(console().env()), stop()::isAsked, this::say);
     }
 
     /** Sets are judged by today's members. Where no volume shows these, the sets are judged only if the cluster was named. */
@@ -321,12 +378,23 @@ public final class VerifySnapshots extends OpsCommand {
             }
             of.counts().ifPresentOrElse(s -> node.put("age_s", of.age().toSeconds()), () -> node.putNull("age_s"));
         }
+        if (!stored.isEmpty()) {
+            new BackupView(newestBackups, report().startedAt()).fill(json.putArray("s3_backups"));
+        }
         start.fill(json);
     }
 
     @Override
     protected void details(PrintWriter out) {
         start.lines().forEach(out::println);
+        BackupView view = new BackupView(newestBackups, report().startedAt());
+        RowText text = new RowText(out, console().hasColour(), console().width());
+        for (String name : view.clusters()) {
+            if (report().clusters().size() > 1) {
+                text.print(new Rows("", List.of(Row.prose("Cluster " + CommandWords.quoted(name)))));
+            }
+            text.print(view.table(name));
+        }
     }
 
     public static void main(String[] args) {

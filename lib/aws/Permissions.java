@@ -184,6 +184,8 @@ public final class Permissions {
                     List.of(OF_NODE), "autoscaling:ResumeProcesses", "autoscaling:UpdateAutoScalingGroup"),
             row("ReadBackups", t -> t.is(RECOVER) && readsStore(t), t -> backups(t, "*Z-*"), List.of(), "s3:GetObject",
                     "s3:GetObjectTagging"),
+            row("ReadLatestBackups", t -> t.is(VERIFY_SETS) && readsData(t) && readsStore(t), t -> backups(t, "*Z-*"), List.of(),
+                    "s3:GetObject"),
             row("KeepBackups", t -> t.is(RECOVER) && readsStore(t), t -> backups(t, "0-kept-*"), List.of(), "s3:PutObject",
                     "s3:PutObjectTagging"),
 

@@ -46,6 +46,11 @@ public record Inspected(String resource, Optional<String> taggedEtcd, Optional<S
         return new Inspected(resource, taggedEtcd, taggedMember, copy.data(), List.of(copy), isDeep, blocks);
     }
 
+    /** The copy that etcd-manager would start. */
+    public Optional<Copy> activeCopy() {
+        return copies.stream().filter(copy -> !copy.isTrashed() && copy.token().equals(data.token())).findFirst();
+    }
+
     /** The etcd cluster as the data names it. */
     Optional<String> etcdOfData() {
         Stream<String> names = Stream.concat(Stream.of(data.name()), data.peers().stream().map(Member.Peer::name));

@@ -48,6 +48,10 @@ public final class Inspection {
     private boolean isRefused;
     private Optional<AwsFailure> endedBy = Optional.empty();
 
+    public boolean isAsked() {
+        return isAsked;
+    }
+
     /** Reads as if the option were set. */
     public static Inspection always() {
         Inspection inspection = new Inspection();

@@ -5,11 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The namespace kube-system as etcd stores it, which identifies a Kubernetes cluster. A restore
@@ -51,15 +50,15 @@ public record KubeSystem(String id, Optional<Instant> createdAt) {
      * @throws Flaw if the database is damaged
      */
     public static Optional<KubeSystem> in(Path database) throws IOException {
-        List<byte[]> values = new ArrayList<>();
-        Revisions.read(
-                database,
-                revision -> {
-                    if (revision.key().equals(KEY) && !revision.isDeletion()) {
-                        values.add(revision.value());
-                    }
-                });
-        return values.stream().reduce((older, newer) -> newer).map(KubeSystem::parse);
+        AtomicReference<KubeSystem> latest = new AtomicReference<>();
+        Revisions.read(database, revision -> in(revision).ifPresent(latest::set));
+        return Optional.ofNullable(latest.get());
+    }
+
+    /** Empty unless this revision writes the namespace. */
+    public static Optional<KubeSystem> in(Revisions.Revision revision) {
+        boolean isWritten = revision.key().equals(KEY) && !revision.isDeletion();
+        return isWritten ? Optional.of(parse(revision.value())) : Optional.empty();
     }
 
     /** Whether it existed at this time, so that it cannot be the result of a later reset. */

@@ -1,4 +1,5 @@
 //SOURCES Bytes.java
+//SOURCES ClusterIdentity.java
 //SOURCES Content.java
 //SOURCES Copy.java
 //SOURCES Crc32c.java
@@ -22,6 +23,7 @@
 //SOURCES MemberData.java
 //SOURCES MemberReader.java
 //SOURCES Message.java
+//SOURCES PackedDatabase.java
 //SOURCES Revisions.java
 //SOURCES SnapshotReader.java
 //SOURCES StartOrder.java

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -23,9 +24,10 @@ import java.util.regex.Pattern;
  * @param version  of etcd in the spec; empty without a spec
  * @param waiting  the backups that waiting commands restore
  * @param backups  names in the order of their time
+ * @param files    by the name of the backup
  */
 public record BackupStore(String etcd, String url, Marker marker, int members, String version, List<String> waiting,
-                          List<String> backups) {
+                          List<String> backups, Map<String, BackupFiles> files) {
     /**
      * Without the marker etcd-manager makes a new cluster. An empty marker is an error: it then does nothing at all
      * (v3.0.20260707, pkg/commands/vfs.go, IsNewCluster).
@@ -41,7 +43,7 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
     private static final String SPEC = "control/etcd-cluster-spec";
     private static final String MARKER = "control/etcd-cluster-created";
     private static final Pattern COMMAND = Pattern.compile("control/(.+/)?_command\\.json");
-    private static final Pattern BACKUP = Pattern.compile("(?:.+/)?([^/]+)/_etcd_backup\\.meta");
+    private static final Pattern BACKUP = Pattern.compile("((?:.+/)?([^/]+))/" + Pattern.quote(BackupFiles.META));
     /** What runbooks/commands.sh puts before the name of a backup, so that etcd-manager does not delete it by its age. */
     public static final String KEPT = "0-kept-";
     /** Other names without a time come first: nobody knows how old these are. */
@@ -53,16 +55,19 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
      * @param text  reads an object by the same name
      */
     public static BackupStore of(String etcd, String url, Map<String, Long> sizes, UnaryOperator<String> text) {
-        return ofFiles(etcd, url, sizes, text.andThen(ControlFile::parse));
+        return ofFiles(etcd, url, new StoreReader.Listing(sizes, Set.of()), text.andThen(ControlFile::parse));
     }
 
-    static BackupStore ofFiles(String etcd, String url, Map<String, Long> sizes, Function<String, ControlFile> files) {
+    static BackupStore ofFiles(String etcd, String url, StoreReader.Listing listing, Function<String, ControlFile> files) {
+        Map<String, Long> sizes = listing.sizes();
+        Map<String, BackupFiles> backups = new TreeMap<>();
+        sizes.keySet().stream().map(BACKUP::matcher).filter(Matcher::matches)
+                .forEach(meta -> backups.put(meta.group(2), BackupFiles.of(url, meta.group(1), listing)));
         ControlFile spec = sizes.containsKey(SPEC) ? files.apply(SPEC) : ControlFile.EMPTY;
         return new BackupStore(etcd, url, marker(sizes), spec.memberCount(), spec.etcdVersion(),
                 sizes.keySet().stream().filter(COMMAND.asMatchPredicate()).sorted()
                         .map(command -> files.apply(command).backupToRestore().orElse("?")).toList(),
-                sizes.keySet().stream().map(BACKUP::matcher).filter(Matcher::matches).map(m -> m.group(1))
-                        .sorted(OLDEST_FIRST).toList());
+                backups.keySet().stream().sorted(OLDEST_FIRST).toList(), backups);
     }
 
     /** The object without which etcd-manager makes a new cluster. */
@@ -100,7 +105,14 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
     /** The same store, as if these backups were not there. */
     public BackupStore without(Predicate<String> backup) {
         return new BackupStore(etcd, url, marker, members, version, waiting,
-                backups.stream().filter(backup.negate()).toList());
+                backups.stream().filter(backup.negate()).toList(),
+                files);
+    }
+
+    /** The backups that etcd-manager took by itself, newest first. An export or a kept copy does not show that it still does. */
+    public List<String> periodic() {
+        return backups.stream().filter(name -> !name.startsWith(KEPT) && !isExport(name) && time(name).isPresent())
+                .sorted(OLDEST_FIRST.reversed()).toList();
     }
 
     public Optional<Instant> newestAt() {

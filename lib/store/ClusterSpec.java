@@ -14,10 +14,15 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 import java.io.StringReader;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /**
  * The parts of a kops cluster spec that concern etcd.
@@ -25,18 +30,35 @@ import java.util.Optional;
  * @param configBase where kops writes the files that nodes read
  * @param backupStores the URL for each etcd cluster that names one
  * @param members by etcd cluster
+ * @param backupIntervals for each etcd cluster that sets one
+ * @param unmanaged the etcd clusters that run without etcd-manager, and so without S3 backups
  */
 public record ClusterSpec(
         Optional<String> configBase,
         Map<String, String> backupStores,
-        Map<String, List<MemberSpec>> members) {
-    static final ClusterSpec EMPTY = new ClusterSpec(Optional.empty(), Map.of(), Map.of());
+        Map<String, List<MemberSpec>> members,
+        Map<String, Duration> backupIntervals,
+        Set<String> unmanaged) {
+    static final ClusterSpec EMPTY =
+            new ClusterSpec(Optional.empty(), Map.of(), Map.of(), Map.of(), Set.of());
+
+    /** A duration as Go writes it, such as 1h30m0s. */
+    private static final Pattern DURATION_PART =
+            Pattern.compile("(\\d{1,9}(?:\\.\\d+)?)(h|m(?!s)|s)");
 
     public static ClusterSpec parse(String yaml) {
         Mapping spec = Mapping.parse(yaml).mapping("spec");
         Map<String, String> stores = new HashMap<>();
         Map<String, List<MemberSpec>> members = new HashMap<>();
+        Map<String, Duration> intervals = new HashMap<>();
+        Set<String> unmanaged = new HashSet<>();
         for (Mapping etcd : spec.list("etcdClusters")) {
+            etcd.mapping("manager")
+                    .text("backupInterval")
+                    .ifPresent(text -> intervals.put(etcd.name(), duration(text)));
+            if (!usesManager(etcd, spec.text("kubernetesVersion").orElse(""))) {
+                unmanaged.add(etcd.name());
+            }
             etcd.mapping("backups")
                     .url("backupStore")
                     .ifPresent(url -> stores.put(etcd.name(), url));
@@ -44,7 +66,29 @@ public record ClusterSpec(
                     etcd.name(),
                     etcd.list("etcdMembers").stream().map(ClusterSpec::member).toList());
         }
-        return new ClusterSpec(spec.url("configBase"), Map.copyOf(stores), Map.copyOf(members));
+        return new ClusterSpec(
+                spec.url("configBase"),
+                Map.copyOf(stores),
+                Map.copyOf(members),
+                Map.copyOf(intervals),
+                Set.copyOf(unmanaged));
+    }
+
+    /** The default of the provider is that of kops 1.12.0 (pkg/model/components/etcd.go). */
+    private static boolean usesManager(Mapping etcd, String kubernetes) {
+        boolean isBefore112 = kubernetes.matches("v?1\\.(\\d|1[01])(\\D.*)?");
+        return etcd.text("provider")
+                .map(provider -> !provider.equalsIgnoreCase("Legacy"))
+                .orElse(!isBefore112 || etcd.get("manager").isPresent());
+    }
+
+    private static Duration duration(String text) {
+        double seconds = 0;
+        for (MatchResult part : DURATION_PART.matcher(text).results().toList()) {
+            int unit = Map.of("h", 3600, "m", 60, "s", 1).get(part.group(2));
+            seconds += Double.parseDouble(part.group(1)) * unit;
+        }
+        return Duration.ofSeconds(Math.round(seconds));
     }
 
     /** The backup store that the spec names, otherwise the default of kops below this base. */

@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -222,15 +221,18 @@ public final class StateStoreReader implements AutoCloseable {
                 return failed(etcd, unread(etcd, "its backup store is not in S3"));
             }
             try {
-                Map<String, Long> sizes =
-                        connection.ask("reading " + location, () -> s3().sizes(location));
-                if (isSpecDamaged && sizes.isEmpty()) {
+                StoreReader.Listing listing =
+                        connection.ask("reading " + location, () -> s3().list(location));
+                if (isSpecDamaged && listing.sizes().isEmpty()) {
                     return failed(
                             etcd, unread(etcd, "the location of its backup store is unknown"));
                 }
                 BackupStore store =
                         BackupStore.ofFiles(
-                                etcd, location, sizes, name -> controlFile(location + "/" + name));
+                                etcd,
+                                location,
+                                listing,
+                                name -> controlFile(location + "/" + name));
                 return new Entry(etcd, Optional.of(store), Optional.empty());
             } catch (AwsFailure failure) {
                 boolean isDefault = location.startsWith(folder + "/backups/etcd/");

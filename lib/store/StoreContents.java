@@ -43,6 +43,11 @@ public record StoreContents(
                 : entries.stream().flatMap(entry -> entry.store().stream()).toList();
     }
 
+    /** Empty if it was not read. */
+    public Optional<BackupStore> backupsOf(String etcd) {
+        return backups().stream().filter(store -> store.etcd().equals(etcd)).findFirst();
+    }
+
     /** Adds the spec's members, and the times at which backups show that a quorum was up. */
     public Clusters addTo(Clusters index) {
         return index.withStore(BackupStore.served(backups()), spec.members());

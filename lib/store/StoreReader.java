@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +23,9 @@ import software.amazon.awssdk.services.s3.model.LifecycleExpiration;
 import software.amazon.awssdk.services.s3.model.LifecycleRuleAndOperator;
 import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.OptionalObjectAttributes;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.TransitionStorageClass;
 
 /** Reads objects of S3 by their URL. */
@@ -86,13 +89,32 @@ public final class StoreReader implements AutoCloseable {
         return to;
     }
 
-    /** The sizes of all objects below a URL, by the rest of their keys. */
-    Map<String, Long> sizes(String url) {
+    /**
+     * The objects below a URL, by the rest of their keys.
+     *
+     * @param archived those that cannot be read until they are restored from Glacier
+     */
+    record Listing(Map<String, Long> sizes, Set<String> archived) {
+    }
+
+    Listing list(String url) {
         Place folder = Place.of(url + "/");
-        Map<String, Long> sizes = new TreeMap<>();
-        s3.listObjectsV2Paginator(r -> r.bucket(folder.bucket).prefix(folder.key)).contents()
-                .forEach(object -> sizes.put(object.key().substring(folder.key.length()), object.size()));
-        return sizes;
+        Listing listing = new Listing(new TreeMap<>(), new HashSet<>());
+        for (S3Object object : s3.listObjectsV2Paginator(r -> r.bucket(folder.bucket).prefix(folder.key)
+                .optionalObjectAttributes(OptionalObjectAttributes.RESTORE_STATUS)).contents()) {
+            String name = object.key().substring(folder.key.length());
+            listing.sizes.put(name, object.size());
+            if (isArchived(object)) {
+                listing.archived.add(name);
+            }
+        }
+        return listing;
+    }
+
+    /** A restored object keeps its storage class, and has an expiry date while it is readable (S3 API Reference, RestoreStatus). */
+    static boolean isArchived(S3Object object) {
+        boolean isRestored = object.restoreStatus() != null && object.restoreStatus().restoreExpiryDate() != null;
+        return !isRestored && ARCHIVES.contains(TransitionStorageClass.fromValue(object.storageClassAsString()));
     }
 
     /** The rules of a bucket that delete objects or move them to Glacier; none where it has no rules. */

@@ -1,3 +1,4 @@
+//SOURCES BackupFiles.java
 //SOURCES BackupFindings.java
 //SOURCES BackupStore.java
 //SOURCES BackupStores.java

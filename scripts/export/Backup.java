@@ -11,55 +11,31 @@ import etcd.PrivateFolder;
 
 import image.Copy;
 import image.DatabaseFile;
-import image.Flaw;
+import image.PackedDatabase;
 
 import report.Report;
 
+import store.BackupFiles;
 import store.BackupStore;
 
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.DigestInputStream;
-import java.security.DigestOutputStream;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
-import java.util.zip.ZipException;
 
 /**
  * A backup in the form of etcd-manager (v3.0.20260707, docs/backupstructure.md and
  * pkg/backup/vfs.go).
  */
 public final class Backup {
-    /** The snapshot of etcd, packed. */
-    public static final String DATA = "etcd.backup.gz";
-
-    /** A backup counts once this file is there, so it is written last. */
-    public static final String META = "_etcd_backup.meta";
-
     private static final int WHOLE = BackupStore.FIRST_EXPORT + 50_000;
-
-    /** The bytes of a SHA-256. */
-    private static final int SUM = 32;
 
     private Backup() {}
 
@@ -86,55 +62,6 @@ public final class Backup {
     }
 
     /**
-     * Packs a database as {@code etcdctl snapshot save} writes it: the file, and then its SHA-256.
-     * etcd-manager restores no backup without it.
-     */
-    public static void pack(Path database, Path to) throws IOException {
-        MessageDigest sum = sha256();
-        try (OutputStream packed = new GZIPOutputStream(ownersFile(to), 1 << 16);
-                InputStream in = Files.newInputStream(database)) {
-            DigestOutputStream summed = new DigestOutputStream(packed, sum);
-            in.transferTo(summed);
-            summed.on(false);
-            summed.write(sum.digest());
-        }
-    }
-
-    /**
-     * The database in a packed backup.
-     *
-     * @throws Flaw where etcd-manager would not restore it
-     */
-    public static void unpack(Path packed, Path to) throws IOException {
-        try (InputStream in = new GZIPInputStream(Files.newInputStream(packed), 1 << 16);
-                OutputStream out = ownersFile(to)) {
-            in.transferTo(out);
-        } catch (ZipException | EOFException cut) {
-            throw Flaw.damaged("the backup is truncated or not a gzip file: " + cut.getMessage());
-        }
-        try (FileChannel file =
-                FileChannel.open(to, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            long size = file.size() - SUM;
-            ByteBuffer sum = ByteBuffer.allocate(SUM);
-            if (size <= 0 || file.read(sum, size) != SUM) {
-                throw Flaw.damaged("the backup contains no data");
-            }
-            file.truncate(size);
-            if (!Arrays.equals(sum.array(), sum(to))) {
-                throw Flaw.damaged("the backup's data does not match its SHA-256 checksum");
-            }
-        }
-    }
-
-    private static byte[] sum(Path file) throws IOException {
-        MessageDigest sum = sha256();
-        try (InputStream in = new DigestInputStream(Files.newInputStream(file), sum)) {
-            in.transferTo(OutputStream.nullOutputStream());
-        }
-        return sum.digest();
-    }
-
-    /**
      * @param version of the etcd that wrote the data: an etcd of the same line will read it
      * @param members how many the cluster had
      */
@@ -147,40 +74,22 @@ public final class Backup {
     }
 
     static void write(String text, Path to) throws IOException {
-        try (OutputStream out = ownersFile(to)) {
+        try (OutputStream out = PackedDatabase.ownersFile(to)) {
             out.write(text.getBytes(StandardCharsets.UTF_8));
         }
     }
 
     /** To a file that only its owner may read from the beginning. */
     static void copy(Path from, Path to) throws IOException {
-        try (OutputStream out = ownersFile(to)) {
+        try (OutputStream out = PackedDatabase.ownersFile(to)) {
             Files.copy(from, out);
-        }
-    }
-
-    /** The backup holds every Secret of the cluster. */
-    private static OutputStream ownersFile(Path to) throws IOException {
-        return Channels.newOutputStream(
-                Files.newByteChannel(
-                        to,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------"))));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (GeneralSecurityException never) { // every JDK has it
-            throw new IllegalStateException(never);
         }
     }
 
     /**
      * A backup that was made from a copy.
      *
-     * @param files the folder with {@link Backup#DATA} and {@link Backup#META}
+     * @param files the folder with {@link BackupFiles#DATA} and {@link BackupFiles#META}
      * @param name of the backup, as etcd-manager lists it
      * @param store where it lies, as etcd-manager-ctl takes it
      * @param revision of the key-value store in the backup
@@ -214,12 +123,12 @@ public final class Backup {
                     from,
                     copied -> {
                         Path files = Files.createDirectory(parent.path().resolve(copy.etcd()));
-                        Path data = files.resolve(Backup.DATA);
-                        Backup.pack(copied.database(), data);
+                        Path data = files.resolve(BackupFiles.DATA);
+                        PackedDatabase.pack(copied.database(), data);
                         String version = copy.copy().data().version();
                         Backup.write(
                                 Backup.meta(version, copy.writtenAt(), copy.members()),
-                                files.resolve(Backup.META));
+                                files.resolve(BackupFiles.META));
                         return new Exported(
                                 copy,
                                 files,

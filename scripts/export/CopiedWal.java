@@ -13,6 +13,8 @@ import image.Member;
 import image.Message;
 
 import scripts.proof.MemberFiles;
+import scripts.proof.RaftSnapshot;
+import scripts.proof.WalFile;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -232,11 +234,11 @@ public final class CopiedWal {
                         DatabaseFile.clusterVersion(MemberFiles.database(target)));
         Path part = Files.createDirectories(folderOf(target, "wal")).resolve("replay.tmp");
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(part))) {
-            WalFile wal = new WalFile(out, 0);
-            wal.append(LogRecords.CRC, ByteString.EMPTY);
-            wal.append(LogRecords.METADATA, ByteString.copyFrom(metadata));
-            wal.append(
-                    LogRecords.SNAPSHOT, applied > 0 ? start.walRecord() : WalFile.message(0, 0));
+            WalFile wal =
+                    WalFile.begin(
+                            out,
+                            ByteString.copyFrom(metadata),
+                            applied > 0 ? start.walRecord() : WalFile.message(0, 0));
             copyEntries(wal, index);
             wal.append(LogRecords.STATE, WalFile.message(termAt(index), 0, index));
         }
@@ -245,7 +247,7 @@ public final class CopiedWal {
                 Files.delete(old);
             }
         }
-        Files.move(part, part.resolveSibling("%016x-%016x.wal".formatted(0, 0)));
+        Files.move(part, part.resolveSibling(WalFile.FIRST_SEGMENT));
         if (applied > 0) {
             start.writeInto(folderOf(target, "snap"));
         }

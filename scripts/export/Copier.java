@@ -16,12 +16,14 @@ import image.EtcdVersion;
 import image.Flaw;
 import image.Inspected;
 import image.Member;
+import image.PackedDatabase;
 
 import scripts.export.Ranking.ExportChoice.Chosen;
 import scripts.proof.EtcdPrograms.MissingEtcd;
 import scripts.proof.MemberFiles;
 import scripts.proof.Workplace;
 
+import store.BackupFiles;
 import store.BackupStore;
 
 import java.io.IOException;
@@ -78,10 +80,10 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
      */
     <T> T backup(String url, Use<T> use) throws IOException {
         try (PrivateFolder folder = PrivateFolder.in(here.folder())) {
-            Path packed = folder.path().resolve(Backup.DATA);
-            store.accept(url + "/" + Backup.DATA, packed);
+            Path packed = folder.path().resolve(BackupFiles.DATA);
+            store.accept(url + "/" + BackupFiles.DATA, packed);
             Path database = folder.path().resolve("db");
-            Backup.unpack(packed, database);
+            PackedDatabase.unpack(packed, database);
             here.say().accept("Read backup " + url);
             return use.of(CopiedData.whole(database));
         }
@@ -380,7 +382,7 @@ public record Copier(Workplace here, BiConsumer<String, Path> store) {
                     Optional.empty(),
                     Optional.of(at),
                     Member.ofBackup(cluster, backup),
-                    Backup.DATA,
+                    BackupFiles.DATA,
                     backup.applied(),
                     backup.revision());
         }

@@ -32,6 +32,7 @@ import scripts.export.Ranking.ExportChoice.Chosen;
 import scripts.proof.EtcdPrograms.EtcdOptions;
 import scripts.proof.Workplace;
 
+import store.BackupFiles;
 import store.BackupStore;
 import store.BackupStores;
 import store.StoreContents;
@@ -297,7 +298,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     /** The target may be on another file system, and nobody else may read it for a moment. */
     private static void move(Path files, Path to) throws IOException {
         Files.createDirectory(to, OWNER_ONLY);
-        for (String name : List.of(Backup.DATA, Backup.META)) {
+        for (String name : List.of(BackupFiles.DATA, BackupFiles.META)) {
             Backup.copy(files.resolve(name), to.resolve(name));
         }
     }
@@ -313,8 +314,8 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
             String name = Backup.name(copy.writtenAt(), taken, copier.isReadable(chosen));
             String url = store(there, copy.etcd()) + "/" + name;
             urls.put(copy.etcd(), url);
-            changes.add(change(copy, url + "/" + Backup.DATA));
-            changes.add(change(copy, url + "/" + Backup.META));
+            changes.add(change(copy, url + "/" + BackupFiles.DATA));
+            changes.add(change(copy, url + "/" + BackupFiles.META));
         }
         Plan now = new Plan(changes);
         PlanExecution execution = new PlanExecution(report(), now, changes, this::say);

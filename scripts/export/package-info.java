@@ -4,12 +4,10 @@
 //SOURCES Copier.java
 //SOURCES ExportingCommand.java
 //SOURCES FoundCopy.java
-//SOURCES RaftSnapshot.java
 //SOURCES Ranking.java
 //SOURCES StoreWriter.java
 //SOURCES Unserved.java
 //SOURCES WalEntry.java
-//SOURCES WalFile.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-annotations:2.23

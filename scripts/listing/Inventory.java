@@ -15,6 +15,7 @@ import sets.KeepUntil;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
+import store.BackupFiles;
 import store.BackupStore;
 
 import java.time.Duration;
@@ -118,13 +119,20 @@ public record Inventory(
                         || name.startsWith(BackupStore.KEPT)
                         || store.newest().orElseThrow().equals(name)) {
                     byName.computeIfAbsent(name, key -> new LinkedHashMap<>())
-                            .put(store.etcd(), Status.RESTORABLE);
+                            .put(store.etcd(), status(store.files().get(name)));
                 }
             }
         }
         List<Backup> backups = new ArrayList<>();
         byName.forEach((name, etcds) -> ofS3(name, etcds).ifPresent(backups::add));
         return backups;
+    }
+
+    private static Status status(BackupFiles files) {
+        if (!files.isComplete()) {
+            return Status.INCOMPLETE;
+        }
+        return files.isArchived() ? Status.ARCHIVED : Status.RESTORABLE;
     }
 
     private Optional<Backup> ofS3(String name, Map<String, Status> etcds) {

@@ -2,9 +2,13 @@ package scripts.metrics;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import image.ClusterIdentity;
 import inventory.Freshness;
+import scripts.backups.NewestBackup;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
@@ -24,7 +28,8 @@ public final class SetMetrics {
         this.all = all;
     }
 
-    public static String of(String region, List<Freshness> all, Instant now) {
+    /** @param resets by cluster; empty unless the data was read */
+    public static String of(String region, List<Freshness> all, List<NewestBackup> backups, Map<String, Boolean> resets, Instant now) {
         SetMetrics metrics = new SetMetrics(region, all);
         metrics.gauge("newest_restorable_set_start_timestamp_seconds", "Earliest snapshot start time in the latest restorable snapshot set",
                 f -> f.counts().flatMap(SnapshotSet::oldestStartAt).orElse(Instant.EPOCH).getEpochSecond());
@@ -41,6 +46,9 @@ public final class SetMetrics {
             SnapshotSets.byVerdict(of.all()).forEach((verdict, count) ->
                     metrics.sample("sets", metrics.labels(of) + ",verdict=\"" + verdict + "\"", count));
         }
+        metrics.ofBackups(backups.stream().filter(NewestBackup::isChecked).toList());
+        metrics.gauge("cluster_reset", "1 if the latest backup or snapshot set is of another Kubernetes cluster than its predecessor",
+                resets.keySet(), cluster -> metrics.labels(cluster, ClusterIdentity.ETCD), cluster -> resets.get(cluster) ? 1 : 0);
         metrics.head("verify_timestamp_seconds", "Time when the snapshot sets were last checked");
         metrics.sample("verify_timestamp_seconds", "region=\"" + escaped(region) + "\"", now.getEpochSecond());
         metrics.lines.add("# EOF");
@@ -50,6 +58,28 @@ public final class SetMetrics {
     private void gauge(String name, String help, Function<Freshness, Number> value) {
         head(name, help);
         all.forEach(of -> sample(name, labels(of), value.apply(of)));
+    }
+
+    private void ofBackups(List<NewestBackup> backups) {
+        Function<NewestBackup, String> labels = backup -> labels(backup.cluster(), backup.etcd());
+        gauge("newest_s3_backup_timestamp_seconds", "Time of etcd-manager's latest S3 backup", backups, labels,
+                backup -> backup.found().map(NewestBackup.Found::at).orElse(Instant.EPOCH).getEpochSecond());
+        gauge("newest_s3_backup_max_age_seconds", "Age beyond which the latest S3 backup is too old", backups, labels,
+                backup -> backup.maxAge().toSeconds());
+        gauge("newest_s3_backup_size_bytes", "Compressed size of the latest S3 backup", backups, labels,
+                backup -> backup.found().map(found -> found.files().bytes()).orElse(0L));
+        gauge("newest_s3_backup_complete", "1 if the latest S3 backup has both files, and is neither archived nor damaged", backups,
+                labels, backup -> backup.status() == NewestBackup.Status.COMPLETE ? 1 : 0);
+        gauge("newest_s3_backup_keys", "Keys in the latest S3 backup", backups.stream().filter(b -> b.keys().isPresent()).toList(),
+                labels, backup -> backup.keys().orElseThrow());
+    }
+
+    /** Writes nothing without samples. */
+    private <T> void gauge(String name, String help, Collection<T> samples, Function<T, String> labels, Function<T, Number> value) {
+        if (!samples.isEmpty()) {
+            head(name, help);
+            samples.forEach(of -> sample(name, labels.apply(of), value.apply(of)));
+        }
     }
 
     private void head(String name, String help) {
@@ -62,7 +92,11 @@ public final class SetMetrics {
     }
 
     private String labels(Freshness of) {
-        return "region=\"" + escaped(region) + "\",cluster=\"" + escaped(of.cluster()) + "\",etcd=\"" + escaped(of.etcd()) + "\"";
+        return labels(of.cluster(), of.etcd());
+    }
+
+    private String labels(String cluster, String etcd) {
+        return "region=\"" + escaped(region) + "\",cluster=\"" + escaped(cluster) + "\",etcd=\"" + escaped(etcd) + "\"";
     }
 
     /** A cluster's name comes from a tag, which may hold anything. */

@@ -70,6 +70,13 @@ public final class MemberFiles {
                 });
     }
 
+    /** Writes only the newest database of one copy on a volume. */
+    public static void extractDatabase(
+            Workplace.ImageSource source, Inspected image, Copy copy, Path file)
+            throws IOException {
+        of(source, image, volume -> write(volume, copy.folder() + "/" + copy.database(), file));
+    }
+
     /**
      * Writes all files with which the member would start.
      *

@@ -1,4 +1,4 @@
-package scripts.export;
+package scripts.proof;
 
 import cluster.RaftPosition;
 
@@ -20,16 +20,16 @@ import java.util.List;
  *
  * @param version of the etcd cluster; empty if the database does not record it
  */
-record RaftSnapshot(RaftPosition position, List<Member.Peer> members, String version) {
+public record RaftSnapshot(RaftPosition position, List<Member.Peer> members, String version) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Its record in the WAL, which is all that etcd 3.7 reads (bootstrap.go, recoverSnapshot). */
-    ByteString walRecord() {
+    public ByteString walRecord() {
         return WalFile.message(position.index(), position.term(), voters());
     }
 
     /** etcd 3.5.35, api/snap/snapshotter.go and raft/raftpb/raft.proto. */
-    void writeInto(Path folder) throws IOException {
+    public void writeInto(Path folder) throws IOException {
         ByteString snapshot =
                 WalFile.message(
                         ByteString.copyFromUtf8(store()),

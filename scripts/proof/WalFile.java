@@ -1,9 +1,10 @@
-package scripts.export;
+package scripts.proof;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 
 import image.Crc32c;
+import image.LogRecords;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,6 +13,8 @@ import java.nio.ByteOrder;
 
 /** Writes WAL records as etcd does (v3.6.12, server/storage/wal/encoder.go). */
 public final class WalFile {
+    public static final String FIRST_SEGMENT = "0000000000000000-0000000000000000.wal";
+
     private final OutputStream out;
     private int crc;
 
@@ -21,6 +24,16 @@ public final class WalFile {
     public WalFile(OutputStream out, int crc) {
         this.out = out;
         this.crc = crc;
+    }
+
+    /** Writes the records with which a new WAL begins. */
+    public static WalFile begin(OutputStream out, ByteString metadata, ByteString snapshot)
+            throws IOException {
+        WalFile wal = new WalFile(out, 0);
+        wal.append(LogRecords.CRC, ByteString.EMPTY);
+        wal.append(LogRecords.METADATA, metadata);
+        wal.append(LogRecords.SNAPSHOT, snapshot);
+        return wal;
     }
 
     public void append(int type, ByteString data) throws IOException {

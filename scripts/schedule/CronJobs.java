@@ -28,7 +28,14 @@ public final class CronJobs {
         List<Job> jobs = new ArrayList<>(schedule.jobs(target.cluster()));
         if (testsRestore) {
             List<String> words =
-                    List.of("verify-snapshots", "--cluster", target.cluster(), "--start");
+                    new ArrayList<>(
+                            List.of(
+                                    "verify-snapshots",
+                                    "--cluster",
+                                    target.cluster(),
+                                    "--start",
+                                    "--inspect"));
+            words.addAll(schedule.backupOptions());
             jobs.add(new Job("prove", "Verify", Recurrence.daily(5, 20), words));
         }
         List<Map<String, Object>> items = new ArrayList<>();

@@ -8,13 +8,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * How often snapshot sets are taken and which are kept. All deployments get their jobs from here.
  *
  * @param retention the --keep options for prune-snapshots
+ * @param maxBackupAge empty if no state store is known
  */
-public record Schedule(Duration interval, List<String> retention) {
+public record Schedule(Duration interval, List<String> retention, Optional<Duration> maxBackupAge) {
     /** Each option overrides only its own default, so that adding one never deletes more. */
     private static final Map<String, Integer> DEFAULT_RETENTION =
             Map.of("--keep-hourly", 24, "--keep-daily", 7, "--keep-weekly", 5);
@@ -31,14 +33,27 @@ public record Schedule(Duration interval, List<String> retention) {
     }
 
     public static Schedule of(Duration interval, KeepOptions keep) {
-        return new Schedule(interval, keep.arguments(DEFAULT_RETENTION));
+        return new Schedule(interval, keep.arguments(DEFAULT_RETENTION), Optional.empty());
+    }
+
+    public Schedule checkingBackups(Duration maxAge) {
+        return new Schedule(interval, retention, Optional.of(maxAge));
+    }
+
+    /** The options with which verify-snapshots fails for the S3 backups. */
+    List<String> backupOptions() {
+        return maxBackupAge
+                .map(age -> List.of("--max-backup-age", DurationForm.shortest(age)))
+                .orElse(List.of());
     }
 
     List<Job> jobs(String cluster) {
         String maxAge = DurationForm.shortest(interval.multipliedBy(MISSED_RUNS));
         List<String> take = List.of("snapshot-all", "--cluster", cluster);
         List<String> checkAge =
-                List.of("verify-snapshots", "--cluster", cluster, "--max-age", maxAge);
+                new ArrayList<>(
+                        List.of("verify-snapshots", "--cluster", cluster, "--max-age", maxAge));
+        checkAge.addAll(backupOptions());
         List<String> checkVolumes = List.of("verify-quorum-volumes", "--cluster", cluster);
         List<String> prune = new ArrayList<>(List.of("prune-snapshots", "--cluster", cluster));
         prune.addAll(retention);

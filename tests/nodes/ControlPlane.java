@@ -132,7 +132,8 @@ public final class ControlPlane {
         return backup(data.etcd(), data.backup(), StateStore.ETCD_VERSION, at);
     }
 
-    static World.StoredObject[] backup(String etcd, byte[] packed, String version, Instant at) {
+    public static World.StoredObject[] backup(
+            String etcd, byte[] packed, String version, Instant at) {
         String folder =
                 "%s/backups/etcd/%s/%s-000001/"
                         .formatted(Worlds.CLUSTER, etcd, at.truncatedTo(ChronoUnit.SECONDS));

@@ -2,7 +2,7 @@ package nodes;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import static scripts.export.WalFile.message;
+import static scripts.proof.WalFile.message;
 
 import com.google.protobuf.ByteString;
 
@@ -12,10 +12,10 @@ import image.ImageFile;
 import image.KubeSystem;
 import image.LogRecords;
 import image.Message;
+import image.PackedDatabase;
 
 import practice.StateStore;
 
-import scripts.export.Backup;
 import scripts.proof.MemberFiles;
 
 import java.io.ByteArrayOutputStream;
@@ -226,7 +226,7 @@ public record EtcdData(
     static List<String> keysInBackup(Path file) throws IOException {
         Path database = Files.createTempDirectory(file.getParent(), "unpacked").resolve("db");
         try {
-            Backup.unpack(file, database);
+            PackedDatabase.unpack(file, database);
             return keysIn(database);
         } finally {
             Files.deleteIfExists(database);

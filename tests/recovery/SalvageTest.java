@@ -11,6 +11,7 @@ import etcd.EtcdProgram;
 import etcd.RunningEtcd;
 
 import image.Flaw;
+import image.PackedDatabase;
 import image.Revisions;
 
 import node.EtcdClient;
@@ -28,7 +29,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import scripts.export.Backup;
 import scripts.proof.MemberFiles;
 import scripts.recovery.observe.Salvaging;
 import scripts.recovery.plan.Readings;
@@ -183,7 +183,7 @@ class SalvageTest {
             packed = folder.resolve("result.gz");
         }
         Salvaging.verify(packed, saved.position().index());
-        Backup.unpack(packed, folder.resolve("db"));
+        PackedDatabase.unpack(packed, folder.resolve("db"));
         Map<String, String> state = new TreeMap<>();
         Revisions.read(
                 folder.resolve("db"),

@@ -15,6 +15,8 @@ import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
+import store.BackupFiles;
+
 import support.Harness;
 import support.RestoreFixture;
 
@@ -24,6 +26,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Which recovery points list-snapshots finds, and what it says about them. */
 class ListSnapshotsTest {
@@ -123,13 +126,46 @@ class ListSnapshotsTest {
     }
 
     @Test
+    void the_untagged_snapshots_of_current_volumes_are_listed_under_a_name_that_can_be_restored() {
+        World world =
+                THREE.plus(
+                        Stream.of(ofOtherTool(3, "a", "b", "c"))
+                                .map(each -> each.tags(Map.of()))
+                                .toArray(World.Snapshot[]::new));
+        String name = Worlds.id("snap", "c3");
+        assertEquals(List.of("3h " + name + " ok other tool"), rows(list(world, "-o", "table")));
+        try (Cloud cloud = Cloud.start(RestoreFixture.nodesGone(world), RestoreFixture.quick())) {
+            Harness.in(cloud)
+                    .restoreVolume(
+                            "--cluster",
+                            C,
+                            "--etcd",
+                            "main",
+                            "--set",
+                            name,
+                            "--discard-survivors",
+                            "--yes")
+                    .mustEnd("done", 0);
+            assertEquals(
+                    2,
+                    cloud.volumes().stream()
+                            .filter(volume -> !volume.snapshotId().isEmpty())
+                            .count());
+        }
+    }
+
+    @Test
     void the_newest_and_the_kept_s3_backups_are_listed_under_the_printed_policy() {
         String newest = hoursAgo(1).truncatedTo(ChronoUnit.SECONDS) + "-000009";
         String kept = "0-kept-2026-02-05T09:00:00Z-000002";
         World world = THREE.plus(set("s1", 3));
         for (String name : List.of(newest, kept, "2026-02-06T09:00:00Z-000003")) {
-            String key = C + "/backups/etcd/main/" + name + "/_etcd_backup.meta";
-            world = world.plus(new World.StoredObject("my-kops-state", key, "{}", hoursAgo(1)));
+            for (String file : List.of(BackupFiles.META, BackupFiles.DATA)) {
+                String key = C + "/backups/etcd/main/" + name + "/" + file;
+                world =
+                        world.plus(
+                                new World.StoredObject("my-kops-state", key, "AAAA", hoursAgo(1)));
+            }
         }
         try (Cloud cloud = Cloud.start(world, RestoreFixture.quick())) {
             Harness tool = Harness.in(cloud).with(Map.of("KOPS_STATE_STORE", StateStore.URL));

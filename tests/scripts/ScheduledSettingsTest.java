@@ -114,6 +114,15 @@ class ScheduledSettingsTest {
     }
 
     @Test
+    void the_hourly_check_requires_recent_backups_if_a_state_store_is_known() {
+        assertTrue(scheduled(SHELL, "--template").out().contains("--max-backup-age\\\",\\\"2h"));
+        JsonNode jobs = scheduled(SHELL, "--cronjob", "image", "--max-backup-age", "1d").json();
+        assertTrue(podOf(jobs.at("/items/1")).toString().contains("\"--max-backup-age\",\"1d\""));
+        assertFalse(scheduled(Map.of(), "--template").out().contains("--max-backup-age"));
+        assertEquals(2, scheduled(Map.of(), "--template", "--max-backup-age", "1d").code());
+    }
+
+    @Test
     void options_take_precedence_over_the_environment() {
         String[] args = {
             "--cronjob", "x", "--region", "us-east-1", "--state-store", "s3://other/a"

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import nodes.ControlPlane;
 import practice.Cloud;
 import practice.StateStore;
 import practice.World;
@@ -101,7 +102,8 @@ class ScheduledTest {
         String cluster = resources().at("/SnapshotFunction/Properties/Environment/Variables/KOPS_CLUSTER_NAME").asText();
         return new LambdaRuntime(jars.out().strip(), code, Map.of("KOPS_CLUSTER_NAME", cluster,
                 "AWS_REGION", Worlds.REGION, "AWS_ACCESS_KEY_ID", "lambda", "AWS_SECRET_ACCESS_KEY", "lambda",
-                "AWS_ENDPOINT_URL", cloud.endpoint().toString()));
+                "AWS_ENDPOINT_URL", cloud.endpoint().toString(),
+                "KOPS_STATE_STORE", resources().at("/VerifyFunction/Properties/Environment/Variables/KOPS_STATE_STORE").asText()));
     }
 
     private static String event(String command, String... args) throws IOException {
@@ -115,6 +117,9 @@ class ScheduledTest {
         World world = Worlds.named("three-masters");
         for (int hours = 1; hours < 4; hours++) {
             world = world.plus(Worlds.set("h" + hours, world, Instant.now().minus(Duration.ofHours(hours))));
+        }
+        for (String etcd : List.of("main", "events")) {
+            world = world.plus(ControlPlane.backup(etcd, new byte[1], StateStore.ETCD_VERSION, Instant.now()));
         }
         JsonNode resources = resources();
         Map<String, String> outcomes = new HashMap<>();
@@ -134,6 +139,19 @@ class ScheduledTest {
             }
             assertEquals(Map.of("snapshot-all", "done 0", "verify-snapshots", "fresh 0", "verify-quorum-volumes", "healthy 0",
                     "prune-snapshots", "unchanged 0"), outcomes);
+        }
+    }
+
+    @Test
+    void the_hourly_check_fails_for_stopped_backups_under_the_role_of_the_template() throws Exception {
+        JsonNode resources = resources();
+        try (Cloud cloud = Cloud.start(RestoreFixture.withSet(Worlds.named("three-masters")), RestoreFixture.quick());
+             LambdaRuntime lambda = lambda(cloud)) {
+            cloud.policy(resources.at("/VerifyRole/Properties/Policies/0/PolicyDocument").toString());
+            LambdaRuntime.Answer answer = lambda.invoke(resources.at("/VerifySnapshotsSchedule/Properties/Target/Input").asText());
+            assertTrue(answer.body().path("errorMessage").asText().startsWith("verify-snapshots exited 20: stale; STALE_BACKUP"),
+                    answer.toString());
+            assertTrue(lambda.log().contains("\"Etcd\":\"main\",\"NewestBackupAge\":"), lambda.log());
         }
     }
 
@@ -170,7 +188,7 @@ class ScheduledTest {
         world = world.plus(Worlds.set("s1", world, Instant.now().minus(Duration.ofHours(2))));
         try (Cloud cloud = Cloud.start(world, RestoreFixture.quick()); LambdaRuntime lambda = lambda(cloud)) {
             assertEquals("fresh", lambda.invoke(event("verify-snapshots", "--cluster", C)).body().get("outcome").asText());
-            List<String> lines = lambda.log().lines().filter(line -> line.startsWith("{\"_aws\":")).toList();
+            List<String> lines = lambda.log().lines().filter(line -> line.matches("\\{\"_aws\":.*NewestSetAge.*")).toList();
             assertEquals(2, lines.size(), lambda.log());
             JsonNode main = JSON.readTree(lines.get(0));
             assertEquals("main " + C + " 2", main.get("Etcd").asText() + " " + main.get("Cluster").asText() + " "

@@ -184,7 +184,7 @@ class BackupStoresTest {
     @ParameterizedTest
     @CsvSource({"3.4.13, 3.5.31, true", "3.6.1, 3.5.31, true", "3.5.31, 3.5.31, false", "'', 3.5.31, false", "3.4.13, '', false"})
     void data_of_another_version_is_a_warning(String data, String spec, boolean isWarned) {
-        BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, 3, spec, List.of(), List.of());
+        BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, 3, spec, List.of(), List.of(), Map.of());
         assertEquals(isWarned, BackupFindings.otherVersion(store, data).isPresent());
     }
 
@@ -193,7 +193,7 @@ class BackupStoresTest {
     @CsvSource({"3.5.0, true", "3.6.12, true", "3.10.1, true", "3.4.23, false", "2.2.1, false", "'', false"})
     void a_backup_of_etcd_3_5_or_newer_shows_that_a_quorum_served(String version, boolean isShown) {
         BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, 3, version, List.of(),
-                List.of("2026-11-21T10:00:00Z-000001", "2026-11-21T10:15:00Z-000002"));
+                List.of("2026-11-21T10:00:00Z-000001", "2026-11-21T10:15:00Z-000002"), Map.of());
         assertEquals(isShown ? Map.of("main", Instant.parse("2026-11-21T10:15:00Z")) : Map.of(),
                 BackupStore.served(List.of(store)));
     }
@@ -232,7 +232,7 @@ class BackupStoresTest {
             """)
     void the_newest_way_back(String survivor, String backup, String set, String way) {
         BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, 3, "3.5.31", List.of(),
-                Optional.ofNullable(backup).map(at -> List.of("2026-11-21T" + at + ":00Z-000001")).orElse(List.of()));
+                Optional.ofNullable(backup).map(at -> List.of("2026-11-21T" + at + ":00Z-000001")).orElse(List.of()), Map.of());
         assertEquals("the most recent recovery option is " + way, BackupFindings.newestWay(store, Optional.ofNullable(survivor),
                 Optional.ofNullable(set).map(s -> "night-1"),
                 Optional.ofNullable(set).map(at -> Instant.parse("2026-11-21T" + at + ":00Z")),

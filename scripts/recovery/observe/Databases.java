@@ -3,9 +3,6 @@ package scripts.recovery.observe;
 import aws.AwsFailure;
 import aws.Connection;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import etcd.PrivateFolder;
 
 import image.Copy;
@@ -13,17 +10,18 @@ import image.DatabaseFile;
 import image.Flaw;
 import image.Inspected;
 import image.KubeSystem;
+import image.PackedDatabase;
 import image.SnapshotReader;
 
 import report.Console;
 
-import scripts.export.Backup;
 import scripts.export.CopiedWal;
 import scripts.proof.MemberFiles;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.UnusableCopy;
 
+import store.BackupFiles;
 import store.BackupStores;
 
 import java.io.IOException;
@@ -122,7 +120,7 @@ public final class Databases implements AutoCloseable {
         }
         Path database = Path.of(copy + ".db");
         try {
-            Backup.unpack(copy, database);
+            PackedDatabase.unpack(copy, database);
             return KubeSystem.in(database);
         } finally {
             Files.deleteIfExists(database);
@@ -138,15 +136,15 @@ public final class Databases implements AutoCloseable {
     }
 
     private LocalCopy download(String url, Path into) throws IOException {
-        for (String name : List.of(Backup.META, Backup.DATA)) {
+        for (String name : List.of(BackupFiles.META, BackupFiles.DATA)) {
             BackupStores.download(connection, url + "/" + name, into.resolve(name));
         }
         Path database = into.resolve("db");
         try {
-            Backup.unpack(into.resolve(Backup.DATA), database);
+            PackedDatabase.unpack(into.resolve(BackupFiles.DATA), database);
             return new LocalCopy(
-                    into.resolve(Backup.DATA),
-                    version(into.resolve(Backup.META)),
+                    into.resolve(BackupFiles.DATA),
+                    PackedDatabase.version(into.resolve(BackupFiles.META)),
                     Files.size(database),
                     DatabaseFile.of(database));
         } finally {
@@ -154,22 +152,10 @@ public final class Databases implements AutoCloseable {
         }
     }
 
-    private static String version(Path meta) throws IOException {
-        try {
-            return new ObjectMapper().readTree(meta.toFile()).path("etcdVersion").asText();
-        } catch (JsonProcessingException malformed) {
-            throw Flaw.damaged(Backup.META + " is not valid JSON");
-        }
-    }
-
     /** The WAL is marked as committed to its end, as it would be in a restored quorum. */
     private LocalCopy extract(Inspected snapshot, Path into) throws IOException {
         Copy copy =
-                snapshot.copies().stream()
-                        .filter(each -> each.token().equals(snapshot.data().token()))
-                        .filter(each -> !each.isTrashed())
-                        .findFirst()
-                        .orElseThrow(() -> Flaw.damaged("it has no data directory"));
+                snapshot.activeCopy().orElseThrow(() -> Flaw.damaged("it has no data directory"));
         MemberFiles.extract(
                 (of, reading) -> SnapshotReader.open(connection, of.resource(), console, reading),
                 snapshot,

@@ -3,7 +3,6 @@ package scripts.recovery.observe;
 import image.DatabaseFile;
 import image.Flaw;
 
-import scripts.export.Backup;
 import scripts.proof.MemberFiles;
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Readings;
@@ -12,6 +11,8 @@ import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Position;
 import scripts.recovery.state.UnusableCopy;
+
+import store.BackupFiles;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -69,8 +70,8 @@ final class MemberCopies {
                         databases,
                         into ->
                                 nodes.fetchDatabase(
-                                        etcd, member.nodeId(), into.resolve(Backup.DATA)));
-        Path packed = folder.resolve(Backup.DATA);
+                                        etcd, member.nodeId(), into.resolve(BackupFiles.DATA)));
+        Path packed = folder.resolve(BackupFiles.DATA);
         DatabaseFile contents = Salvaging.verify(packed, 0);
         long bytes = member.node().orElseThrow().databaseBytes(etcd);
         return new Readings.Salvaged(

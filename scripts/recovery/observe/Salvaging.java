@@ -4,15 +4,17 @@ import cluster.RaftPosition;
 
 import image.DatabaseFile;
 import image.Flaw;
+import image.PackedDatabase;
 import image.Revisions;
 
-import scripts.export.Backup;
 import scripts.export.CommonHistory;
 import scripts.export.CopiedWal;
 import scripts.proof.MemberFiles;
 import scripts.recovery.plan.Readings;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.Position;
+
+import store.BackupFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +53,7 @@ public final class Salvaging {
 
     private static void place(Path source, Path database) throws IOException {
         if (!Files.isDirectory(source)) {
-            Backup.unpack(source, database);
+            PackedDatabase.unpack(source, database);
         } else if (Files.isRegularFile(MemberFiles.database(source))) {
             Files.createLink(database, MemberFiles.database(source));
             DatabaseFile.repairMetaPages(database);
@@ -67,8 +69,8 @@ public final class Salvaging {
         long end =
                 wal.isReadToItsEnd() || contents.members().size() == 1 ? wal.last() : wal.commit();
         if (end <= contents.applied() || wal.gap().isPresent()) {
-            Path packed = folder.resolve(Backup.DATA);
-            Backup.pack(MemberFiles.database(folder), packed);
+            Path packed = folder.resolve(BackupFiles.DATA);
+            PackedDatabase.pack(MemberFiles.database(folder), packed);
             boolean isWhole = wal.isReadToItsEnd() && end == contents.applied();
             return new Readings.Salvaged(
                     new LocalCopy(packed, database.version(), database.bytes(), contents),
@@ -112,7 +114,7 @@ public final class Salvaging {
 
     private static void unpackReceived(Path packed, Path database) throws IOException {
         try {
-            Backup.unpack(packed, database);
+            PackedDatabase.unpack(packed, database);
         } catch (Flaw cutOff) {
             throw new IOException("the file from the node is incomplete", cutOff);
         }

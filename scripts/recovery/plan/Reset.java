@@ -2,6 +2,7 @@ package scripts.recovery.plan;
 
 import cluster.ProblemCode;
 
+import image.ClusterIdentity;
 import image.KubeSystem;
 
 import scripts.recovery.state.DataCopy;
@@ -20,43 +21,24 @@ import java.util.Optional;
 
 /**
  * Decides whether etcd-manager has replaced the data of main with an empty etcd cluster. A trashcan
- * alone does not show that, because a restore and some upgrades leave one too. They keep the
- * namespace kube-system, or bring an older one. After a reset, it is missing or new.
+ * alone does not show that, because a restore and some upgrades leave one too. {@link
+ * ClusterIdentity} decides.
  *
  * @param own the last etcd cluster that had the cluster's own data
  * @param later the etcd clusters after it, which were reset in turn
  */
 record Reset(FormerCluster own, List<FormerCluster> later) {
-    /** The other etcd clusters hold nothing that matters for long. */
-    static final String ETCD = "main";
-
-    /**
-     * What tells one Kubernetes cluster from another.
-     *
-     * @param isKnown false if its database was not read
-     * @param isBlank whether nothing was ever written
-     */
-    private record Contents(Optional<KubeSystem> namespace, boolean isKnown, boolean isBlank) {
-        static final Contents UNKNOWN = new Contents(Optional.empty(), false, false);
-        static final Contents BLANK = new Contents(Optional.empty(), true, true);
-
-        boolean predates(Trashed data) {
-            return namespace.filter(each -> each.isOlderThan(data.writtenAt())).isPresent();
-        }
-
-        Optional<String> id() {
-            return namespace.map(KubeSystem::id);
-        }
-    }
+    static final String ETCD = ClusterIdentity.ETCD;
 
     /** Empty also while the members have data and do not serve it, because only they can tell. */
     static Optional<Reset> find(RebuildSources sources, Observation now) throws Halt {
         List<Trashed> trashed = Trashed.of(ETCD, now);
         boolean isRestoring =
                 now.store(ETCD).filter(store -> !store.waiting().isEmpty()).isPresent();
-        Optional<Contents> current =
+        Optional<ClusterIdentity> current =
                 trashed.isEmpty() || isRestoring ? Optional.empty() : current(now);
-        if (current.isEmpty() || trashed.stream().allMatch(current.get()::predates)) {
+        if (current.isEmpty()
+                || trashed.stream().allMatch(data -> current.get().predates(data.writtenAt()))) {
             return Optional.empty();
         }
         Optional<Reset> reset = afterLastOwn(trashed, sources, now);
@@ -74,8 +56,8 @@ record Reset(FormerCluster own, List<FormerCluster> later) {
         List<FormerCluster> later = new ArrayList<>();
         for (Trashed data : trashed) {
             FormerCluster next = new FormerCluster(sources, now, ETCD, data);
-            Contents contents = contents(next);
-            if (contents.isBlank) {
+            ClusterIdentity contents = contents(next);
+            if (contents.isBlank()) {
                 continue;
             }
             if (own.isEmpty()
@@ -90,12 +72,12 @@ record Reset(FormerCluster own, List<FormerCluster> later) {
         return own.map(last -> new Reset(last, later));
     }
 
-    private static Optional<Contents> current(Observation now) throws Halt {
+    private static Optional<ClusterIdentity> current(Observation now) throws Halt {
         if (!now.serves(ETCD)) {
             boolean hasNoData =
                     now.disks(ETCD).stream()
                             .allMatch(disk -> disk.is(Kind.MISSING, Kind.EMPTY, Kind.LEFTOVERS));
-            return hasNoData ? Optional.of(Contents.BLANK) : Optional.empty();
+            return hasNoData ? Optional.of(ClusterIdentity.BLANK) : Optional.empty();
         }
         Node node =
                 now.nodes().stream()
@@ -108,27 +90,18 @@ record Reset(FormerCluster own, List<FormerCluster> later) {
                                                 "main has a trashcan, and no member answered the read of "
                                                         + KubeSystem.KEY
                                                         + "."));
-        return Optional.of(
-                new Contents(node.kubeSystem(), true, now.revision(ETCD).orElse(0) == 1));
+        return Optional.of(ClusterIdentity.of(node.kubeSystem(), now.revision(ETCD).orElse(0)));
     }
 
-    private static boolean continues(Contents next, FormerCluster earlier) throws Halt {
-        if (next.predates(earlier.trashed())) {
-            return true;
-        }
-        Contents before = contents(earlier);
-        if (next.isBlank || !next.isKnown) {
-            return false;
-        }
-        // Data without the namespace is not that of a Kubernetes cluster, so nothing replaced one.
-        return before.isKnown && before.namespace.isEmpty() || before.id().equals(next.id());
+    private static boolean continues(ClusterIdentity next, FormerCluster earlier) throws Halt {
+        return next.predates(earlier.trashed().writtenAt()) || next.continues(contents(earlier));
     }
 
-    private static Contents contents(FormerCluster former) throws Halt {
+    private static ClusterIdentity contents(FormerCluster former) throws Halt {
         Ranking ranking = former.ranking();
         Optional<DataCopy> best = ranking.best();
         if (best.isEmpty()) {
-            return Contents.UNKNOWN;
+            return ClusterIdentity.UNKNOWN;
         }
         try {
             LocalCopy files = former.sources().fetch(former.restoring(best.get()), former.now());
@@ -141,9 +114,10 @@ record Reset(FormerCluster own, List<FormerCluster> later) {
                             : salvage.usesOwnDatabase();
             boolean hasWrites =
                     files.contents().revision() > 1 || salvage != null && salvage.writes() > 0;
-            return new Contents(namespace, namespace.isPresent() || isFinal, isFinal && !hasWrites);
+            return new ClusterIdentity(
+                    namespace, namespace.isPresent() || isFinal, isFinal && !hasWrites);
         } catch (UnusableCopy damaged) {
-            return Contents.UNKNOWN;
+            return ClusterIdentity.UNKNOWN;
         }
     }
 

@@ -205,7 +205,7 @@ final class BucketCalls {
 
     private static void object(Version version, XmlText out) {
         out.element("LastModified", version.at()).element("ETag", version.etag()).element("Size", version.bytes().length)
-                .element("StorageClass", "STANDARD");
+                .element("StorageClass", version.storageClass());
     }
 
     private static XmlText written(S3Request request, Listing page, XmlText list, BiConsumer<Version, XmlText> body) {

@@ -29,6 +29,9 @@ final class ObjectCalls {
     /** For a HEAD the same without the bytes: the web server leaves them out. */
     S3Answer get(S3Request request) {
         Version version = asked(buckets.asked(request), request.key(), request.asked("versionId"));
+        if (version.isArchived() && request.method().equals("GET")) {
+            throw new S3Error(403, "InvalidObjectState", "The operation is not valid for the object's storage class");
+        }
         if (request.header("if-match").filter(tag -> !tag.equals(version.etag())).isPresent()) {
             throw new S3Error(412, "PreconditionFailed", "At least one of the pre-conditions you specified did not hold");
         }
@@ -110,7 +113,7 @@ final class ObjectCalls {
         Map<String, String> headers = new TreeMap<>(payload.checksums());
         headers.put("Content-Type", request.header("content-type").orElse("binary/octet-stream"));
         request.headers().forEach((name, value) -> {
-            if (name.startsWith(METADATA)) {
+            if (name.startsWith(METADATA) || name.equals(Version.STORAGE_CLASS)) {
                 headers.put(name, value);
             }
         });

@@ -12,6 +12,16 @@ import java.util.Map;
 record Version(String key, String id, Instant at, boolean isDeleteMarker, byte[] bytes, Map<String, String> headers) {
 
     static final String NO_ID = "null";
+    static final String STORAGE_CLASS = "x-amz-storage-class";
+
+    String storageClass() {
+        return headers.getOrDefault(STORAGE_CLASS, "STANDARD");
+    }
+
+    /** S3 API Reference, GetObject: such an object must be restored first, which is not modelled. */
+    boolean isArchived() {
+        return storageClass().matches("GLACIER|DEEP_ARCHIVE");
+    }
 
     String etag() {
         return '"' + Checksums.md5(bytes) + '"';

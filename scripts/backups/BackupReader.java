@@ -1,0 +1,118 @@
+package scripts.backups;
+
+import aws.AwsFailure;
+import aws.Connection;
+
+import cluster.Plural;
+import cluster.ProblemCode;
+
+import etcd.EtcdProgram;
+import etcd.PrivateFolder;
+
+import image.EtcdVersion;
+import image.Flaw;
+import image.PackedDatabase;
+
+import report.CommandWords;
+
+import scripts.proof.BackupStart;
+import scripts.proof.EtcdPrograms;
+import scripts.proof.MemberFiles;
+import scripts.proof.Workplace;
+
+import store.BackupFiles;
+import store.BackupStores;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Downloads S3 backups into a private folder, and checks them. */
+final class BackupReader {
+    /** What came of reading a backup. */
+    sealed interface Reading {}
+
+    /**
+     * @param untested why the restore test that was asked for did not run
+     */
+    record Intact(DatabaseSummary contents, Optional<Unread> untested) implements Reading {}
+
+    record Damaged(String why) implements Reading {}
+
+    /**
+     * The failure says nothing about the backup.
+     *
+     * @param isDenied a deployed IAM policy may not allow the read
+     */
+    record Unread(String why, String hint, boolean isDenied) implements Reading {}
+
+    private final Connection connection;
+    private final Workplace workplace;
+
+    BackupReader(Connection connection, Workplace workplace) {
+        this.connection = connection;
+        this.workplace = workplace;
+    }
+
+    /**
+     * @param starts whether a real etcd must serve it too
+     */
+    Reading read(BackupFiles backup, boolean starts) {
+        workplace.say().accept("Reading " + backup.url());
+        try (PrivateFolder folder = PrivateFolder.in(workplace.folder())) {
+            return read(backup, folder.path(), starts);
+        } catch (AwsFailure failure) {
+            return ofAws(failure);
+        } catch (Flaw damaged) {
+            return new Damaged(damaged.getMessage());
+        } catch (IOException | UncheckedIOException e) {
+            return onThisMachine(e);
+        }
+    }
+
+    private Reading read(BackupFiles backup, Path folder, boolean starts) throws IOException {
+        for (String file : List.of(BackupFiles.META, BackupFiles.DATA)) {
+            BackupStores.download(connection, backup.url() + "/" + file, folder.resolve(file));
+        }
+        EtcdVersion version =
+                new EtcdVersion(PackedDatabase.version(folder.resolve(BackupFiles.META)));
+        Path database = MemberFiles.database(folder);
+        Files.createDirectories(database.getParent());
+        PackedDatabase.unpack(folder.resolve(BackupFiles.DATA), database);
+        Files.delete(folder.resolve(BackupFiles.DATA));
+        DatabaseSummary contents = DatabaseSummary.of(database);
+        return new Intact(contents, starts ? start(folder, version, contents) : Optional.empty());
+    }
+
+    private Optional<Unread> start(Path folder, EtcdVersion version, DatabaseSummary contents) {
+        try {
+            EtcdProgram program = workplace.programs().of(version);
+            long served = BackupStart.run(folder, program, contents.database(), workplace);
+            if (served != contents.keys()) {
+                throw Flaw.damaged(
+                        "etcd serves " + served + " of its " + Plural.of(contents.keys(), "key"));
+            }
+            return Optional.empty();
+        } catch (EtcdPrograms.MissingEtcd missing) {
+            return Optional.of(new Unread(missing.getMessage(), missing.remedy(), false));
+        } catch (IOException e) {
+            return Optional.of(onThisMachine(e));
+        }
+    }
+
+    private static Unread ofAws(AwsFailure failure) {
+        boolean isDenied = failure.kind() == AwsFailure.Kind.DENIED;
+        return new Unread(
+                failure.getMessage(), isDenied ? ProblemCode.BACKUP_UNREAD.remedy() : "", isDenied);
+    }
+
+    private Unread onThisMachine(Exception cause) {
+        return new Unread(
+                cause.getMessage(),
+                "df -h " + CommandWords.quoted(workplace.folder().toString()),
+                false);
+    }
+}

@@ -1,0 +1,171 @@
+package scripts.backups;
+
+import cluster.Plural;
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import command.CommandLines;
+
+import image.Inspection;
+
+import inventory.Freshness;
+
+import report.Report;
+
+import scripts.backups.ResetCheck.Point;
+import scripts.backups.ResetCheck.Reset;
+import scripts.proof.Workplace;
+
+import sets.SnapshotSet;
+
+import store.BackupFiles;
+import store.BackupStore;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Gives the recovery points of each cluster to {@link ResetCheck}, and reports a reset. */
+public final class ResetWatch {
+    private final BackupCheck backups;
+    private final SetReader sets;
+    private final Report report;
+    private final CommandLines commands;
+    private final Map<String, Boolean> isReset = new TreeMap<>();
+
+    public ResetWatch(
+            BackupCheck backups,
+            Inspection inspection,
+            Workplace workplace,
+            Report report,
+            CommandLines commands) {
+        this.backups = backups;
+        this.sets = new SetReader(inspection, workplace, report::add);
+        this.report = report;
+        this.commands = commands;
+    }
+
+    /** By cluster. */
+    public Map<String, Boolean> results() {
+        return Collections.unmodifiableMap(isReset);
+    }
+
+    /** A reset fails the command only if backups are required. */
+    public boolean hasFailed() {
+        return isReset.containsValue(true) && backups.severity() == Problem.Severity.ERROR;
+    }
+
+    /**
+     * @param main the snapshot sets of main
+     * @param store its backups, if they were listed
+     */
+    public void check(Freshness main, Optional<BackupStore> store) {
+        List<Point> points = new ArrayList<>(ofSets(main));
+        store.ifPresent(each -> points.addAll(ofBackups(main.cluster(), each)));
+        Optional<Reset> reset = ResetCheck.find(points, report.startedAt());
+        isReset.put(main.cluster(), reset.isPresent());
+        reset.ifPresent(found -> report(main.cluster(), found, points));
+    }
+
+    private List<Point> ofSets(Freshness main) {
+        List<SnapshotSet> skipped = main.passed().stream().map(Freshness.Passed::set).toList();
+        return main.all().stream()
+                .filter(set -> !skipped.contains(set))
+                .filter(set -> Freshness.against(set, List.of(), Set.of()).isEmpty())
+                .map(
+                        set ->
+                                new Point(
+                                        set.set(),
+                                        true,
+                                        set.oldestStartAt().orElseThrow(),
+                                        () -> sets.read(set)))
+                .toList();
+    }
+
+    /**
+     * None if the newest could not be downloaded, because the others would fail in the same way.
+     */
+    private List<Point> ofBackups(String cluster, BackupStore store) {
+        Optional<NewestBackup> newest =
+                backups.results().stream()
+                        .filter(
+                                each ->
+                                        each.cluster().equals(cluster)
+                                                && each.etcd().equals(store.etcd()))
+                        .findFirst();
+        if (newest.filter(NewestBackup::isUnread).isPresent()) {
+            return List.of();
+        }
+        Optional<NewestBackup.Found> read = newest.flatMap(NewestBackup::found);
+        List<Point> points = new ArrayList<>();
+        for (String name : store.periodic()) {
+            BackupFiles files = store.files().get(name);
+            Instant at = BackupStore.time(name).orElseThrow();
+            if (read.filter(each -> each.name().equals(name)).isPresent()) {
+                points.add(new Point(name, false, at, read.get()::contents));
+            } else if (files.isComplete() && !files.isArchived()) {
+                points.add(new Point(name, false, at, () -> read(files)));
+            }
+        }
+        return points;
+    }
+
+    private Optional<DatabaseSummary> read(BackupFiles files) {
+        if (backups.reader().read(files, false) instanceof BackupReader.Intact intact) {
+            return Optional.of(intact.contents());
+        }
+        report.add(
+                Problem.note(
+                        ProblemCode.BACKUP_UNREAD,
+                        files.url(),
+                        "The backup is unreadable, so it was not checked for a reset.",
+                        ""));
+        return Optional.empty();
+    }
+
+    private void report(String cluster, Reset reset, List<Point> points) {
+        String summary =
+                "The %s (%s) is not of the same Kubernetes cluster as the %s (%s). Do not restore it."
+                        .formatted(
+                                reset.newest().label(),
+                                Plural.of(reset.keys(), "key"),
+                                reset.before().label(),
+                                Plural.of(reset.keysBefore(), "key"));
+        Optional<Point> lastGood =
+                points.stream()
+                        .filter(point -> point.isSet() && !point.at().isAfter(reset.before().at()))
+                        .max(Comparator.comparing(Point::at));
+        String hint =
+                lastGood.map(
+                                set ->
+                                        "protect the snapshot set "
+                                                + set.name()
+                                                + " with --keep-for, then ")
+                        .orElse("");
+        report.add(
+                new Problem(
+                        ProblemCode.CLUSTER_RESET.word(),
+                        backups.severity(),
+                        cluster,
+                        summary,
+                        hint + "run recover. See runbooks/cluster-reset.md"));
+        lastGood.ifPresent(
+                set ->
+                        report.next(
+                                commands.of(
+                                        "snapshot-all",
+                                        "--cluster",
+                                        cluster,
+                                        "--set",
+                                        set.name(),
+                                        "--keep-for",
+                                        "30d")));
+        report.next(commands.of("recover", "--cluster", cluster));
+    }
+}

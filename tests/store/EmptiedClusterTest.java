@@ -1,0 +1,125 @@
+package store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import nodes.EtcdData;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import practice.World;
+
+import support.Harness;
+import support.RestoreFixture;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+
+/** verify-snapshots --inspect notices a reset, without access to the nodes. */
+@Tag("ci")
+class EmptiedClusterTest extends BackupFixture {
+    private static final String NEW = EtcdData.kubeSystem("new", ago("PT50M"));
+
+    private Harness.Ran assertReset(String newest, String before) {
+        Harness.Ran ran = verify("--inspect").mustEnd("fresh", 0);
+        assertEquals(List.of("CLUSTER_RESET"), ran.warnings(), ran.shown());
+        String summary = ran.texts("problems", "summary").toString();
+        assertTrue(summary.matches(".*The " + newest + ".* as the " + before + ".*"), summary);
+        return ran;
+    }
+
+    private void assertNoReset() {
+        Harness.Ran ran = verify("--inspect").mustEnd("fresh", 0);
+        assertFalse(ran.warnings().contains("CLUSTER_RESET"), ran.shown());
+    }
+
+    @Test
+    void the_reset_is_found_behind_the_later_backups_and_the_hint_protects_the_earlier_set() {
+        takeSet("before", "PT2H", "own", OWN, "/a", "/b");
+        backUp("PT1H", "own", OWN, "/a", "/b");
+        backUp("PT55M", "empty");
+        takeSet("after", "PT30M", "empty", NEW, "/addon");
+        List.of("PT40M", "PT25M", "PT10M").forEach(age -> backUp(age, "empty", NEW));
+        Harness.Ran ran = assertReset("S3 backup " + ago("PT10M"), "S3 backup " + ago("PT1H"));
+        verify(RestoreFixture.with(REQUIRED, "--inspect")).mustEnd("stale", 20);
+
+        assertTrue(ran.next().get(1).startsWith("./jbang recover --cluster " + C), ran.shown());
+        String[] protecting =
+                ran.next()
+                        .get(0)
+                        .replaceFirst("^./jbang snapshot-all (.*) --region.*", "$1")
+                        .split(" ");
+        assertEquals(0, tool().snapshotAll(protecting).code());
+        assertEquals(
+                Collections.nCopies(6, "before"),
+                cloud().snapshots().stream()
+                        .map(World.Snapshot::tags)
+                        .filter(tags -> tags.containsKey("etcd-ops/keep-until"))
+                        .map(tags -> tags.get("etcd-ops/set"))
+                        .toList());
+    }
+
+    @Test
+    void backups_that_stay_blank_are_reported() {
+        takeSet("before", "PT2H", "own", OWN, "/a", "/b");
+        List.of("PT40M", "PT25M", "PT10M").forEach(age -> backUp(age, "empty"));
+        assertReset("S3 backup", "snapshot set before");
+    }
+
+    @Test
+    void snapshot_sets_show_it_without_a_state_store() {
+        takeSet("before", "PT2H", "own", OWN, "/a", "/b");
+        takeSet("after", "PT30M", "empty", NEW, "/addon");
+        Harness.Ran ran = Harness.in(cloud()).verifySnapshots("--inspect").mustEnd("fresh", 0);
+        assertEquals(List.of("CLUSTER_RESET"), ran.warnings(), ran.shown());
+    }
+
+    @Test
+    void a_healthy_cluster_costs_one_download() {
+        List.of("PT40M", "PT25M", "PT10M").forEach(age -> backUp(age, "own", OWN));
+        Harness.Ran ran = verify("--inspect", "--etcd", "main").mustEnd("fresh", 0);
+        assertEquals(List.of(), ran.warnings());
+        assertEquals(
+                1, ran.errLines().stream().filter(line -> line.startsWith("Reading s3:")).count());
+    }
+
+    @Test
+    void a_new_cluster_is_no_reset() {
+        backUp("PT55M", "first");
+        takeSet("s1", "PT30M", "first", NEW, "/addon");
+        backUp("PT10M", "first", NEW);
+        assertNoReset();
+    }
+
+    @Test
+    void the_restored_data_ends_the_warning() {
+        takeSet("before", "PT2H", "own", OWN, "/a", "/b");
+        takeSet("saved-by-recover", "PT30M", "empty", NEW, "/addon");
+        backUp("PT25M", "empty", NEW);
+        backUp("PT10M", "restored", OWN, "/a");
+        assertNoReset();
+    }
+
+    @Test
+    void a_new_cluster_that_was_kept_for_a_week_is_accepted() {
+        String kept = EtcdData.kubeSystem("new", ago("P8D"));
+        backUp("P9D", "own", OWN);
+        takeSet("s1", "PT30M", "empty", kept, "/addon");
+        backUp("PT10M", "empty", kept);
+        assertNoReset();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"own, false", "empty, true"})
+    void a_changed_namespace_without_a_creation_time_counts_only_with_new_members(
+            String token, boolean isReset) {
+        backUp("PT25M", "own", EtcdData.kubeSystem("one", Instant.EPOCH));
+        backUp("PT10M", token, EtcdData.kubeSystem("another", Instant.EPOCH));
+        assertEquals(isReset, verify("--inspect").warnings().contains("CLUSTER_RESET"));
+    }
+}
