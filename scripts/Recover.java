@@ -62,6 +62,7 @@ import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.run.Wiring;
 import scripts.recovery.state.Halt;
 import scripts.recovery.view.Advice;
+import scripts.recovery.view.LastLines;
 import scripts.recovery.view.RecoverReport;
 import scripts.recovery.view.RecoverView;
 
@@ -148,6 +149,7 @@ public final class Recover extends OpsCommand {
 
     private final Optional<NodeCommands> givenNodes;
     private Optional<RecoveryRun> run = Optional.empty();
+    private Optional<Foreseen> stoppedBy = Optional.empty();
     private boolean isPlanShown;
 
     public Recover() {
@@ -214,6 +216,7 @@ public final class Recover extends OpsCommand {
                 initRate,
                 new EvidenceFolders(console().env()),
                 this::say,
+                isVerbose(),
                 stop());
     }
 
@@ -240,23 +243,40 @@ public final class Recover extends OpsCommand {
                 return Outcome.INTERRUPTED;
             }
             Foreseen failure = advice.halted(halt);
-            if (advice.isExplainedOnScreen(halt)) {
-                report().add(failure.problem());
-                return failure.outcome();
-            }
-            throw failure;
+            return stopWith(failure, advice.isExplainedOnScreen(halt) || endsInTable(recovery));
         } catch (AwsFailure failure) {
-            throw recovery.isApplying() ? advice.cutOff(failure) : failure;
+            if (!recovery.isApplying()) {
+                throw failure;
+            }
+            return stopWith(advice.cutOff(failure), endsInTable(recovery));
         } catch (IOException | UncheckedIOException e) {
             String cause = "Cannot write to " + recovery.evidence() + ": " + e.getMessage();
             throw advice.halted(
                     new Halt(ProblemCode.CHECK_FAILED, cause + ". Set EVIDENCE to a directory."));
         } finally {
             new RecoverReport(recovery).describe(report(), recoverySteps(), stores.again());
-            if (recovery.isApplying()) {
-                recovery.stopped().lines().forEach(line -> say("Still stopped on " + line));
+            boolean hasStopped = stoppedBy.isPresent() || stop().isAsked();
+            if (recovery.isApplying() && hasStopped && !endsInTable(recovery)) {
+                new LastLines(recovery).asMessages().forEach(this::say);
             }
         }
+    }
+
+    /** Whether the table says why the run has stopped, on the terminal that shows stderr too. */
+    private boolean endsInTable(RecoveryRun recovery) {
+        return recovery.isApplying()
+                && showsTable()
+                && console().outIsTerminal()
+                && console().errIsTerminal();
+    }
+
+    private Outcome stopWith(Foreseen failure, boolean isInTable) {
+        stoppedBy = Optional.of(failure);
+        if (!isInTable) {
+            throw failure;
+        }
+        report().add(failure.problem());
+        return failure.outcome();
     }
 
     private boolean isConfirmedOnTerminal(RecoveryRun recovery) {
@@ -268,7 +288,7 @@ public final class Recover extends OpsCommand {
         new RecoverReport(recovery).describe(preview, recoverySteps(), stores.again());
         preview.end(Outcome.PLANNED, console().time());
         PrintWriter out = new TerminalText(console().err());
-        new RecoverView(recovery, console()).printState(preview, out);
+        new RecoverView(recovery, console(), Optional.empty()).printState(preview, out);
         out.flush();
         isPlanShown = true;
         String verb = recovery.plan().isAbort() ? "abort the recovery of " : "recover ";
@@ -335,7 +355,7 @@ public final class Recover extends OpsCommand {
             super.table(out);
             return;
         }
-        RecoverView view = new RecoverView(run.get(), console());
+        RecoverView view = new RecoverView(run.get(), console(), stoppedBy);
         if (!isPlanShown || run.get().isApplying()) {
             view.printState(report(), out);
         }

@@ -146,6 +146,10 @@ public abstract class ReportingCommand {
         return isVerbose;
     }
 
+    protected final boolean showsTable() {
+        return output == null ? console.outIsTerminal() : output == Output.table;
+    }
+
     protected final Console console() {
         return console;
     }

@@ -84,7 +84,12 @@ record RecoveryView(Report report, RecoveryPoint point) {
 
     private String recoveryPoint() {
         if (point.salvage().isPresent()) {
-            return point.salvage().get();
+            String time =
+                    point.source()
+                            .filter(from -> from.kind() != Source.Kind.TRASHCAN)
+                            .map(from -> when(from.at()) + ", ")
+                            .orElse("");
+            return time + point.salvage().get();
         }
         if (isRejoin()) {
             return "The data of survivor " + survivors();
@@ -107,11 +112,12 @@ record RecoveryView(Report report, RecoveryPoint point) {
     }
 
     private String dataLoss() {
+        if (point.salvage().isPresent() && point.loss() == DataLoss.NONE) {
+            return "None.";
+        }
         boolean isOwnData = point.salvage().isPresent() && point.source().isEmpty();
         if (isOwnData && point.loss() != DataLoss.NONE_IF_SURVIVOR_CURRENT) {
-            return point.loss() == DataLoss.NONE
-                    ? "None."
-                    : "Any writes after the last readable entry of " + survivors() + ".";
+            return "Any writes after the last readable entry of " + survivors() + ".";
         }
         if (isRejoin()) {
             return point.loss() == DataLoss.POSSIBLE

@@ -88,4 +88,27 @@ public record RecoveryPoint(
     public RecoveryPoint bumped() {
         return new RecoveryPoint(cluster, etcd, source, survivors, discarded, loss, false, salvage);
     }
+
+    /** The same data, which is known to have every write in this member's intact WAL. */
+    public RecoveryPoint withAllWritesOf(String member, boolean isOnlyMember) {
+        DataLoss exact = isOnlyMember ? DataLoss.NONE : DataLoss.NONE_IF_SURVIVOR_CURRENT;
+        String words = "with every write in the WAL of " + member;
+        return new RecoveryPoint(
+                cluster,
+                etcd,
+                source,
+                List.of(member),
+                discarded,
+                exact,
+                revisionGoesBack,
+                Optional.of(words));
+    }
+
+    public boolean losesMoreThan(RecoveryPoint other) {
+        boolean isOlder =
+                source.isPresent()
+                        && other.source.isPresent()
+                        && source.get().at().isBefore(other.source.get().at());
+        return loss.compareTo(other.loss) > 0 || isOlder;
+    }
 }

@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.EtcdCluster;
 import cluster.Plan;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -104,6 +105,33 @@ public record RecoveryPlan(
         return isHarmless
                 && rebuilds().stream()
                         .allMatch(rebuild -> rebuild.origin() == Rebuild.Origin.QUORUM);
+    }
+
+    /** Whether a step stops etcd, and with it the API server, on a quorum of the nodes. */
+    public boolean stopsApi() {
+        return now.etcds().stream()
+                .anyMatch(etcd -> steps.stream().anyMatch(step -> stopsQuorum(step, etcd)));
+    }
+
+    private boolean stopsQuorum(PlannedStep step, EtcdCluster etcd) {
+        List<String> left = new ArrayList<>(now.serving(etcd));
+        return step.action().has(Action.Effect.STOPS)
+                || left.removeAll(step.stops(etcd.etcd())) && left.size() < etcd.quorum();
+    }
+
+    /** Whether it gives up writes that an earlier plan kept. */
+    public boolean losesMoreThan(RecoveryPlan earlier) {
+        for (RecoveryPoint point : recoveryPoints) {
+            Optional<RecoveryPoint> before =
+                    earlier.recoveryPoints.stream()
+                            .filter(each -> each.etcd().equals(point.etcd()))
+                            .findFirst();
+            if (before.map(point::losesMoreThan)
+                    .orElse(point.loss() != RecoveryPoint.DataLoss.NONE)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether its rebuilds can begin only in a later plan. */

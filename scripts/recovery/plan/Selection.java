@@ -136,6 +136,24 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
                 : backup.filter(this::isAhead).map(any -> true);
     }
 
+    /**
+     * A damaged member whose intact WAL shows that the used snapshot or backup has all its writes.
+     */
+    public Optional<String> memberWithoutLaterWrites() {
+        Optional<DataCopy> stored = used.filter(copy -> !copy.isOfMember() && risks().isEmpty());
+        return ranking.copies().stream()
+                .filter(
+                        copy ->
+                                copy.is(Kind.ROLLED_FORWARD, Kind.MEMBER_DATABASE)
+                                        && ranking.standing(copy) == Standing.USABLE)
+                .filter(
+                        copy ->
+                                copy.data().salvage().isWhole()
+                                        && stored.filter(each -> each.includes(copy)).isPresent())
+                .map(DataCopy::member)
+                .findFirst();
+    }
+
     /** By member. */
     Map<String, RaftPosition> walEnds() {
         Map<String, RaftPosition> ends = new TreeMap<>();

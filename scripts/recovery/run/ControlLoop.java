@@ -125,7 +125,7 @@ record ControlLoop(
         }
         Optional<String> missing = new Consent(plan).missing();
         if (missing.isPresent() && !plan.onlyLacksApi()) {
-            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Continue?");
+            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Review the plan.");
         }
         checkProgress(plan.steps().get(0), previous);
     }

@@ -27,14 +27,22 @@ public final class Progress {
         void run() throws Halt;
     }
 
-    private final Consumer<String> output;
+    private final Consumer<String> screen;
+    private final Consumer<String> log;
+    private final boolean isVerbose;
     private final Stop stop;
     private final List<Taken> taken = new ArrayList<>();
     private Instant begun;
     private int number;
+    private String lastDetail = "";
 
-    public Progress(Consumer<String> output, Stop stop) {
-        this.output = output;
+    /**
+     * @param log gets every line, also those that only --verbose shows
+     */
+    Progress(Consumer<String> screen, Consumer<String> log, boolean isVerbose, Stop stop) {
+        this.screen = screen;
+        this.log = log;
+        this.isVerbose = isVerbose;
         this.stop = stop;
     }
 
@@ -74,14 +82,16 @@ public final class Progress {
 
     void announce(String label, String text) {
         Duration elapsed = Duration.between(begun, stop.clock().instant());
-        output.accept(
-                String.format(
-                        Locale.ROOT,
-                        "%s [%d:%02d] %s",
-                        label,
-                        elapsed.toMinutes(),
-                        elapsed.toSecondsPart(),
-                        text));
+        lastDetail = "";
+        screen.andThen(log)
+                .accept(
+                        String.format(
+                                Locale.ROOT,
+                                "%s [%d:%02d] %s",
+                                label,
+                                elapsed.toMinutes(),
+                                elapsed.toSecondsPart(),
+                                text));
     }
 
     Clock clock() {
@@ -94,7 +104,14 @@ public final class Progress {
     }
 
     synchronized void detail(String line) {
-        output.accept("  " + line.replace('\t', ' '));
+        String text = "  " + line.replace('\t', ' ');
+        log.accept(text);
+        // The shell functions indent their lists of nodes, and pass on etcd's JSON.
+        boolean isRaw = line.startsWith(" ") || line.contains("{\"");
+        if (isVerbose || !isRaw && !line.equals(lastDetail)) {
+            screen.accept(text);
+            lastDetail = line;
+        }
     }
 
     boolean isInterrupted() {

@@ -1,5 +1,7 @@
 package scripts.recovery.run;
 
+import aws.AwsFailure;
+
 import cluster.Clusters;
 import cluster.Instance;
 import cluster.ProblemCode;
@@ -65,6 +67,7 @@ public final class RecoveryRun {
     private final Journal journal;
     private final VolumeActions volumes;
     private final StepActions actions;
+    private final RecoveryPlan firstPlan;
     private List<Check> checks = List.of();
     private Map<String, List<String>> logs = Map.of();
     private boolean isApplying;
@@ -83,8 +86,9 @@ public final class RecoveryRun {
         RecoveryRecord record = found.now().record();
         stored = found.stored();
         seen = new Watch(tools.observer(), planner.forRun(planId, found.now()), found.now());
+        firstPlan = seen.plan();
         evidence = new Evidence(stored.folderOf(record).orElse(tools.folders().newFolder(record)));
-        progress = new Progress(tools.stderr().andThen(evidence::log), tools.stop());
+        progress = new Progress(tools.stderr(), evidence::log, tools.isVerbose(), tools.stop());
         locks = new NodeLocks(tools.shell(), operator, clock.instant());
         NodeActions nodes =
                 new NodeActions(tools.shell(), evidence.folder(), locks.run(), progress::detail);
@@ -220,7 +224,7 @@ public final class RecoveryRun {
         Optional<String> missing =
                 hasSeenPlan ? Optional.empty() : consent.missingAtStart(request.target());
         if (missing.isPresent()) {
-            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Continue?");
+            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Review the plan.");
         }
         lock.acquire(now());
         evidence.create();
@@ -233,7 +237,12 @@ public final class RecoveryRun {
         Node.access(now().allNodes()).ifPresent(how -> tools.stderr().accept("Access: " + how));
         tools.stderr().accept("Evidence: " + evidence.folder());
         ConfirmedData confirmed = hasSeenPlan ? ConfirmedData.of(plan()) : ConfirmedData.none();
-        new ControlLoop(seen, actions, journal, lock, progress, confirmed).run();
+        try {
+            new ControlLoop(seen, actions, journal, lock, progress, confirmed).run();
+        } catch (Halt | AwsFailure failed) {
+            evidence.log("Error: " + failed.getMessage());
+            throw failed;
+        }
         return Result.DONE;
     }
 
@@ -288,6 +297,11 @@ public final class RecoveryRun {
 
     public RecoveryPlan plan() {
         return seen.plan();
+    }
+
+    /** The plan with which this run began. */
+    public RecoveryPlan firstPlan() {
+        return firstPlan;
     }
 
     public boolean canAbort() {

@@ -59,6 +59,10 @@ public final class StoppedPrograms {
         byNode.computeIfAbsent(node, id -> new TreeSet<>()).add(program);
     }
 
+    public boolean hasApiServer(String node) {
+        return on(node).contains(API_SERVER);
+    }
+
     public List<String> on(String node) {
         return List.copyOf(byNode.getOrDefault(node, new TreeSet<>()));
     }

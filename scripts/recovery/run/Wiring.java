@@ -36,6 +36,7 @@ public record Wiring(
         Optional<Integer> initRate,
         EvidenceFolders folders,
         Consumer<String> stderr,
+        boolean isVerbose,
         Stop stop) {
 
     /** Who runs it, as one shell word. */

@@ -217,7 +217,9 @@ public record Advice(
                         .filter(failed -> failed.summary().equals(halt.getMessage()))
                         .findFirst()
                         .orElse(Problem.error(halt.code(), "", halt.getMessage()));
-        return new Foreseen(outcome, problem, halt.getMessage(), report.next().get(0));
+        String error =
+                run.isApplying() ? LastLines.shortened(halt.getMessage()) : halt.getMessage();
+        return new Foreseen(outcome, problem, error, report.next().get(0));
     }
 
     private void suggestAfter(ProblemCode code) {

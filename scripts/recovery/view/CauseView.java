@@ -22,8 +22,9 @@ record CauseView(Causes causes) {
 
     /**
      * @param hasPlan whether steps follow, so that no runbook is needed
+     * @param label of the row with the advice
      */
-    List<Rows> blocks(boolean hasPlan, String next) {
+    List<Rows> blocks(boolean hasPlan, String next, String label) {
         Map<Cause, List<Finding>> byCause = new LinkedHashMap<>();
         for (Finding found : causes.findings()) {
             byCause.computeIfAbsent(found.cause(), cause -> new ArrayList<>()).add(found);
@@ -34,7 +35,13 @@ record CauseView(Causes causes) {
                     String runbook = "Read " + cause.runbook() + ", " + cause.heading();
                     String advice = blocks.isEmpty() ? firstAdvice(next, runbook) : runbook;
                     boolean isRepaired = hasPlan && Causes.isRepairable(cause);
-                    blocks.add(block(cause, all, isRepaired ? "Confirm the steps below." : advice));
+                    blocks.add(
+                            block(
+                                    cause,
+                                    all,
+                                    Row.labelled(
+                                            label,
+                                            isRepaired ? "Confirm the steps below." : advice)));
                 });
         return blocks;
     }
@@ -47,7 +54,7 @@ record CauseView(Causes causes) {
         return next.startsWith("# ") ? next.substring(2) : "Run the command below.";
     }
 
-    private static Rows block(Cause cause, List<Finding> all, String next) {
+    private static Rows block(Cause cause, List<Finding> all, Row advice) {
         List<String> members = all.stream().map(f -> f.etcd() + "/" + f.member()).toList();
         String what =
                 "%s: %s (%s)".formatted(cause.sentence(), String.join(", ", members), cause.code());
@@ -56,7 +63,7 @@ record CauseView(Causes causes) {
                 List.of(
                         Row.labelled("Cause", what),
                         Row.labelled("Evidence", all.get(0).evidence()),
-                        Row.labelled("Next", next)));
+                        advice));
     }
 
     /** Whether the blocks say all that this problem would. */

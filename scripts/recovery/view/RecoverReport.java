@@ -15,6 +15,7 @@ import scripts.recovery.observe.Workers;
 import scripts.recovery.plan.Doubt;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.plan.Selection;
 import scripts.recovery.plan.Strategy;
 import scripts.recovery.run.Progress;
 import scripts.recovery.run.RecoveryRun;
@@ -26,6 +27,8 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord.Status;
 import scripts.recovery.state.Salvage;
+
+import sets.RecoveryPoint;
 
 import store.BackupStore;
 
@@ -55,7 +58,7 @@ public record RecoverReport(RecoveryRun run) {
             report.recovery().backups(now.cluster(), backups.etcd(), newest);
         }
         report.recovery().backupsCompared(comparedBackups());
-        report.recovery().addPoints(plan.recoveryPoints());
+        report.recovery().addPoints(plan.recoveryPoints().stream().map(this::exact).toList());
         List<VolumeSummary> volumes = strategy.onVolumes().inQuestion();
         report.recovery()
                 .addSteps(steps.describe(strategy.volumeSteps(), volumes, now.cluster(), store));
@@ -80,6 +83,21 @@ public record RecoverReport(RecoveryRun run) {
                 .flatMap(change -> change.proposal().restore().stream())
                 .forEach(restore -> restore.differingSettings().forEach(report::add));
         now.record().followUps().forEach(report::add);
+    }
+
+    /** The copies are compared only until a rebuild begins, so the first plan has the evidence. */
+    private RecoveryPoint exact(RecoveryPoint point) {
+        for (Selection selection : run.firstPlan().strategy().selections()) {
+            Optional<String> used = selection.used().map(copy -> copy.data().name());
+            Optional<String> member = selection.memberWithoutLaterWrites();
+            if (selection.ranking().etcd().equals(point.etcd())
+                    && member.isPresent()
+                    && used.equals(point.source().map(RecoveryPoint.Source::name))) {
+                return point.withAllWritesOf(
+                        member.get(), run.now().disks(point.etcd()).size() == 1);
+            }
+        }
+        return point;
     }
 
     /** By etcd cluster, whether its S3 backup is ahead of its survivors. */

@@ -1,11 +1,12 @@
 package scripts.recovery.view;
 
 import cluster.EtcdCluster;
-import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
 
 import report.Console;
+import report.Foreseen;
+import report.Outcome;
 import report.Report;
 import report.ReportView;
 import report.Row;
@@ -26,16 +27,62 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** Shows a run as a table. */
-public record RecoverView(RecoveryRun run, Console console) {
+/**
+ * Shows a run as a table.
+ *
+ * @param failure why it has stopped, if it has
+ */
+public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> failure) {
+    private static final String S3_BACKUP = "S3 backup";
+
     /** Everything above the next commands. */
     public void printState(Report report, PrintWriter out) {
         RowText text = new RowText(out, console.hasColour(), console.width());
         text.headline(report);
         blocks(report).forEach(text::print);
+        LastLines last = new LastLines(run);
+        if (showsPlan()) {
+            text.print(plannedSteps());
+            last.beforePrompt(report, points(report, label -> !label.equals(S3_BACKUP)))
+                    .forEach(text::print);
+        }
+        if (hasStopped(report)) {
+            text.print(last.afterStop(failure.map(each -> each.problem().summary())));
+        }
+    }
+
+    /** After a failure, the next command shows the next plan, unless that command confirms it. */
+    private boolean showsPlan() {
+        boolean needsConfirmation =
+                failure.filter(each -> each.problem().is(ProblemCode.LOSS_NOT_CONFIRMED))
+                        .isPresent();
+        return run.plan().hasWork() && (!run.isApplying() || needsConfirmation);
+    }
+
+    private boolean hasStopped(Report report) {
+        return run.isApplying() && report.outcome() != Outcome.DONE;
+    }
+
+    /** The rows of the recovery points that have such a label. */
+    private List<Rows> points(Report report, Predicate<String> isShown) {
+        List<Rows> all = new ReportView(report, false).first();
+        if (all.isEmpty()) {
+            all = List.of(labelled("Data loss", lossWithoutRecoveryPoint()));
+        }
+        return all.stream()
+                .map(
+                        block ->
+                                new Rows(
+                                        block.title(),
+                                        block.rows().stream()
+                                                .filter(row -> isShown.test(row.text()))
+                                                .toList()))
+                .filter(block -> !block.rows().isEmpty())
+                .toList();
     }
 
     public void printNext(Report report, PrintWriter out) {
@@ -70,28 +117,32 @@ public record RecoverView(RecoveryRun run, Console console) {
             blocks.add(labelled("Unfinished", new Unfinished(run.now()).sentences()));
         }
         DoubtView doubtView = new DoubtView(plan);
-        blocks.addAll(doubtView.blocks(!isRefused));
-        blocks.addAll(causeView.blocks(plan.strategy().hasRebuilds() && !isRefused, next));
-        blocks.addAll(common.first());
-        if (common.first().isEmpty() && hasWork) {
-            blocks.add(labelled("Data loss", lossWithoutRecoveryPoint()));
+        boolean canConfirm = showsPlan() && !isRefused;
+        blocks.addAll(doubtView.blocks(canConfirm));
+        blocks.addAll(
+                causeView.blocks(
+                        plan.strategy().hasRebuilds() && canConfirm,
+                        next,
+                        hasStopped(report) ? "Advice" : "Next"));
+        if (showsPlan()) {
+            blocks.addAll(points(report, S3_BACKUP::equals));
+        } else if (!plan.hasWork() && (run.isApplying() || !common.first().isEmpty())) {
+            blocks.addAll(points(report, label -> true));
         }
         blocks.addAll(new CopiesView(plan).blocks());
         blocks.addAll(etcds(causes));
         if (run.isApplying()) {
-            blocks.add(result());
+            blocks.add(result(report));
         } else if (causes.isEmpty()) {
             blocks.add(checkResults());
         } else if (run.hasSavedLogs()) {
             blocks.add(labelled("Logs", run.evidence().toString()));
         }
         List<Row> stopped = run.stopped().lines().stream().map(Row::of).toList();
-        if (run.record().status() != Status.NEW && !stopped.isEmpty()) {
+        if (run.record().status() != Status.NEW && !stopped.isEmpty() && !hasStopped(report)) {
             blocks.add(new Rows("Still stopped, as last known", stopped));
         }
-        if (plan.hasWork()) {
-            blocks.add(plannedSteps());
-        }
+
         if (causes.isEmpty()) {
             blocks.addAll(logLines());
         }
@@ -99,7 +150,10 @@ public record RecoverView(RecoveryRun run, Console console) {
                 problem ->
                         causeView.shows(problem)
                                 || doubtView.shows(problem)
-                                || problem.is(ProblemCode.RECOVERY_UNFINISHED);
+                                || problem.is(ProblemCode.RECOVERY_UNFINISHED)
+                                || hasStopped(report)
+                                        && failure.filter(each -> each.problem().equals(problem))
+                                                .isPresent();
         for (Rows problems : common.problemsExcept(isShown)) {
             blocks.add(run.record().hasEnded() ? new Rows("Follow-up", problems.rows()) : problems);
         }
@@ -207,7 +261,7 @@ public record RecoverView(RecoveryRun run, Console console) {
     }
 
     /** What a run that has taken steps leaves behind. */
-    private Rows result() {
+    private Rows result(Report report) {
         List<Row> rows = new ArrayList<>();
         List<String> revisions = new ArrayList<>();
         for (EtcdCluster etcd : run.now().etcds()) {
@@ -229,13 +283,9 @@ public record RecoverView(RecoveryRun run, Console console) {
         if (!revisions.isEmpty()) {
             rows.add(Row.labelled("Revisions", String.join("; ", revisions)));
         }
-        List<Node> nodes = run.now().allNodes();
-        long ready = nodes.stream().filter(Node::isApiServerReady).count();
-        String servers = "Ready on " + ready + " of " + Plural.of(nodes.size(), "node");
-        long unknown = nodes.stream().filter(node -> node.failure().isPresent()).count();
-        rows.add(
-                Row.labelled(
-                        "API servers", servers + (unknown > 0 ? ", unknown on " + unknown : "")));
+        if (!hasStopped(report)) {
+            rows.add(Row.labelled("Kubernetes API", new LastLines(run).api()));
+        }
         run.newSet()
                 .ifPresent(set -> rows.add(Row.labelled("New snapshots", "Snapshot set " + set)));
         new WayBack(run.now())

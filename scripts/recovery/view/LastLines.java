@@ -1,0 +1,135 @@
+package scripts.recovery.view;
+
+import cluster.Plural;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import report.Report;
+import report.Row;
+import report.Rows;
+
+import scripts.recovery.run.RecoveryRun;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What must stay on a small screen: the summary before the prompt, and the end of a stopped run.
+ */
+public record LastLines(RecoveryRun run) {
+    /** Three rows of a labelled column. */
+    private static final int LONGEST_ERROR = 180;
+
+    /**
+     * @param points the recovery points and their data loss
+     */
+    List<Rows> beforePrompt(Report report, List<Rows> points) {
+        String account = report.account().isEmpty() ? "unknown" : report.account();
+        Row cluster =
+                Row.labelled(
+                        "Cluster",
+                        "%s in %s, account %s"
+                                .formatted(report.cluster(), report.region(), account));
+        Row api = Row.labelled("Kubernetes API", apiInPlan());
+        if (points.size() == 1) {
+            List<Row> rows = new ArrayList<>(List.of(cluster));
+            rows.addAll(points.get(0).rows());
+            rows.add(api);
+            return List.of(new Rows("", rows));
+        }
+        List<Rows> blocks = new ArrayList<>(points);
+        blocks.add(new Rows("", List.of(cluster, api)));
+        return blocks;
+    }
+
+    private String apiInPlan() {
+        if (readyApiServers() == 0) {
+            return unknownNodes() == 0 ? "Down." : "Unknown.";
+        }
+        return run.plan().stopsApi()
+                ? "Up. These steps STOP it for a time."
+                : "Up, and it stays up.";
+    }
+
+    /**
+     * @param failure empty after an interruption
+     */
+    Rows afterStop(Optional<String> failure) {
+        List<Row> rows = new ArrayList<>();
+        rows.add(
+                Row.labelled(
+                        "Stopped",
+                        failure.map(LastLines::shortened).orElse("The run was interrupted.")));
+        rows.add(Row.labelled("Kubernetes API", api()));
+        List<String> stopped = run.stopped().lines();
+        for (String line : stopped.isEmpty() ? List.of("Nothing.") : stopped) {
+            rows.add(Row.labelled(stopped.indexOf(line) > 0 ? " " : "Still stopped", line));
+        }
+        nextPlan().ifPresent(warning -> rows.add(Row.labelled("WARNING", warning)));
+        rows.add(Row.labelled("Full log", run.evidence().resolve("recover.log").toString()));
+        return new Rows("", rows);
+    }
+
+    /** The same for stderr, where the error and the next command follow. */
+    public List<String> asMessages() {
+        List<String> lines = new ArrayList<>(List.of("Kubernetes API: " + api()));
+        run.stopped().lines().forEach(line -> lines.add("Still stopped on " + line));
+        nextPlan().ifPresent(warning -> lines.add("WARNING: " + warning));
+        return lines;
+    }
+
+    private Optional<String> nextPlan() {
+        return run.plan().hasWork() && run.plan().losesMoreThan(run.firstPlan())
+                ? Optional.of(
+                        "The next plan loses more data than this one. Read its data loss before you confirm it.")
+                : Optional.empty();
+    }
+
+    String api() {
+        long ready = readyApiServers();
+        long unknown = unknownNodes();
+        String where = " on " + ready + " of " + Plural.of(run.now().allNodes().size(), "node");
+        if (unknown > 0) {
+            return "Up" + where + ", and unknown on " + unknown + ".";
+        }
+        return ready == 0 ? "Down." : "Up" + where + ".";
+    }
+
+    /** After an interruption, the last observation can be from before a stop. */
+    private long readyApiServers() {
+        return run.now().allNodes().stream()
+                .filter(node -> node.isApiServerReady() && !run.stopped().hasApiServer(node.id()))
+                .count();
+    }
+
+    private long unknownNodes() {
+        return run.now().allNodes().stream().filter(node -> node.failure().isPresent()).count();
+    }
+
+    /** An error for people: without etcd's JSON, and of a length that fits the screen. */
+    static String shortened(String error) {
+        int start = error.indexOf("{\"");
+        String text =
+                start < 0 ? error : error.substring(0, start) + messageOf(error.substring(start));
+        return text.length() <= LONGEST_ERROR ? text : text.substring(0, LONGEST_ERROR) + "...";
+    }
+
+    private static String messageOf(String json) {
+        try {
+            JsonNode line = new ObjectMapper().readTree(json);
+            String message =
+                    Stream.of("msg", "error")
+                            .map(field -> line.path(field).asText())
+                            .filter(text -> !text.isEmpty())
+                            .collect(Collectors.joining(": "));
+            return message.isEmpty() ? json : message;
+        } catch (JsonProcessingException cutOff) {
+            return json;
+        }
+    }
+}
