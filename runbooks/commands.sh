@@ -7,8 +7,8 @@
 # the blocks of the pages need it too.
 [ -z "${ZSH_VERSION:-}" ] || setopt sh_word_split interactive_comments no_nomatch
 
-# Reports and copies of one incident are kept here. The runbook that opens an incident empties EVIDENCE and so gets a new folder: no
-# command finds the plan of an earlier incident there.
+# Reports and copies of one incident are kept here. All runbooks in one shell share the folder, so that a rollback
+# finds the report of its restore.
 [ -n "${EVIDENCE:-}" ] || EVIDENCE=${INCIDENTS:-$HOME}/incident-$(date -u +%Y-%m-%d-%H%M%S)
 export EVIDENCE
 

@@ -89,17 +89,12 @@ class RunbookCommandsTest {
     }
 
     @Test
-    void each_page_begins_with_a_folder_of_its_own_and_a_line_of_a_report_keeps_it() throws Exception {
+    void a_shell_keeps_its_evidence_folder_until_the_variable_is_emptied() throws Exception {
         String[] folders = bash("EVIDENCE=; . runbooks/commands.sh; echo $EVIDENCE; . runbooks/commands.sh; echo $EVIDENCE; sleep 1;"
                 + " EVIDENCE=; . runbooks/commands.sh; echo $EVIDENCE").out().split("\n");
         assertEquals(folders[0], folders[1]);
         assertNotEquals(folders[0], folders[2]);
         assertTrue(Files.isDirectory(Path.of(folders[0])) && Path.of(folders[0]).startsWith(folder), folders[0]);
-        RunbookPage.all().filter(page -> page.name().matches("runbooks/(?!after-a|roll-back|node-access).*")).forEach(page -> {
-            String text = String.join("\n", page.lines());
-            int loads = text.split("\n\\. runbooks/commands.sh", -1).length;
-            assertEquals(loads, text.split(" EVIDENCE=\n\\. runbooks/commands.sh", -1).length, page.name());
-        });
     }
 
     /** etcd-manager moves the data of all members away before it looks at the backup. */

@@ -64,6 +64,12 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
      *     them
      */
     record Block(List<Command> commands, int end, List<String> failures, List<String> shown) {
+        /** Whether it runs nothing, so that the operator can edit it. */
+        boolean onlySetsValues() {
+            return commands.stream()
+                    .allMatch(command -> command.text().matches("(export )?(\\w+=[^\\s$]* ?)+"));
+        }
+
         String text() {
             return String.join("\n", commands.stream().map(Command::text).toList());
         }
@@ -82,6 +88,7 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
         return parts.stream()
                 .flatMap(part -> part.blocks().stream())
                 .filter(block -> block.end() > start && block.end() <= end)
+                .distinct()
                 .toList();
     }
 
@@ -108,7 +115,7 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
                                 Objects.toString(world.group(2), ""),
                                 Objects.toString(world.group(3), ""),
                                 Objects.toString(world.group(4), ""),
-                                new ArrayList<>()));
+                                valuesIn(parts)));
             } else if (lines.get(n).equals(FENCE + "sh") && !parts.isEmpty()) {
                 Block block = block(name, lines, n + 1);
                 parts.get(parts.size() - 1).blocks().add(block);
@@ -116,6 +123,16 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
             }
         }
         return new RunbookPage(name, lines, parts);
+    }
+
+    /** A page sets its values once, in its first block. Every later part begins with them too. */
+    private static List<Block> valuesIn(List<Part> earlier) {
+        return new ArrayList<>(
+                earlier.stream()
+                        .flatMap(part -> part.blocks().stream())
+                        .limit(1)
+                        .filter(Block::onlySetsValues)
+                        .toList());
     }
 
     private static Block block(String page, List<String> lines, int first) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -234,11 +236,36 @@ class RunbookSafetyTest {
         }
     }
 
+    static Stream<RunbookPage> incidentPages() {
+        return RunbookPage.all()
+                .filter(
+                        page ->
+                                page.name()
+                                        .matches(
+                                                "runbooks/(?!first-trial|before-maintenance|scheduled-backups).*"));
+    }
+
+    /** Pasting it would overwrite the operator's own values, or open a second evidence folder. */
+    @ParameterizedTest
+    @MethodSource("incidentPages")
+    void no_block_runs_a_command_with_a_sample_value(RunbookPage page) {
+        Pattern sample = Pattern.compile("eu-central|mycompany|my-kops-state|night-1");
+        List<String> mixed =
+                page.parts().stream()
+                        .flatMap(part -> part.blocks().stream())
+                        .filter(block -> !block.onlySetsValues())
+                        .map(RunbookPage.Block::text)
+                        .filter(sample.asPredicate())
+                        .toList();
+        assertEquals(List.of(), mixed);
+        assertFalse(String.join("\n", page.lines()).contains("EVIDENCE="));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"after-a-restore", "roll-back-a-restore"})
     void a_runbook_that_continues_an_incident_keeps_its_folder_and_its_reports(String name) {
         String page = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));
-        assertFalse(page.contains("EVIDENCE="), name + " opens a second folder");
+
         assertFalse(page.matches("(?s).*\\$EVIDENCE/\\d.*"), name + " overwrites numbered reports");
     }
 
