@@ -63,7 +63,8 @@ class CodesPageTest {
                     "terraform (?:apply|state rm)",
                     "kubectl get namespaces|apt-get install etcd-server|etcd-manager-ctl",
                     "(?:restore-volume|fix-tags|inspect-snapshot|verify-quorum-volumes)",
-                    "(?:snapshot-all|prune-snapshots)");
+                    "(?:snapshot-all|prune-snapshots|verify-snapshots|recover(?= --))",
+                    "aws s3api restore-object");
     private static final String ARGUMENT =
             " (?:" + OPTION + "|[A-Z]{2,}|list-backups|configure-cluster)|; same_data|/control/";
 
