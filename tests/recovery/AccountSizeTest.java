@@ -83,18 +83,23 @@ class AccountSizeTest extends RebuildFixture {
         assertFalse(calls().contains("write_first_state"), calls());
     }
 
-    @Test
-    void the_third_member_gets_its_volumes_once_the_API_is_back() {
-        start(TWO_LOST);
-        List<String> whenApiStarts = new ArrayList<>();
-        nodes.on("start_api_servers")
-                .nth(1)
-                .before(call -> whenApiStarts.addAll(account.membersMade()));
-
+    private List<String> membersMadeBeforeApi(World world) {
+        start(world);
+        List<String> made = new ArrayList<>();
+        nodes.on("start_api_servers").nth(1).before(call -> made.addAll(account.membersMade()));
         run();
+        return made;
+    }
 
-        assertEquals(List.of("b"), whenApiStarts);
-        assertEquals(List.of("b", "c"), account.membersMade());
+    @Test
+    void after_a_switch_the_third_member_gets_its_volumes_once_the_API_is_back() {
+        assertEquals(List.of("a", "b"), membersMadeBeforeApi(ALL_LOST));
+        assertEquals(List.of("a", "b", "c"), account.membersMade());
+    }
+
+    @Test
+    void a_rejoin_has_all_volumes_so_that_every_name_resolves() {
+        assertEquals(List.of("b", "c"), membersMadeBeforeApi(TWO_LOST));
     }
 
     @Test

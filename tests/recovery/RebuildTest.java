@@ -39,8 +39,8 @@ class RebuildTest extends RebuildFixture {
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(
                 "keep_backup start_etcd stop_api_servers write_first_state"
-                        + " start_api_servers start_etcd pause_etcd set_aside remove_member"
-                        + " start_etcd start_api_servers",
+                        + " start_api_servers pause_etcd set_aside remove_member start_etcd"
+                        + " start_api_servers",
                 calls());
         assertNoKeyLost("main");
         assertEquals(Set.of(OLD), tokensOfMain());

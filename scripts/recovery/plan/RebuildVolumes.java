@@ -48,8 +48,15 @@ public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation
         return !now.serves(etcd) || rebuild.filter(Rebuild::formsQuorum).isPresent();
     }
 
-    /** Leaves out the members whose empty volumes can wait until the API is back. */
+    /**
+     * Leaves out the members whose empty volumes can wait until the API is back. In a rejoin, none
+     * can: a member's name resolves only once it has a volume, and a joining etcd waits 30 s for
+     * each name (etcd 3.7.4, pkg/netutil/netutil.go).
+     */
     List<MemberDisk> forQuorum(List<MemberDisk> members) {
+        if (rebuild.filter(Rebuild::rejoins).isPresent()) {
+            return members;
+        }
         Placement placement = now.placement(etcd);
         Predicate<MemberDisk> cannotStart =
                 disk -> placement.nodeOf(disk).filter(node -> node.cannotStart(etcd)).isPresent();
