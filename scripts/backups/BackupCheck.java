@@ -109,7 +109,7 @@ public final class BackupCheck {
                         result.found,
                         maxAge(contents.spec(), etcd));
         results.add(newest);
-        ageProblem(newest).ifPresent(report::add);
+        storeProblem(newest).ifPresent(report::add);
     }
 
     private record Result(Status status, Optional<Found> found) {}
@@ -192,8 +192,15 @@ public final class BackupCheck {
                         unread.hint()));
     }
 
-    private Optional<Problem> ageProblem(NewestBackup newest) {
+    private Optional<Problem> storeProblem(NewestBackup newest) {
         String of = newest.etcd() + " of " + newest.cluster();
+        if (newest.status() == Status.UNKNOWN && required.isPresent()) {
+            return Optional.of(
+                    Problem.error(
+                            ProblemCode.STORE_UNREAD,
+                            newest.store(),
+                            "The S3 backups of " + of + " were not checked."));
+        }
         if (newest.status() == Status.MISSING) {
             return Optional.of(
                     problem(

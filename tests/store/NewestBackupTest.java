@@ -204,7 +204,7 @@ class NewestBackupTest extends BackupFixture {
         backUp("PT10M", "own", OWN);
         cloud().policy(Harness.in(cloud()).verifySnapshots("--iam-policy").out());
         assertEquals("unknown", status(verify().mustEnd("fresh", 0)));
-        verify(REQUIRED).mustEnd("unknown", 22);
+        assertTrue(verify(REQUIRED).mustEnd("unknown", 22).errors().contains("STORE_UNREAD"));
     }
 
     @Test
