@@ -37,6 +37,8 @@ public final class Zip {
                 entries.put("lib/" + Path.of(jar).getFileName(), Files.readAllBytes(Path.of(jar)));
             }
         }
+        // Only recover needs these, and with them the zip exceeds Lambda's upload limit.
+        entries.keySet().removeIf(name -> name.startsWith("scripts/recovery/") || name.startsWith("lib/autoscaling-"));
         Path part = file.resolveSibling(file.getFileName() + ".part");
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(part))) {
             for (Map.Entry<String, byte[]> each : entries.entrySet()) {
