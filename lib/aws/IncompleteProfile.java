@@ -1,6 +1,5 @@
 package aws;
 
-
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 

@@ -280,7 +280,8 @@ class SignInTest {
                 case $* in
                     'configure export-credentials --profile coded')
                         echo '{"Version":1,"AccessKeyId":"FROM-THE-CLI","SecretAccessKey":"s","SessionToken":"t"}' ;;
-                    *) read -r code; echo no terminal >&2; exit 255 ;;
+                    *' code') read -r code; echo no terminal >&2; exit 255 ;;
+                    *) echo no terminal >&2; exit 255 ;;
                 esac
                 """);
         program.toFile().setExecutable(true);
