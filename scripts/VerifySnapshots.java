@@ -280,7 +280,7 @@ public final class VerifySnapshots extends OpsCommand {
     private void sayHowToEnd(String cluster, List<String> left) {
         List<String> others = left.stream().flatMap(etcd -> Stream.of("--etcd", etcd)).toList();
         String line = left.isEmpty() ? commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster")
-                : commands().of(List.of("verify-snapshots", "--cluster", cluster), others, SafetyOptions.of(invocation()));
+                : commands().of(List.of("verify-snapshots", "--cluster", cluster), others, stores.again(), SafetyOptions.of(invocation()));
         String what = left.isEmpty() ? "the cluster" : String.join(", ", withoutVolumes.stream().map(Freshness::etcd).toList());
         report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.WARNING, cluster, "snapshot sets of " + cluster
                 + " exist, but no volumes remain for " + what, "if you removed " + what + " intentionally: " + line));

@@ -6,7 +6,7 @@ import java.util.List;
 /** The options that protect snapshots. A command that prints itself again must keep them. */
 public final class SafetyOptions {
     /** Each of them takes one value. */
-    private static final String NAME = "--(keep-[a-z]+|max-[a-z]+|lock|kms-key)";
+    private static final String NAME = "--(keep-[a-z]+|max-[a-z-]+|lock|kms-key)";
 
     private SafetyOptions() {}
 

@@ -54,7 +54,11 @@ class PrintedSafetyOptionsTest {
                     SNAPSHOT,
                     List.of("--lock 7", "--max-skew 30s", "--keep-for 7d"),
                     VERIFY,
-                    List.of("--max-age 5h", "--max-skew 30s"));
+                    List.of(
+                            "--max-age 5h",
+                            "--max-skew 30s",
+                            "--max-backup-age 5h",
+                            "--state-store s3://my-kops-state"));
 
     /** A run, the exit code that shows it took the intended path, and what AWS does to it. */
     record Run(String command, String words, World world, int exit, Consumer<Cloud> setUp) {
