@@ -70,6 +70,13 @@ class LastLinesTest extends ModelFixture {
     }
 
     @Test
+    void a_refused_plan_ends_with_its_reason() {
+        start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
+        List<String> all = onTerminal("--yes", "--plan", "0123456789ab");
+        assertEquals(1, count("PLAN_DIFFERS", last(10, all)), String.join("\n", all));
+    }
+
+    @Test
     void a_failed_run_ends_with_each_fact_once_and_keeps_the_raw_error_in_the_log()
             throws Exception {
         start("DAMAGED DAMAGED DAMAGED", "MISSING", "OLDER");

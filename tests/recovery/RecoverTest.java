@@ -199,7 +199,7 @@ class RecoverTest extends RecoverFixture {
         nodes.on("keep_backup")
                 .after(call -> nodes.host(Worlds.instanceId(C, "c")).isUnreachable = true);
         Harness.Ran ran = recover("--yes", "-o", "table");
-        assertTrue(ran.out().contains("of 3 nodes, unknown on 1"), ran.shown());
+        assertTrue(ran.out().contains("of 3 nodes, and unknown on 1"), ran.shown());
     }
 
     @Test

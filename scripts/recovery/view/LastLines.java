@@ -1,6 +1,7 @@
 package scripts.recovery.view;
 
 import cluster.Plural;
+import cluster.Problem;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -35,15 +36,22 @@ public record LastLines(RecoveryRun run) {
                         "Cluster",
                         "%s in %s, account %s"
                                 .formatted(report.cluster(), report.region(), account));
-        Row api = Row.labelled("Kubernetes API", apiInPlan());
+        List<Rows> blocks = new ArrayList<>();
+        List<Row> rows = new ArrayList<>(List.of(cluster));
         if (points.size() == 1) {
-            List<Row> rows = new ArrayList<>(List.of(cluster));
             rows.addAll(points.get(0).rows());
-            rows.add(api);
-            return List.of(new Rows("", rows));
+        } else {
+            blocks.addAll(points);
         }
-        List<Rows> blocks = new ArrayList<>(points);
-        blocks.add(new Rows("", List.of(cluster, api)));
+        List<String> risks =
+                run.plan().strategy().risks().stream().map(Problem::code).distinct().toList();
+        if (!risks.isEmpty()) {
+            rows.add(
+                    Row.labelled(
+                            "WARNING", "Read " + String.join(" and ", risks) + " above first."));
+        }
+        rows.add(Row.labelled("Kubernetes API", apiInPlan()));
+        blocks.add(new Rows("", rows));
         return blocks;
     }
 

@@ -44,23 +44,39 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         RowText text = new RowText(out, console.hasColour(), console.width());
         text.headline(report);
         blocks(report).forEach(text::print);
-        LastLines last = new LastLines(run);
-        if (showsPlan()) {
-            text.print(plannedSteps());
-            last.beforePrompt(report, points(report, label -> !label.equals(S3_BACKUP)))
-                    .forEach(text::print);
+        // A terminal shows the end of the text: the reason for a refusal, and otherwise the plan.
+        boolean isRefused = failure.isPresent() && !run.isApplying() && !needsConfirmation();
+        if (isRefused) {
+            plan(report).forEach(text::print);
+        }
+        problems(report).forEach(text::print);
+        if (!isRefused) {
+            plan(report).forEach(text::print);
         }
         if (hasStopped(report)) {
-            text.print(last.afterStop(failure.map(each -> each.problem().summary())));
+            text.print(new LastLines(run).afterStop(failure.map(each -> each.problem().summary())));
         }
     }
 
     /** After a failure, the next command shows the next plan, unless that command confirms it. */
     private boolean showsPlan() {
-        boolean needsConfirmation =
-                failure.filter(each -> each.problem().is(ProblemCode.LOSS_NOT_CONFIRMED))
-                        .isPresent();
-        return run.plan().hasWork() && (!run.isApplying() || needsConfirmation);
+        return run.plan().hasWork() && (!run.isApplying() || needsConfirmation());
+    }
+
+    private boolean needsConfirmation() {
+        return failure.filter(each -> each.problem().is(ProblemCode.LOSS_NOT_CONFIRMED))
+                .isPresent();
+    }
+
+    private List<Rows> plan(Report report) {
+        if (!showsPlan()) {
+            return List.of();
+        }
+        List<Rows> blocks = new ArrayList<>(List.of(plannedSteps()));
+        blocks.addAll(
+                new LastLines(run)
+                        .beforePrompt(report, points(report, label -> !label.equals(S3_BACKUP))));
+        return blocks;
     }
 
     private boolean hasStopped(Report report) {
@@ -146,18 +162,25 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         if (causes.isEmpty()) {
             blocks.addAll(logLines());
         }
-        Predicate<Problem> isShown =
-                problem ->
-                        causeView.shows(problem)
-                                || doubtView.shows(problem)
-                                || problem.is(ProblemCode.RECOVERY_UNFINISHED)
-                                || hasStopped(report)
-                                        && failure.filter(each -> each.problem().equals(problem))
-                                                .isPresent();
-        for (Rows problems : common.problemsExcept(isShown)) {
-            blocks.add(run.record().hasEnded() ? new Rows("Follow-up", problems.rows()) : problems);
-        }
         return blocks;
+    }
+
+    /** Those that no other block shows. */
+    private List<Rows> problems(Report report) {
+        Optional<Problem> last = failure.filter(any -> hasStopped(report)).map(Foreseen::problem);
+        Predicate<Problem> isShown = new CauseView(run.plan().causes())::shows;
+        isShown =
+                isShown.or(new DoubtView(run.plan())::shows)
+                        .or(problem -> problem.is(ProblemCode.RECOVERY_UNFINISHED))
+                        .or(problem -> last.equals(Optional.of(problem)));
+        return new ReportView(report, false)
+                .problemsExcept(isShown).stream()
+                        .map(
+                                rows ->
+                                        run.record().hasEnded()
+                                                ? new Rows("Follow-up", rows.rows())
+                                                : rows)
+                        .toList();
     }
 
     private static Rows labelled(String label, String text) {
