@@ -56,7 +56,7 @@ class WrittenDecisionsTest {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("slow")
     void of_every_restore_that_was_interrupted() throws IOException {
         mustBeWritten("interrupted.txt", interrupted());
     }

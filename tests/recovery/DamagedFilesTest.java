@@ -72,11 +72,11 @@ class DamagedFilesTest {
     private Session session;
 
     static IntStream sample() {
-        return IntStream.rangeClosed(1, 2);
+        return IntStream.of(1);
     }
 
     static IntStream more() {
-        return Seeds.of("SEEDS", "3-6,79,126");
+        return Seeds.of("SEEDS", "2-6,79,126");
     }
 
     @Tag("ci")

@@ -266,7 +266,7 @@ public class RestoreGuardsTest {
         return Stream.of(
                 new Refused("one snapshot for three members", onlyTheSnapshotOfA()).asked("--set s1 --etcd main")
                         .with(noSnapshot).with("FEWER_THAN_QUORUM main").besideLost("main/b", "main/c")
-                        .hint("force-new-cluster"),
+                        .hint("--export"),
                 new Refused("one snapshot for three members, all at once", onlyTheSnapshotOfA())
                         .asked("--set s1 --etcd main --stage all")
                         .with("FEWER_THAN_QUORUM main").besideLost("main/b", "main/c"),
