@@ -69,6 +69,7 @@ import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import report.CommandWords;
 import report.Foreseen;
+import report.Launcher;
 import report.Outcome;
 import command.OutputFile;
 import inventory.Copies;
@@ -180,6 +181,9 @@ public final class VerifySnapshots extends OpsCommand {
         ResetWatch resets = checkResets(backups);
         Outcome outcome = report(clusters.size());
         write(SetMetrics.of(session().connection().region(), judged, newestBackups, resets.results(), now));
+        if (backups.hasFailed()) {
+            report().next("# Read " + Launcher.pathOf("runbooks/scheduled-backups.md", console().env()) + ", S3 backups have stopped");
+        }
         if (backups.hasFailed() || resets.hasFailed()) {
             return Outcome.STALE;
         }

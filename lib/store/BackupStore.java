@@ -111,8 +111,11 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
 
     /** The backups that etcd-manager took by itself, newest first. An export or a kept copy does not show that it still does. */
     public List<String> periodic() {
-        return backups.stream().filter(name -> !name.startsWith(KEPT) && !isExport(name) && time(name).isPresent())
-                .sorted(OLDEST_FIRST.reversed()).toList();
+        return backups.stream().filter(BackupStore::isPeriodic).sorted(OLDEST_FIRST.reversed()).toList();
+    }
+
+    private static boolean isPeriodic(String name) {
+        return !name.startsWith(KEPT) && !isExport(name) && time(name).isPresent();
     }
 
     public Optional<Instant> newestAt() {

@@ -80,8 +80,12 @@ public final class BackupCheck {
         return required.isPresent() && (isUnlisted || hasFailedRead);
     }
 
+    boolean isRequired() {
+        return required.isPresent();
+    }
+
     Severity severity() {
-        return required.isPresent() ? Severity.ERROR : Severity.WARNING;
+        return isRequired() ? Severity.ERROR : Severity.WARNING;
     }
 
     BackupReader reader() {

@@ -58,7 +58,7 @@ public final class ResetWatch {
 
     /** A reset fails the command only if backups are required. */
     public boolean hasFailed() {
-        return isReset.containsValue(true) && backups.severity() == Problem.Severity.ERROR;
+        return isReset.containsValue(true) && backups.isRequired();
     }
 
     /**

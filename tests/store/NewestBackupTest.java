@@ -39,9 +39,11 @@ class NewestBackupTest extends BackupFixture {
         Harness.Ran warned = verify(options).mustEnd("fresh", 0);
         assertEquals(List.of(code), warned.warnings(), warned.shown());
         assertEquals(status, status(warned));
-        assertEquals(
-                List.of(code),
-                verify(RestoreFixture.with(options, REQUIRED)).mustEnd("stale", 20).errors());
+        Harness.Ran failed = verify(RestoreFixture.with(options, REQUIRED)).mustEnd("stale", 20);
+        assertEquals(List.of(code), failed.errors());
+        assertTrue(
+                failed.json().at("/next/0").asText().endsWith("S3 backups have stopped"),
+                failed.shown());
     }
 
     private List<String> s3Calls() {
