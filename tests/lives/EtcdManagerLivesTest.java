@@ -25,6 +25,7 @@ import practice.Worlds;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
+import software.amazon.awssdk.services.ec2.model.Ec2Exception;
 import software.amazon.awssdk.services.ec2.model.ResourceType;
 import software.amazon.awssdk.services.ec2.model.SnapshotState;
 import software.amazon.awssdk.services.ec2.model.Tag;
@@ -108,8 +109,9 @@ class EtcdManagerLivesTest {
         for (String etcd : ETCDS) {
             for (String member : MEMBERS) {
                 String volume = Worlds.volumeId(C, etcd, member);
-                String id = ec2.createSnapshot(r -> r.volumeId(volume)).snapshotId();
-                SNAPSHOTS.put(etcd + member + moment, id);
+                until(
+                        volume + " accepts a snapshot",
+                        () -> snapshot(volume, etcd + member + moment));
             }
         }
         for (String id : SNAPSHOTS.values()) {
@@ -118,6 +120,21 @@ class EtcdManagerLivesTest {
                     () ->
                             ec2.describeSnapshots(r -> r.snapshotIds(id)).snapshots().get(0).state()
                                     == SnapshotState.COMPLETED);
+        }
+    }
+
+    /** EC2 refuses a second snapshot of a volume within 15 seconds. */
+    private static boolean snapshot(String volume, String key) {
+        try {
+            SNAPSHOTS.put(key, ec2.createSnapshot(r -> r.volumeId(volume)).snapshotId());
+            return true;
+        } catch (Ec2Exception refused) {
+            if (!refused.awsErrorDetails()
+                    .errorCode()
+                    .equals("SnapshotCreationPerVolumeRateExceeded")) {
+                throw refused;
+            }
+            return false;
         }
     }
 
