@@ -74,8 +74,8 @@ class UpgradeOnNodesTest extends OnNodesFixture {
         assertEquals("3.5.99", shell("missing_version $(holder a)"));
         String page =
                 Files.readString(Checkout.root().resolve("runbooks/restore-troubleshooting.md"));
-        String advice = page.split("## A member cannot be added")[1].split("```(shell)?")[1];
-        shell(advice.replace("i-...", "$(holder a)"));
+        String[] parts = page.split("## A member cannot be added")[1].split("```(shell)?");
+        shell(parts[1].replace("i-...", "$(holder a)") + parts[3]);
         recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertRecovered(ALL_KEYS);
     }

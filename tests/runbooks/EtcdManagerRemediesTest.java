@@ -83,14 +83,14 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
         return String.join("\n", answers.get(all.size() - 1)).strip();
     }
 
-    /** The block of a page that holds these words, with the node in place of {@code i-...}. */
+    /** The block of a page that holds these words. */
     private static String block(String page, String words) {
         String text = RepositoryTest.read(Checkout.root().resolve("runbooks/" + page));
         Matcher block =
                 Pattern.compile("```shell\n([^`]*" + Pattern.quote(words) + "[^`]*)```")
                         .matcher(text);
         assertTrue(block.find(), page + " has no block with " + words);
-        return block.group(1).replace("i-...", "$A");
+        return block.group(1);
     }
 
     /**
@@ -119,11 +119,7 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                 "find_empty() { for node in $NODES; do on_node $node 'find /mnt -path \"*/pki/*\""
                         + " -empty -name \"me.*\"'; done; }",
                 "find_empty | grep 'me.key$' && find_empty | grep 'me.crt$'",
-                "for node in $NODES; do "
-                        + block("volumes-not-mounted.md", "remove_empty_keys")
-                                .strip()
-                                .replace("$A", "$node")
-                        + "; done",
+                block("volumes-not-mounted.md", "remove_empty_keys").strip(),
                 "wait_until 300 on_any_node 'etcdctl get /registry/namespaces/shop | grep minute'",
                 "./jbang restore-volume --etcd main --set first-minute --stage rest --yes",
                 "until wait_until 30 same_data $NODES; do for node in $NODES; do on_node $node"
@@ -149,10 +145,6 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
     }
 
     /**
-     * The container of etcd events was started after main's volume was mounted, and has a copy of
-     * the mount.
-     */
-    /**
      * It reads the tag once. So the command that corrects the tag also prints how it reads anew.
      */
     @Test
@@ -169,6 +161,10 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                 "same_data $NODES | grep '3 members'");
     }
 
+    /**
+     * The container of etcd events was started after main's volume was mounted, and has a copy of
+     * the mount.
+     */
     @Test
     void etcd_is_stopped_and_its_volume_detached_also_where_another_container_holds_the_mount()
             throws Exception {

@@ -66,8 +66,7 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
     record Block(List<Command> commands, int end, List<String> failures, List<String> shown) {
         /** Whether it runs nothing, so that the operator can edit it. */
         boolean onlySetsValues() {
-            return commands.stream()
-                    .allMatch(command -> command.text().matches("(export )?(\\w+=[^\\s$]* ?)+"));
+            return commands.stream().map(Command::text).allMatch(RunbookPage::onlySetsValues);
         }
 
         String text() {
@@ -77,6 +76,14 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
 
     /** A command as typed, with its further lines, which are indented. */
     record Command(int line, String text) {}
+
+    static boolean onlySetsValues(String command) {
+        return command.matches("(export )?(\\w+=('[^']*'|[^\\s$]*) ?)+");
+    }
+
+    boolean isForIncidents() {
+        return name.matches("runbooks/(?!first-trial|before-maintenance|scheduled-backups).*");
+    }
 
     /** The blocks under a second-level heading. */
     List<Block> section(String heading) {

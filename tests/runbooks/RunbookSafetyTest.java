@@ -237,28 +237,27 @@ class RunbookSafetyTest {
     }
 
     static Stream<RunbookPage> incidentPages() {
-        return RunbookPage.all()
-                .filter(
-                        page ->
-                                page.name()
-                                        .matches(
-                                                "runbooks/(?!first-trial|before-maintenance|scheduled-backups).*"));
+        return RunbookPage.all().filter(RunbookPage::isForIncidents);
     }
 
     /** Pasting it would overwrite the operator's own values, or open a second evidence folder. */
     @ParameterizedTest
     @MethodSource("incidentPages")
     void no_block_runs_a_command_with_a_sample_value(RunbookPage page) {
-        Pattern sample = Pattern.compile("eu-central|mycompany|my-kops-state|night-1");
+        Pattern sample =
+                Pattern.compile(
+                        "eu-central|mycompany|my-kops-state|night-1|\\b(i|vol|snap)-[0.]|20\\d\\d-|\\d\\.\\d+\\.\\d|MEMBER=");
+        String text = String.join("\n", page.lines());
         List<String> mixed =
-                page.parts().stream()
-                        .flatMap(part -> part.blocks().stream())
-                        .filter(block -> !block.onlySetsValues())
-                        .map(RunbookPage.Block::text)
+                Pattern.compile("(?s)```(?:sh|shell)\n(.*?)```")
+                        .matcher(text)
+                        .results()
+                        .map(block -> block.group(1))
+                        .filter(block -> !block.lines().allMatch(RunbookPage::onlySetsValues))
                         .filter(sample.asPredicate())
                         .toList();
         assertEquals(List.of(), mixed);
-        assertFalse(String.join("\n", page.lines()).contains("EVIDENCE="));
+        assertFalse(text.contains("EVIDENCE="));
     }
 
     @ParameterizedTest

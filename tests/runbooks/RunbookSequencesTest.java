@@ -57,7 +57,9 @@ class RunbookSequencesTest {
 
     private void follow(String name, String world, String incident) throws Exception {
         RunbookTest.follow(
-                new RunbookPage.Part(name, 0, world, "etcd", "", incident, blocks), folder);
+                new RunbookPage.Part(name, 0, world, "etcd", "", incident, blocks),
+                Site.SAMPLE,
+                folder);
     }
 
     @Test

@@ -28,7 +28,6 @@ import practice.CommandRunner;
 import practice.PracticeFixture;
 import practice.Settings;
 import practice.World;
-import practice.Worlds;
 
 import support.BootedCluster;
 import support.Checkout;
@@ -53,7 +52,8 @@ import java.util.stream.Stream;
 
 /**
  * Runs the commands of every page in one shell, starting from the scenario that the page names, and
- * checks their exit codes and output. The full output is saved in {@code target/runbooks}.
+ * checks their exit codes and output. Incident pages run in another region and cluster than they
+ * show. The full output is saved in {@code target/runbooks}.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("nodes")
@@ -126,20 +126,22 @@ class RunbookTest {
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("otherPages")
     void a_page_shows_what_it_says(RunbookPage.Part part) throws Exception {
-        follow(part, folder);
+        Site site = RunbookPage.read(part.page()).isForIncidents() ? Site.OTHER : Site.SAMPLE;
+        follow(site.edited(part), site, folder);
     }
 
     /** Sets up the scenario, pastes the blocks and checks their output. */
-    static void follow(RunbookPage.Part part, Path folder) throws Exception {
+    static void follow(RunbookPage.Part part, Site site, Path folder) throws Exception {
         assertFalse(part.commands().isEmpty(), part + " names a world and has no block");
         mustHaveTools(part);
-        World world = Worlds.named(part.world());
+        World world = site.world(part.world());
         try (PracticeCluster bench = start(part, world)) {
             Map<String, String> env =
                     new HashMap<>(
                             new CommandRunner(
-                                            bench.cloud(), world, bench.environment(Worlds.CLUSTER))
+                                            bench.cloud(), world, bench.environment(site.cluster()))
                                     .settings());
+            env.put("KOPS_CLUSTER_NAME", site.cluster());
             env.put("EVIDENCE", Files.createDirectory(folder.resolve("evidence")).toString());
             if (!part.incident().isEmpty()) {
                 List<String> said =

@@ -59,7 +59,7 @@ public final class StoppedPrograms {
         byNode.computeIfAbsent(node, id -> new TreeSet<>()).add(program);
     }
 
-    public boolean hasApiServer(String node) {
+    public boolean isApiServerStopped(String node) {
         return on(node).contains(API_SERVER);
     }
 

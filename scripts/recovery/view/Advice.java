@@ -158,11 +158,11 @@ public record Advice(
     private String afterRestore() {
         boolean wentBack =
                 run.plan().recoveryPoints().stream().anyMatch(RecoveryPoint::revisionGoesBack);
-        return read(
-                "after-a-restore.md",
+        String heading =
                 wentBack
                         ? "Procedure: restart the API servers, controllers and kubelets"
-                        : "Follow-up");
+                        : "After recover";
+        return read("after-a-restore.md", heading);
     }
 
     private String read(String runbook, String heading) {

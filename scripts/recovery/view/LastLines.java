@@ -111,7 +111,10 @@ public record LastLines(RecoveryRun run) {
     /** After an interruption, the last observation can be from before a stop. */
     private long readyApiServers() {
         return run.now().allNodes().stream()
-                .filter(node -> node.isApiServerReady() && !run.stopped().hasApiServer(node.id()))
+                .filter(
+                        node ->
+                                node.isApiServerReady()
+                                        && !run.stopped().isApiServerStopped(node.id()))
                 .count();
     }
 

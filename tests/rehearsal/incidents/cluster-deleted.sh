@@ -6,7 +6,7 @@ aws s3api put-bucket-versioning --bucket my-kops-state --versioning-configuratio
 etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the snapshots'
 ./jbang snapshot-all --set night-1
 for member in a b c; do
-    terminate_node eu-central-1$member
+    terminate_node "$AWS_REGION$member"
     delete_volume main $member
     delete_volume events $member
 done

@@ -4,7 +4,7 @@ set -eu
 . tests/rehearsal/incidents/.incident
 ./jbang snapshot-all --set night-1
 for member in b c; do
-    terminate_node eu-central-1$member
+    terminate_node "$AWS_REGION$member"
     delete_volume events $member
-    launch_node eu-central-1$member
+    launch_node "$AWS_REGION$member"
 done

@@ -5,5 +5,5 @@ set -eu
 . tests/rehearsal/incidents/.incident
 untag b k8s.io/role/control-plane
 untag c KubernetesCluster
-terminate_node eu-central-1b
-launch_node eu-central-1b
+terminate_node "${AWS_REGION}b"
+launch_node "${AWS_REGION}b"
