@@ -90,10 +90,21 @@ class LastLinesTest extends ModelFixture {
             assertEquals(1, screen.stream().filter(line -> line.startsWith(fact)).count(), shown);
         }
         assertEquals(1, count("permission denied", all), shown);
+
         assertEquals(
                 0, count("{", all) + count("Confirm the steps", all) + count("Error:", all), shown);
         Path log = Path.of(outage.recover().json().get("evidence").asText(), "recover.log");
         assertTrue(Files.readString(log).contains(PANIC));
+    }
+
+    @Test
+    void a_failed_go_back_shows_no_log_of_the_members_that_it_has_stopped() {
+        start("CURRENT CURRENT CURRENT", "OLDER", "OLDER");
+        String[] command = confirming("--to", "night-1");
+        outage.nodes.on("switch_member").nth(2).fail();
+        List<String> all = onTerminal(command);
+        assertEquals(1, count("Still stopped", last(12, all)), String.join("\n", all));
+        assertEquals(0, count("Log of", all), String.join("\n", all));
     }
 
     @Test

@@ -63,6 +63,10 @@ public final class StoppedPrograms {
         return on(node).contains(API_SERVER);
     }
 
+    public boolean isEtcdStopped(String node, String etcd) {
+        return on(node).contains("etcd-" + etcd);
+    }
+
     public List<String> on(String node) {
         return List.copyOf(byNode.getOrDefault(node, new TreeSet<>()));
     }

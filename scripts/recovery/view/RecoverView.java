@@ -14,6 +14,7 @@ import report.RowText;
 import report.Rows;
 import report.Tone;
 
+import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.run.RecoveryRun;
@@ -271,15 +272,23 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
 
+    /** The log of a member that was stopped shows only its shutdown. */
     private List<Rows> logLines() {
         List<Rows> blocks = new ArrayList<>();
-        run.logs()
-                .forEach(
-                        (member, lines) ->
-                                blocks.add(
-                                        new Rows(
-                                                "Log of " + member,
-                                                lines.stream().map(Row::comment).toList())));
+        for (EtcdCluster etcd : run.now().etcds()) {
+            for (String node : run.now().nodeIds()) {
+                String name = NodeQueries.logName(etcd, node);
+                if (run.logs().containsKey(name)
+                        && !run.stopped().isEtcdStopped(node, etcd.etcd())) {
+                    List<Row> rows =
+                            run.logs().get(name).stream()
+                                    .map(LastLines::shortened)
+                                    .map(Row::comment)
+                                    .toList();
+                    blocks.add(new Rows("Log of " + name, rows));
+                }
+            }
+        }
         return blocks;
     }
 
