@@ -90,6 +90,15 @@ public final class Observer {
     }
 
     public Observation observe(RecoveryRecord record, List<Problem> damagedRecords) {
+        Observation now = look(record, damagedRecords);
+        // Files are checked after the statuses were read, so a member that has just started can be
+        // ahead of those. The next look keeps the checks, and has later statuses.
+        boolean seemsAhead =
+                now.etcdNames().stream().anyMatch(etcd -> !now.aheadOfQuorum(etcd).isEmpty());
+        return seemsAhead ? look(record, damagedRecords) : now;
+    }
+
+    private Observation look(RecoveryRecord record, List<Problem> damagedRecords) {
         Report findings = new Report("recover", console.time());
         ClusterStateLoader loader = template.reportingTo(findings);
         ClusterState state = read(loader);
