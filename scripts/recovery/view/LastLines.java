@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * What must stay on a small screen: the summary before the prompt, and the end of a stopped run.
  */
 public record LastLines(RecoveryRun run) {
-    /** Three rows of a labelled column. */
-    private static final int LONGEST_ERROR = 180;
+    /** Five rows of a labelled column. */
+    private static final int LONGEST_ERROR = 300;
 
     /**
      * @param points the recovery points and their data loss
