@@ -16,7 +16,7 @@ build_commands() {
             rmdir "$new/jars" && ln -s "$root/jars" "$new/jars" && cp "$root/start" "$root/completion.sh" "$new"
         else
             [ -x "${java%/*}/javac" ] || { unlock && fail "$java is not part of a JDK: javac not found" "$GET_JAVA"; }
-            echo 'Building the commands. This takes about 10 seconds, or a minute if libraries must be downloaded.' >&2
+            echo 'Building the commands. This takes up to 30 seconds, or longer if libraries must be downloaded.' >&2
             (compile) || { code=$? && rm -rf "$new" && unlock && exit "$code"; }
         fi
         rm -rf "$new/classes" "$new/sources" "$new/options" "$new/list" "$new/Libraries.java"
