@@ -182,7 +182,7 @@ public final class VerifySnapshots extends OpsCommand {
         Outcome outcome = report(clusters.size());
         write(SetMetrics.of(session().connection().region(), judged, newestBackups, resets.results(), now));
         if (backups.hasFailed()) {
-            report().next("# Read " + Launcher.pathOf("runbooks/scheduled-backups.md", console().env()) + ", S3 backups have stopped");
+            report().next(Launcher.readLine("runbooks/scheduled-backups.md", "S3 backups have stopped", console().env()));
         }
         if (backups.hasFailed() || resets.hasFailed()) {
             return Outcome.STALE;

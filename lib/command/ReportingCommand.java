@@ -302,7 +302,7 @@ public abstract class ReportingCommand {
         if (report.next().isEmpty()) {
             String heading = foreseen.problem().id().isEmpty() ? foreseen.problem().code() : foreseen.problem().id();
             report.next(foreseen.outcome() == Outcome.REFUSED
-                    ? "# Read " + Launcher.pathOf("docs/codes.md", console.env()) + ", " + heading
+                    ? Launcher.readLine("docs/codes.md", heading, console.env())
                     : foreseen.tryCommand());
         }
         console.error(foreseen.getMessage(), foreseen.tryCommand());

@@ -93,7 +93,7 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
             return commands.onNodes(cluster, onNodes.etcds(), onNodes.words());
         }
         Question question = ((QuestionStep) step).question();
-        String runbook = Launcher.pathOf(question.runbook(), commands.invocation().env());
-        return "# Read " + runbook + ", " + question.heading() + ": " + step.does();
+        String heading = question.heading() + ": " + step.does();
+        return Launcher.readLine(question.runbook(), heading, commands.invocation().env());
     }
 }

@@ -73,6 +73,11 @@ public record Launcher(String before, String after, String jar) {
                 .orElse(typed.replaceFirst("^\\./", ""));
     }
 
+    /** A next step that points to a heading of a page. As a comment, it is safe to paste. */
+    public static String readLine(String page, String heading, Map<String, String> env) {
+        return "# Read " + pathOf(page, env) + ", " + heading;
+    }
+
     /** A line for the nodes, which fetches the files that it needs where they are at a URL. */
     static String runnable(String line) {
         Matcher remote = REMOTE.matcher(line);

@@ -70,14 +70,14 @@ public final class BackupCheck {
 
     /** Whether a backup that is required is old, missing or unusable. */
     public boolean hasFailed() {
-        return required.isPresent()
+        return isRequired()
                 && results.stream().anyMatch(each -> each.isChecked() && !each.isFresh());
     }
 
     /** Whether a backup that is required could not be checked. */
     public boolean isUnknown() {
         boolean isUnlisted = results.stream().anyMatch(each -> each.status() == Status.UNKNOWN);
-        return required.isPresent() && (isUnlisted || hasFailedRead);
+        return isRequired() && (isUnlisted || hasFailedRead);
     }
 
     boolean isRequired() {
@@ -198,7 +198,7 @@ public final class BackupCheck {
 
     private Optional<Problem> storeProblem(NewestBackup newest) {
         String of = newest.etcd() + " of " + newest.cluster();
-        if (newest.status() == Status.UNKNOWN && required.isPresent()) {
+        if (newest.status() == Status.UNKNOWN && isRequired()) {
             return Optional.of(
                     Problem.error(
                             ProblemCode.STORE_UNREAD,

@@ -131,4 +131,26 @@ class LastLinesTest extends ModelFixture {
         assertEquals("none", ran.json().at("/recovery/data_loss").asText());
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
+
+    @Test
+    void a_recovery_point_that_both_etcd_clusters_share_is_shown_once() {
+        start("CURRENT CURRENT CURRENT", "OLDER", "OLDER");
+        backUp(outage.data("main", "", Combination.ALL), ModelOutage.timeOf(Combination.ALL));
+        List<String> screen = beforePrompt("--to", "night-1");
+        assertEquals(1, count("Recovery point", screen), String.join("\n", screen));
+        assertEquals(1, count("Steps, about", screen), String.join("\n", screen));
+    }
+
+    @Test
+    void a_long_error_keeps_its_cause_and_leaves_the_other_facts_on_the_screen() {
+        start("DAMAGED DAMAGED DAMAGED", "MISSING", "OLDER");
+        String[] command = confirming();
+        outage.nodes
+                .on("switch_member")
+                .fail("step ".repeat(25) + "ENOSPC " + "trace ".repeat(400));
+        List<String> screen = last(24, onTerminal(command));
+        for (String fact : List.of("Stopped   ", "ENOSPC", "Kubernetes API", "Still stopped")) {
+            assertEquals(1, count(fact, screen), String.join("\n", screen));
+        }
+    }
 }

@@ -30,7 +30,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -143,22 +142,21 @@ public final class NodeQueries {
         return new FileCheck(result, reason, applied);
     }
 
-    /** By node and etcd cluster, for each etcd cluster in which a member does not answer. */
-    public Map<String, List<String>> lastLogLines(Observation now) {
-        Map<String, List<String>> logs = new LinkedHashMap<>();
+    /** The end of a member's log. */
+    public record LogTail(String etcd, String node, List<String> lines) {}
+
+    /** From every node, for each etcd cluster in which a member does not answer. */
+    public List<LogTail> lastLogLines(Observation now) {
+        List<LogTail> logs = new ArrayList<>();
         for (EtcdCluster etcd : now.silent()) {
             for (Node node : now.nodes()) {
                 if (node.failure().isEmpty()) {
                     List<String> call = List.of("on_node", node.id(), "log_here", "3");
-                    logs.put(logName(etcd, node.id()), ask(etcd.etcd(), call).lines());
+                    logs.add(new LogTail(etcd.etcd(), node.id(), ask(etcd.etcd(), call).lines()));
                 }
             }
         }
         return logs;
-    }
-
-    public static String logName(EtcdCluster etcd, String node) {
-        return etcd.etcd() + " on " + node;
     }
 
     /** Copies the logs of each etcd cluster that has a finding. Returns whether all were saved. */

@@ -12,6 +12,7 @@ import report.ChangeSection.Change;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.nodes.NodeLocks;
+import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.observe.RecordSearch;
 import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.observe.Workers;
@@ -34,7 +35,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -69,7 +69,7 @@ public final class RecoveryRun {
     private final StepActions actions;
     private final RecoveryPlan firstPlan;
     private List<Check> checks = List.of();
-    private Map<String, List<String>> logs = Map.of();
+    private List<NodeQueries.LogTail> logs = List.of();
     private boolean isApplying;
     private boolean hasSavedLogs;
 
@@ -325,7 +325,7 @@ public final class RecoveryRun {
     }
 
     /** By node and etcd cluster, the last log lines of a member that does not answer. */
-    public Map<String, List<String>> logs() {
+    public List<NodeQueries.LogTail> logs() {
         return logs;
     }
 

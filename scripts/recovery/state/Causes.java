@@ -166,6 +166,6 @@ public final class Causes {
         return findings.stream()
                 .findFirst()
                 .map(Finding::cause)
-                .map(c -> "# Read " + Launcher.pathOf(c.runbook(), env) + ", " + c.heading());
+                .map(cause -> Launcher.readLine(cause.runbook(), cause.heading(), env));
     }
 }

@@ -166,7 +166,7 @@ public record Advice(
     }
 
     private String read(String runbook, String heading) {
-        return "# Read " + Launcher.pathOf("runbooks/" + runbook, console.env()) + ", " + heading;
+        return Launcher.readLine("runbooks/" + runbook, heading, console.env());
     }
 
     /** On a terminal, an error about the symptom would come before the cause. */

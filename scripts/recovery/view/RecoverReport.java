@@ -10,7 +10,6 @@ import guide.RecoverySteps;
 
 import report.Report;
 
-import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.observe.Workers;
 import scripts.recovery.plan.Doubt;
 import scripts.recovery.plan.PlannedStep;
@@ -203,9 +202,12 @@ public record RecoverReport(RecoveryRun run) {
                             .put("state", word(node.state(etcd.etcd())))
                             .put("revision", revision.isPresent() ? revision.getAsLong() : null);
             ArrayNode log = member.putArray("log");
-            run.logs()
-                    .getOrDefault(NodeQueries.logName(etcd, node.id()), List.of())
-                    .forEach(log::add);
+            run.logs().stream()
+                    .filter(
+                            tail ->
+                                    tail.etcd().equals(etcd.etcd())
+                                            && tail.node().equals(node.id()))
+                    .forEach(tail -> tail.lines().forEach(log::add));
         }
     }
 

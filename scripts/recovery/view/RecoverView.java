@@ -27,7 +27,6 @@ import scripts.recovery.state.RecoveryRecord.Status;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -90,16 +89,18 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         if (all.isEmpty()) {
             all = List.of(labelled("Data loss", lossWithoutRecoveryPoint()));
         }
-        return all.stream()
-                .map(
-                        block ->
-                                new Rows(
-                                        block.title(),
-                                        block.rows().stream()
-                                                .filter(row -> isShown.test(row.text()))
-                                                .toList()))
-                .filter(block -> !block.rows().isEmpty())
-                .toList();
+        List<Rows> shown = new ArrayList<>();
+        for (Rows block : all) {
+            List<Row> rows = block.rows().stream().filter(row -> isShown.test(row.text())).toList();
+            if (!rows.isEmpty()) {
+                shown.add(new Rows(block.title(), rows));
+            }
+        }
+        // The etcd clusters may differ only in rows that are left out.
+        boolean isShared =
+                shown.size() == all.size()
+                        && shown.stream().map(Rows::rows).distinct().count() == 1;
+        return isShared ? List.of(new Rows("", shown.get(0).rows())) : shown;
     }
 
     public void printNext(Report report, PrintWriter out) {
@@ -262,31 +263,20 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
     private Rows plannedSteps() {
         List<Row> rows = new ArrayList<>();
         for (PlannedStep step : run.plan().steps()) {
-            rows.add(Row.of((rows.size() + 1) + ".", sentence(step.does())));
+            rows.add(Row.of((rows.size() + 1) + ".", ReportView.sentence(step.does())));
         }
         long minutes = Math.max(1, Math.round(run.plan().duration().toSeconds() / 60.0));
         return new Rows("Steps, about " + minutes + " min", rows);
     }
 
-    private static String sentence(String text) {
-        return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
-    }
-
     /** The log of a member that was stopped shows only its shutdown. */
     private List<Rows> logLines() {
         List<Rows> blocks = new ArrayList<>();
-        for (EtcdCluster etcd : run.now().etcds()) {
-            for (String node : run.now().nodeIds()) {
-                String name = NodeQueries.logName(etcd, node);
-                if (run.logs().containsKey(name)
-                        && !run.stopped().isEtcdStopped(node, etcd.etcd())) {
-                    List<Row> rows =
-                            run.logs().get(name).stream()
-                                    .map(LastLines::shortened)
-                                    .map(Row::comment)
-                                    .toList();
-                    blocks.add(new Rows("Log of " + name, rows));
-                }
+        for (NodeQueries.LogTail log : run.logs()) {
+            if (!run.stopped().isEtcdStopped(log.node(), log.etcd())) {
+                List<Row> rows =
+                        log.lines().stream().map(LastLines::shortened).map(Row::comment).toList();
+                blocks.add(new Rows("Log of " + log.etcd() + " on " + log.node(), rows));
             }
         }
         return blocks;
