@@ -64,7 +64,8 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         long staged = disk.staged.size() * volumes.stagedKib;
         List<String> tokens = new ArrayList<>(disk.data.keySet());
         tokens.addAll(disk.staged.keySet());
-        out.accept("state=" + disk.state.map(state -> state.encode(List.of())).orElse(""));
+        String plain = disk.state.map(state -> state.encode(List.of())).orElse("");
+        out.accept("state=" + disk.stateFile.orElse(plain));
         out.accept("free_kib=" + (volumes.freeKib - staged));
         out.accept("staged_kib=" + staged);
         out.accept("tokens=" + String.join(" ", tokens));

@@ -23,6 +23,10 @@ public final class Disk {
     public static final String WRONG_VALUE = "/k/wrong";
 
     public Optional<ManagerState> state = Optional.empty();
+
+    /** The state file in Base64, if it is not the plain form of what etcd-manager has read. */
+    public Optional<String> stateFile = Optional.empty();
+
     public final Map<String, EtcdData> data = new TreeMap<>();
     public final Map<String, EtcdData> staged = new TreeMap<>();
 
@@ -117,6 +121,7 @@ public final class Disk {
 
     public void setAside() {
         timesSetAside++;
+        stateFile = Optional.empty();
         state = Optional.empty();
         data.clear();
         trashcan.clear();

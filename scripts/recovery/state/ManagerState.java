@@ -36,9 +36,14 @@ public record ManagerState(String token, String version) {
         }
     }
 
-    /** Its name, and its three kinds of URL. */
+    /**
+     * Its name, and its three kinds of URL. A member has no name until its first start, and
+     * etcd-manager may add the next one before that (controller.go, addNodeToCluster).
+     */
     private static void checkMember(UnknownFieldSet member) throws InvalidProtocolBufferException {
-        text(member, 1, WORD);
+        if (!last(member, 1).isEmpty()) {
+            text(member, 1, WORD);
+        }
         text(member, 2, WORD);
         for (int field : List.of(3, 4)) {
             for (ByteString url : member.getField(field).getLengthDelimitedList()) {

@@ -105,16 +105,16 @@ public record Rebuild(
     public List<MemberDisk> toSetAside(Observation now) {
         return now.disks(etcd).stream()
                 .filter(disk -> discarded.contains(disk.member()) && disk.node().isPresent())
-                .filter(this::mustBeSetAside)
+                .filter(disk -> mustBeSetAside(disk, now))
                 .toList();
     }
 
-    private boolean mustBeSetAside(MemberDisk disk) {
+    private boolean mustBeSetAside(MemberDisk disk, Observation now) {
         if (disk.is(Kind.EMPTY)) {
             return disk.isStopped(etcd);
         }
         if (origin == Origin.QUORUM) {
-            return !disk.serves(etcd) || disk.differs(etcd) || isForeign(disk);
+            return !disk.serves(etcd) || now.unfit(etcd).contains(disk);
         }
         return disk.is(Kind.DAMAGED) || isForeign(disk);
     }
