@@ -66,4 +66,25 @@ class InterruptedRebuildTest extends RebuildFixture {
         assertEquals(snapshots + 12, account.cloud().snapshots().size());
         assertWentBack("main");
     }
+
+    @Test
+    void a_member_that_was_switched_next_to_a_serving_quorum_is_started_by_the_rerun() {
+        start(HEALTHY);
+        String[] command = confirming("--to", BACKUP);
+        killAt("switch_member", 2, command);
+        nodes.rebootAll();
+        killAt("switch_member", 1, command);
+        recover(command).mustEnd("done", 0);
+        assertWentBack("main");
+    }
+
+    @Test
+    void a_start_that_has_reached_only_a_quorum_is_finished_by_the_rerun() {
+        start(HEALTHY);
+        String[] command = confirming("--to", BACKUP);
+        killAt("start_etcd", 1, command);
+        nodes.member("main", "c").pod().isStopped = true;
+        recover(command).mustEnd("done", 0);
+        assertWentBack("main");
+    }
 }

@@ -65,12 +65,21 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
     private static boolean finishServedSwitches(Observation now) {
         boolean hasFinished = false;
         for (String etcd : now.etcdNames()) {
-            if (Switchover.of(etcd, now).filter(Switchover::isFinished).isPresent()) {
+            boolean isServed = Switchover.of(etcd, now).filter(Switchover::isFinished).isPresent();
+            if (isServed && !owesStart(etcd, now)) {
                 now.record().of(etcd).begun().ifPresent(now.record()::finish);
                 hasFinished = true;
             }
         }
         return hasFinished;
+    }
+
+    /** A quorum can serve the new data before the recovery has started all that it has stopped. */
+    private static boolean owesStart(String etcd, Observation now) {
+        return now.record().of(etcd).isStopped()
+                && Switchover.of(etcd, now).orElseThrow().switched().stream()
+                        .filter(disk -> disk.isStopped(etcd))
+                        .anyMatch(disk -> !disk.node().orElseThrow().cannotStart(etcd));
     }
 
     /** The record may be damaged, or on the machine on which an older release was interrupted. */
