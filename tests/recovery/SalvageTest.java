@@ -64,6 +64,8 @@ class SalvageTest {
     sleep() { command sleep 0.1; }
     export ETCDCTL_API=3
     """;
+    private static final int PAGE_SIZE = 4096;
+    private static final int RECORD_COUNT_OFFSET = 10;
     private static final String FILLER = "v".repeat(100);
 
     @TempDir private Path folder;
@@ -410,6 +412,22 @@ class SalvageTest {
         damageRandomly(100);
     }
 
+    /** etcd would apply the WAL from its start, and mix old values into the newer data. */
+    @Tag("slow")
+    @Test
+    void a_database_that_has_lost_its_raft_index_is_refused() throws Exception {
+        writeHistory(new ArrayList<>(List.of(Map.of())), 5);
+        backUp();
+        kill();
+        Path files = copy();
+        Path database = MemberFiles.database(files);
+        String bytes = Files.readString(database, StandardCharsets.ISO_8859_1);
+        String damaged = bytes.replace("consistent_index", "consistent_xxxxx");
+        Files.writeString(database, damaged, StandardCharsets.ISO_8859_1);
+        Flaw refused = assertThrows(Flaw.class, () -> join(files, Optional.empty()));
+        assertTrue(refused.getMessage().contains("Raft index"), refused.getMessage());
+    }
+
     private void damageRandomly(int seeds) throws Exception {
         List<Map<String, String>> states = new ArrayList<>(List.of(Map.of()));
         writeHistory(states, 30);
@@ -422,14 +440,18 @@ class SalvageTest {
             shell("truncate -s 100000 member/data/member/wal/*.wal");
             Path files = copy();
             Random random = new Random(seed);
-            boolean isInsideValue = seed % 3 != 0 && damage(MemberFiles.database(files), random);
+            boolean isUnprotected = seed % 3 != 0 && damage(MemberFiles.database(files), random);
             if (seed % 3 != 1) {
                 damage(files.resolve("data/member/wal/" + EtcdData.SEGMENT), random);
             }
             for (Optional<Path> base : List.of(backup, Optional.<Path>empty())) {
                 String result = outcome(files, base, states);
                 assertTrue(
-                        !result.equals("wrong") || base.isEmpty() && isInsideValue, "seed " + seed);
+                        !result.equals("wrong") || base.isEmpty() && isUnprotected,
+                        "seed "
+                                + seed
+                                + ", with "
+                                + base.map(Path::toString).orElse("its own database"));
                 results.merge(
                         (base.isEmpty() ? "own database, " : "backup, ") + result, 1, Integer::sum);
             }
@@ -471,8 +493,8 @@ class SalvageTest {
     }
 
     /**
-     * Overwrites up to a page with noise or zeros. Returns whether that began in a key or a value,
-     * which bbolt does not protect.
+     * Overwrites up to a page with noise or zeros. Returns whether that began in a key, a value or
+     * a page's number of records, which bbolt does not protect.
      */
     private static boolean damage(Path file, Random random) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
@@ -484,12 +506,12 @@ class SalvageTest {
             random.nextBytes(noise);
         }
         boolean isText =
-                Pattern.compile("/key-\\d+|v+\\d+")
+                Pattern.compile("(?s)/key-\\d+|v+\\d+|consistent_index.{8}")
                         .matcher(new String(bytes, StandardCharsets.ISO_8859_1))
                         .results()
                         .anyMatch(text -> text.start() <= start && start < text.end());
         System.arraycopy(noise, 0, bytes, start, noise.length);
         Files.write(file, bytes);
-        return isText;
+        return isText || start % PAGE_SIZE == RECORD_COUNT_OFFSET;
     }
 }

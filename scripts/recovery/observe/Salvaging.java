@@ -38,6 +38,10 @@ public final class Salvaging {
         try {
             place(base.orElse(member), database);
             DatabaseFile contents = Revisions.verify(database);
+            if (contents.applied() == 0 && contents.revision() > 1) {
+                // etcd would apply the WAL from its start, on top of newer data.
+                throw Flaw.damaged("the database has keys, but has lost its Raft index");
+            }
             CopiedWal wal = new CopiedWal(member, contents.applied());
             if (base.isPresent()) {
                 CommonHistory.prove(member, wal, database, contents);
