@@ -285,7 +285,7 @@ class PracticeInstancesTest extends PracticeFixture {
                 aws ec2 attach-volume --volume-id $vol --instance-id {a} --device /dev/xvdx --query State --output text
                 aws ec2 wait volume-in-use --volume-ids $vol
                 aws ec2 describe-volume-status --volume-ids $vol --output text \
-                    --query 'VolumeStatuses[0].InitializationStatusDetails.InitializationType'
+                    --query 'VolumeStatuses[0].VolumeStatus.Details[0].Name'
                 aws ec2 detach-volume --volume-id $vol --query State --output text
                 aws ec2 wait volume-available --volume-ids $vol
                 aws ec2 delete-volume --volume-id $vol
@@ -299,7 +299,7 @@ class PracticeInstancesTest extends PracticeFixture {
                 aws ec2 terminate-instances --instance-ids $run --query 'TerminatingInstances[0].PreviousState.Code'
                 aws ec2 wait instance-terminated --instance-ids $run
                 """.replace("{main-a}", MAIN_A).replace("{a}", I_A)));
-        assertEquals("attaching\ndefault\ndetaching\nstopping\n80\n", ran.output());
+        assertEquals("attaching\nio-enabled\ndetaching\nstopping\n80\n", ran.output());
     }
 
     @Test

@@ -17,7 +17,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import etcd.EtcdProgram;
 
+import inspect.EtcdImages;
+
+import node.EtcdClient;
 import node.PracticeCluster;
+
+import nodes.ControlPlane;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +42,7 @@ import support.Processes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +67,9 @@ class ScheduledContainerTest {
         JsonNode list = scheduled(SHELL, "--cronjob", "image", "--start").json();
         List<String> outcomes = new ArrayList<>();
         try (PracticeCluster cluster = clusterWithEtcd()) {
+            // An empty cluster with an earlier backup would look reset.
+            String main = cluster.nodes().specified(Worlds.CLUSTER, "main").get(0);
+            new EtcdClient(main, Duration.ofSeconds(10)).put("/key", "value");
             Cloud cloud = cluster.cloud();
             for (JsonNode job : ofKind("CronJob", list)) {
                 cloud.policy(policies(list).get(podOf(job).get("serviceAccountName").asText()));
@@ -103,9 +112,22 @@ class ScheduledContainerTest {
         return image;
     }
 
-    private static PracticeCluster clusterWithEtcd() throws Exception {
+    /** The jobs check the S3 backups too, so these are new and real. */
+    private PracticeCluster clusterWithEtcd() throws Exception {
         Settings settings = Settings.defaults().snapshotTakes(Duration.ZERO);
         World world = Worlds.named("single-master");
+        EtcdProgram program = EtcdProgram.installed().get(0);
+        Path members = Files.createDirectory(folder.resolve("members"));
+        try (EtcdImages images = new EtcdImages(members, program, "a")) {
+            images.write("a", 1);
+            byte[] backup = images.backup("a");
+            for (String etcd : List.of("main", "events")) {
+                world =
+                        world.plus(
+                                ControlPlane.backup(
+                                        etcd, backup, program.version(), Instant.now()));
+            }
+        }
         return PracticeCluster.withEtcd(
                 world, settings, Optional.empty(), Optional.empty(), "", line -> {});
     }
