@@ -113,6 +113,7 @@ class ScheduledContainerTest {
     }
 
     /** The jobs check the S3 backups too, so these are new and real. */
+    @SuppressWarnings("try")
     private PracticeCluster clusterWithEtcd() throws Exception {
         Settings settings = Settings.defaults().snapshotTakes(Duration.ZERO);
         World world = Worlds.named("single-master");
