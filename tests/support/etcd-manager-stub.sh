@@ -1,7 +1,7 @@
 #!/bin/sh
 # Replaces etcd-manager on a simulated node where the real one is not installed. Like v3.0.20260707, it finds its volume by tags,
 # attaches and mounts it, maps the names of its peers, and keeps etcd running from the volume's state file. The first member takes
-# one backup. It does not form a cluster, format a volume, add or remove a member, or carry out commands.
+# one backup. It does not form a cluster, add or remove a member, or carry out commands.
 set -eu
 echo etcd-manager
 
@@ -58,9 +58,16 @@ END
     return 1
 }
 
+prepare_device() {
+    blkid -p "$device" >/dev/null || { mkfs.ext4 -q -F -m0 "$device"; return; }
+    fsck -a "$device" >/dev/null 2>&1 || [ $? != 4 ] ||
+        { echo "W0101 ] unable to mount master volume: on $folder: 'fsck' found errors on device $device" && return 1; }
+}
+
 mount_volume() {
     device=/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol${volume#vol-} folder=/mnt/master-$volume
-    [ -e "$device" ] && mkdir -p "$folder" && nsenter -t 1 -m sh -c "mountpoint -q $folder || mount $device $folder" || return
+    [ -e "$device" ] && mkdir -p "$folder" || return
+    grep -q " $folder " /proc/1/mounts || { prepare_device && nsenter -t 1 -m mount "$device" "$folder"; } || return
     mountpoint -q "/rootfs$folder" || mount "$device" "/rootfs$folder"
 }
 

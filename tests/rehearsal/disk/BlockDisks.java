@@ -1,6 +1,7 @@
 package disk;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -161,6 +163,18 @@ public final class BlockDisks extends LocalDisks {
             folders.put(volume, folder);
             writers.add(volume, writer);
             return number;
+        });
+    }
+
+    /** Overwrites the group descriptors and the first inodes. The superblock stays, so that nobody formats the volume. */
+    public void ruin(String volume) throws IOException {
+        byte[] garbage = new byte[12_000 * 4096];
+        new Random(volume.hashCode()).nextBytes(garbage);
+        locks.run(Set.of(volume), () -> {
+            try (RandomAccessFile image = new RandomAccessFile(images.get(volume).toFile(), "rwd")) {
+                image.seek(4096);
+                image.write(garbage);
+            }
         });
     }
 

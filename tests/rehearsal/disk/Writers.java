@@ -117,7 +117,7 @@ final class Writers {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(tasks)) {
             for (Path thread : threads) {
                 String stat = Files.readString(thread.resolve("stat"));
-                if ("TtZX".indexOf(stat.charAt(stat.lastIndexOf(')') + 2)) < 0) {
+                if ("TtZX".indexOf(stat.charAt(stat.lastIndexOf(')') + 2)) < 0 && !waitsForThaw(thread)) {
                     return false;
                 }
             }
@@ -129,6 +129,11 @@ final class Writers {
             // ESRCH: the thread ended while its file was read
             return false;
         }
+    }
+
+    /** A write to a frozen file system waits there, and ignores signals (fs/super.c, freeze_super). */
+    private static boolean waitsForThaw(Path thread) throws IOException {
+        return Files.readString(thread.resolve("wchan")).contains("percpu_rwsem_wait");
     }
 
     private List<ProcessHandle> alive(String volume) {

@@ -3,7 +3,5 @@
 # Then the main volumes of members b and c are lost. The node of member a keeps running without a quorum.
 set -eu
 . tests/rehearsal/incidents/.incident
-etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the snapshots'
-./jbang snapshot-all --set night-1
-etcdctl --command-timeout 180s put /registry/namespaces/too-late 'after the snapshots'
+write_around_a_set
 lose b c

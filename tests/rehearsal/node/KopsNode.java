@@ -127,6 +127,17 @@ final class KopsNode {
         Tool.NSENTER.run(command.toArray());
     }
 
+    /** Runs a shell script on the node, unless it is off. */
+    synchronized void run(String script, String... words) throws IOException {
+        if (isUp()) {
+            inside(first.orElseThrow().pid(), script, words);
+        }
+    }
+
+    synchronized boolean hasMounted(String volume) {
+        return devices.containsKey(volume) && isMounted(volume);
+    }
+
     /** Where a volume is mounted on the node, as seen from here. */
     synchronized Path mount(String volume) {
         return Path.of("/proc/" + first.map(ProcessHandle::pid).orElse(0L) + "/root/mnt/master-" + volume);
@@ -177,6 +188,11 @@ final class KopsNode {
 
     /** The power fails: SIGKILL for all processes of the node at once. When this returns, none of its volumes is mounted. */
     synchronized void powerOff() throws IOException {
+        try {
+            run(NodeScripts.THAW);
+        } catch (IOException ended) {
+            // A node whose first process has ended has nothing left to thaw.
+        }
         isOff = true;
         Files.deleteIfExists(folder.resolve("on"));
         if (machine.isEmpty()) {

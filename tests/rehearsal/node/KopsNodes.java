@@ -116,6 +116,7 @@ final class KopsNodes extends Nodes {
     }
 
     private void attachVolumes() {
+        FailingDevices failing = new FailingDevices(cloud, disks);
         while (!isClosed) {
             for (KopsNode node : nodes()) {
                 try {
@@ -124,6 +125,11 @@ final class KopsNodes extends Nodes {
                 } catch (IOException cannot) {
                     new NodeLog(folder.resolve("nodes.log")).line(cannot.getMessage());
                 }
+            }
+            try {
+                failing.update(nodes());
+            } catch (IOException cannot) {
+                new NodeLog(folder.resolve("nodes.log")).line(cannot.getMessage());
             }
             PracticeCluster.until(Duration.ofMillis(200), () -> isClosed);
         }

@@ -30,6 +30,8 @@ final class NodeScripts {
             set -eu
             all=$1 node=$2 network=$3 address=$4 name=$5 link=$6
             on_network() { nsenter --net="/proc/$network/ns/net" "$@"; }
+            # The kernel removes the link of the node's last boot only some time after its end.
+            on_network ip link delete "$link" 2> /dev/null || :
             on_network ip link add "$link" type veth peer name eth0 netns 1
             on_network ip link set "$link" master br0 up
             ip link set lo up
@@ -106,6 +108,14 @@ final class NodeScripts {
             read -r holder device < "/run/ebs-$1"
             rm "/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol${1#vol-}" "$device" "/run/ebs-$1"
             kill -KILL "$holder"
+            """;
+
+    /** No signal ends a process that writes to a frozen file system. The others stop first, so that nothing is acknowledged. */
+    static final String THAW = """
+            kill -STOP -1
+            for folder in /mnt/master-vol-*; do
+                ! grep -q "^/dev/[^ ]* $folder " /proc/mounts || fsfreeze --unfreeze "$folder" 2> /dev/null || :
+            done
             """;
 
     /** A shell or a command on a node, as over ssh. $1 is the folder of the nodes. */

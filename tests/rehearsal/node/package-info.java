@@ -7,6 +7,7 @@
 //SOURCES EtcdManager.java
 //SOURCES EtcdSpecs.java
 //SOURCES EtcdState.java
+//SOURCES FailingDevices.java
 //SOURCES Gateway.java
 //SOURCES ImitatedNodes.java
 //SOURCES KeyPairs.java

@@ -39,6 +39,7 @@ final class Account {
     final Attachments attachments = new Attachments(this);
     final Initializations initializations = new Initializations();
     final Locks locks = new Locks(this);
+    final VolumeFailures failures = new VolumeFailures(this);
     final Images images = new Images(this);
     final RecycleBin recycleBin = new RecycleBin(this);
     final ClientTokens tokens = new ClientTokens();

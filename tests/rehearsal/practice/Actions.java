@@ -82,6 +82,8 @@ final class Actions {
                 "Force");
         add("DescribeInstanceStatus", new InstanceStatuses(account)::describe, LISTING, "InstanceId.N");
         add("DescribeVolumeStatus", new VolumeStatuses(account)::describe, LISTING, "VolumeId.N");
+        add("EnableVolumeIO", account.failures::enableIo, List.of("DryRun"), "VolumeId");
+        add("FailVolume", account.failures::begin, List.of(), "VolumeId", "Failure");
         // UserData: accepted and not used; the programs on practice instances read none.
         add("RunInstances", lifecycle::run, MADE_TAGS, "ImageId", "InstanceType", "MinCount", "MaxCount", "ClientToken",
                 "Placement.AvailabilityZone", "IamInstanceProfile.Name", "IamInstanceProfile.Arn", "UserData");

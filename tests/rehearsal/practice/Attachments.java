@@ -109,11 +109,13 @@ final class Attachments {
             throw Ec2Error.of("OperationNotPermitted", "Unable to detach root volume '%s' from instance '%s'",
                     volume.id(), old.instance);
         }
-        if (old.leavesAt != Instant.MAX && !forced) {
+        VolumeFailure.Detach answer = account.failures.detachOf(volume);
+        if (answer == VolumeFailure.Detach.REFUSED || old.leavesAt != Instant.MAX && !forced) {
             throw Ec2Error.of("IncorrectState", "Volume '%s' is in the '%s' state.", volume.id(), old.status);
         }
         Attachment leaving = old.leaving(call.now().plus(account.settings.detaching()),
-                call.meets(Fault.Kind.STAYS_BUSY), forced);
+                call.meets(Fault.Kind.STAYS_BUSY) || answer != VolumeFailure.Detach.WORKS,
+                forced && answer != VolumeFailure.Detach.HANGS);
         byVolume.put(volume.id(), leaving);
         write(leaving, out);
     }
@@ -136,6 +138,7 @@ final class Attachments {
     void release(String volume) {
         byVolume.remove(volume);
         account.volumes.change(volume, World.Volume::detached);
+        account.failures.keepState(volume);
     }
 
     static void write(Attachment a, Xml out) {

@@ -4,14 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -50,7 +51,7 @@ final class AutoScaling {
     private final Account account;
     private final InstanceLifecycle lifecycle;
     private final Map<String, SelfHealingGroup> selfHealing = new TreeMap<>();
-    private final Set<String> suspended = new HashSet<>();
+    private final Map<String, Set<String>> suspended = new HashMap<>();
     private final Deque<Activity> activities = new ArrayDeque<>();
     private Set<String> fullZones = Set.of();
 
@@ -78,7 +79,13 @@ final class AutoScaling {
     }
 
     private void checkHealthSoon(Instant now) {
-        selfHealing.values().forEach(group -> group.checkHealthSoon(now));
+        selfHealing.forEach((name, group) -> group.checkHealthSoon(now, replacesUnhealthy(name)));
+    }
+
+    boolean replacesUnhealthy(String group) {
+        return selfHealing.containsKey(group)
+                && Collections.disjoint(
+                        suspendedIn(group), Set.of("ReplaceUnhealthy", "Terminate"));
     }
 
     void failLaunchesIn(Set<String> zones) {
@@ -161,7 +168,12 @@ final class AutoScaling {
                 .contains(group.model.tags().getOrDefault(name.substring("tag:".length()), ""));
     }
 
-    private static void writeGroup(Group group, Xml out) {
+    private void writeGroup(Group group, Xml out) {
+        members(
+                out,
+                "SuspendedProcesses",
+                List.copyOf(suspendedIn(groupOf(group.model))),
+                name -> out.element("ProcessName", name));
         out.element(GROUP, groupOf(group.model)).element("DesiredCapacity", group.desired);
         out.inside("AvailabilityZones", () -> out.element("member", group.model.zone()));
         members(
@@ -203,13 +215,23 @@ final class AutoScaling {
     }
 
     void suspend(Call call, Xml out) {
-        suspended.add(named(call));
+        suspendedIn(named(call)).addAll(processes(call));
     }
 
     void resume(Call call, Xml out) {
-        if (suspended.remove(named(call))) {
+        if (suspendedIn(named(call)).removeAll(processes(call))) {
             update(call, out);
         }
+    }
+
+    /** A call that names none means all. */
+    private static List<String> processes(Call call) {
+        List<String> named = call.list("ScalingProcesses.member");
+        return named.isEmpty() ? List.of("Launch", "Terminate", "ReplaceUnhealthy") : named;
+    }
+
+    private Set<String> suspendedIn(String group) {
+        return suspended.computeIfAbsent(group, any -> new TreeSet<>());
     }
 
     /** The call succeeds even if the launch fails. Only the group's activities show that. */
@@ -226,7 +248,7 @@ final class AutoScaling {
 
     private Optional<String> launch(World.Instance model, Instant now, boolean lacksCapacity) {
         String group = groupOf(model);
-        if (suspended.contains(group)) {
+        if (suspendedIn(group).contains("Launch")) {
             return Optional.empty();
         }
         if (lacksCapacity || fullZones.contains(model.zone())) {

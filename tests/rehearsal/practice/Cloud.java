@@ -145,9 +145,28 @@ public final class Cloud implements AutoCloseable {
         actions.autoScaling.failLaunchesIn(zones);
     }
 
+    public synchronized boolean isReplacedIfStopped(World.Instance node) {
+        return actions.autoScaling.replacesUnhealthy(AutoScaling.groupOf(node));
+    }
+
     /** From now on, these instances fail their status checks. */
     public synchronized void impair(Set<String> instances) {
         account.impaired = instances;
+    }
+
+    public synchronized void fail(String volume, VolumeFailure failure) {
+        account.failures.begin(volume, failure, clock().now());
+    }
+
+    /** By volume, the failures that have not ended. */
+    public synchronized Map<String, VolumeFailure> failures() {
+        volumes();
+        return account.failures.all();
+    }
+
+    /** A node has given up its last mount of this volume, which ends most failures. */
+    public synchronized void unmounted(String volume) {
+        account.failures.unmounted(volume);
     }
 
     /** From now on, the account has this rule. Instances keep their role. */

@@ -32,7 +32,13 @@ final class InstanceStatuses {
                 .element("availabilityZone", instance.zone())
                 .inside("instanceState", () -> out.element("code", 16).element("name", "running"))
                 .inside("systemStatus", () -> out.element("status", "ok"))
-                .inside("instanceStatus", () -> out.element("status", status(instance)));
+                .inside("instanceStatus", () -> out.element("status", status(instance)))
+                .inside(
+                        "attachedEbsStatus",
+                        () ->
+                                out.element(
+                                        "status",
+                                        account.failures.impairs(instance) ? "impaired" : "ok"));
     }
 
     private String status(World.Instance instance) {

@@ -63,14 +63,19 @@ final class SelfHealingGroup {
     }
 
     /** An instance that is not running is unhealthy at once. The check follows the present call. */
-    void checkHealthSoon(Instant now) {
-        account.dueChanges.at(now, () -> replaceUnhealthy(now));
+    void checkHealthSoon(Instant now, boolean replaces) {
+        account.dueChanges.at(now, () -> checkHealth(now, replaces));
     }
 
-    private void replaceUnhealthy(Instant now) {
+    private void checkHealth(Instant now, boolean replaces) {
         for (String id : inService()) {
-            if (!Set.of("pending", "running").contains(account.instances.get(id).state())) {
+            if (Set.of("pending", "running").contains(account.instances.get(id).state())) {
+                continue;
+            }
+            if (replaces) {
                 terminate(id, "Unhealthy", now);
+            } else {
+                members.put(id, new AutoScaling.Member(id, "InService", "Unhealthy"));
             }
         }
         fill(now);

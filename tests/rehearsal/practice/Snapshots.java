@@ -177,7 +177,7 @@ final class Snapshots {
         refuseTooManyPending(volumes.size(), now);
         for (World.Volume volume : volumes) {
             String state = volume.state();
-            if (!Set.of("available", "in-use").contains(state)) {
+            if (!Set.of("available", "in-use").contains(state) || account.failures.snapshotOf(volume.id()) == VolumeFailure.Snapshot.REFUSED) {
                 throw Ec2Error.of("IncorrectState", "Volume '%s' is in the '%s' state", volume.id(), state);
             }
             List<Taken> taken = account.snapshots.all().stream()
@@ -217,10 +217,11 @@ final class Snapshots {
     }
 
     private World.Snapshot keep(World.Snapshot first, Call call, boolean mustFail) {
-        Duration takes = account.settings.snapshotTakes();
+        VolumeFailure.Snapshot answer = account.failures.snapshotOf(first.volumeId());
+        Duration takes = answer == VolumeFailure.Snapshot.HANGS ? Duration.ofDays(365) : account.settings.snapshotTakes();
         boolean isPartial = call.meets(Fault.Kind.PARTIAL);
         Taken taken = new Taken(first, call.now().plus(isPartial ? takes.dividedBy(2) : takes),
-                isPartial || mustFail || call.meets(Fault.Kind.SNAPSHOT_FAILS));
+                isPartial || mustFail || answer == VolumeFailure.Snapshot.FAILS || call.meets(Fault.Kind.SNAPSHOT_FAILS));
         account.snapshots.put(first.id(), taken, call.seenFrom());
         return taken.at(call.now());
     }

@@ -13,7 +13,7 @@ final class VolumeStatuses {
         this.account = account;
     }
 
-    /** A volume in the error state has insufficient data (API reference). The settings say which volumes are impaired. */
+    /** A volume in the error state has insufficient data (API reference). */
     void describe(Call call, Xml out) {
         List<String> ids = call.list("VolumeId");
         Listing<World.Volume> listing = new Listing<>("volumeStatusSet", World.Volume::id, new Filters<World.Volume>()
@@ -26,7 +26,7 @@ final class VolumeStatuses {
     }
 
     private void write(World.Volume v, Call call, Xml out) {
-        List<World.Volume> impaired = account.settings.isImpaired(v.id()) ? List.of(v) : List.of();
+        List<World.Volume> impaired = account.failures.statusOf(v.id()) == VolumeFailure.Status.IO_DISABLED ? List.of(v) : List.of();
         out.element("volumeId", v.id()).element("availabilityZone", v.zone())
                 .element("availabilityZoneId", Zones.zoneId(v.zone()))
                 .inside("volumeStatus", () -> out.element("status", status(v)).items("details",
@@ -46,12 +46,15 @@ final class VolumeStatuses {
     }
 
     private Map<String, String> details(World.Volume v) {
+        if (account.failures.statusOf(v.id()) == VolumeFailure.Status.IMPAIRED) {
+            return new TreeMap<>(Map.of("io-enabled", "passed", "io-performance", "stalled"));
+        }
         String io = status(v).equals("ok") ? "passed" : status(v).equals("impaired") ? "failed" : "insufficient-data";
         return new TreeMap<>(Map.of("io-enabled", io, "io-performance", "not-applicable"));
     }
 
     private String status(World.Volume v) {
         return v.state().equals("error") || v.state().equals("creating") ? "insufficient-data"
-                : account.settings.isImpaired(v.id()) ? "impaired" : "ok";
+                : account.failures.statusOf(v.id()) == VolumeFailure.Status.OK ? "ok" : "impaired";
     }
 }

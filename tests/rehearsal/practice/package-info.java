@@ -45,6 +45,8 @@
 //SOURCES Tags.java
 //SOURCES Throttle.java
 //SOURCES VolumeCopies.java
+//SOURCES VolumeFailure.java
+//SOURCES VolumeFailures.java
 //SOURCES VolumeStatuses.java
 //SOURCES VolumeType.java
 //SOURCES Volumes.java
