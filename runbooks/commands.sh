@@ -302,6 +302,12 @@ describe_node() ( # node, [--no-wait], etcd cluster...
     echo "temporary_key_user=$user"
 )
 
+# Prints the hanging etcd volumes of those nodes to which a connection is open.
+hanging_volumes() ( # node...
+    connected=$(for node; do select_link "$node" && [ ! -s "$link.route" ] || echo "$node"; done)
+    on_nodes probe_volumes $connected 2>/dev/null | sed -n 's/ hangs$//p'
+)
+
 # Fails if this machine lacks a program that these commands need.
 check_tools() (
     missing=$(for tool in aws jq ssh; do command -v $tool >/dev/null || printf ' %s' $tool; done)
@@ -522,14 +528,19 @@ stop_etcd() { # node...
     check_access "$@" $dedicated >/dev/null || return
     on_nodes stop_api_server $dedicated || report_failures 'was NOT stopped' || return
     # etcd-manager attaches a free volume at any time until it is stopped, so the list is read again afterwards.
+    in_error=
     for _round in 1 2 3; do
         stop_nodes "$(one_line "stop_here $volumes")" "$@" || return
         for volume in $volumes; do
             # EC2 refuses to detach a volume that an earlier run has detached already.
-            run_aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' || is_free "$volume" || return
+            run_aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' || is_free_or_in_error "$volume" || return
         done
-        for volume in $volumes; do wait_until 300 is_free "$volume" || return; done
+        for volume in $volumes; do
+            answer=$(wait_until 300 is_free_or_in_error "$volume") && echo "$answer" || return
+            case $answer in *' error') force_detach "$volume" && in_error="$in_error $volume" || return ;; esac
+        done
         volumes=$(attached_volumes "$@") || return
+        for volume in $in_error; do volumes=$(printf '%s\n' "$volumes" | sed "/^$volume\$/d"); done
         [ -n "$volumes" ] || return 0
     done
     echo "Volumes of ${ETCD:-main} keep being attached to the stopped nodes:" $volumes >&2
@@ -619,9 +630,34 @@ attached_volumes() { # node...
         "Name=attachment.instance-id,Values=$(printf %s "$*" | tr ' ' ,)" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}"
 }
 
-is_free() { # volume
-    state=$(run_aws ec2 describe-volumes --volume-ids "$1" --output text --query 'Volumes[0].State') && echo "$1 $state" && [ "$state" = available ]
+volume_field() { # volume, field
+    run_aws ec2 describe-volumes --volume-ids "$1" --output text --query "Volumes[0].$2"
 }
+
+# Sets $state. A volume in the state error never becomes available.
+is_free() { # volume
+    state=$(volume_field "$1" State) && echo "$1 $state" || return
+    [ "$state" = available ] || { [ "$state" = error ] && [ "$(volume_field "$1" 'Attachments[0].State')" = None ]; }
+}
+
+is_free_or_in_error() { # volume
+    is_free "$1" || [ "$state" = error ]
+}
+
+# Detaches a failed volume that is not mounted, by force if necessary. AWS does not document whether that always works. So it is
+# enough that restore-volume and fix-tags can retire the volume: it is in the state error, or its detachment has begun.
+force_detach() ( # volume
+    for force in '' --force; do
+        ! is_free "$1" >/dev/null || exit 0
+        run_aws ec2 detach-volume --volume-id "$1" $force >/dev/null && wait_until 20 is_free "$1" >/dev/null 2>&1 &&
+            echo "$1 is detached" && exit
+    done
+    is_free "$1" >/dev/null && exit
+    case "$state $(volume_field "$1" 'Attachments[0].State')" in
+        error* | *detaching | *busy) echo "WARNING: EC2 has not detached $1. It can be retired all the same" >&2 ;;
+        *) echo "EC2 does not detach $1. See runbooks/volume-failed.md, A volume does not detach" >&2 && exit 1 ;;
+    esac
+)
 
 # Starts etcd on these nodes. Its API server stays off.
 start_etcd() { # node...
@@ -900,12 +936,14 @@ request_nodes() { # zone...
     done
 }
 
-# Auto Scaling replaces a stopped instance once it has marked it unhealthy. A lifecycle hook can keep it in Terminating:Wait until then.
+# Auto Scaling replaces a stopped instance once it has marked it unhealthy, unless ReplaceUnhealthy or Terminate is suspended. A
+# lifecycle hook can keep it in Terminating:Wait until then.
 without_terminating() ( # node...
     terminating=$(run_aws autoscaling describe-auto-scaling-groups --output text \
         --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" \
-        --query "AutoScalingGroups[].Instances[?starts_with(LifecycleState, 'Terminat') ||
-            HealthStatus=='Unhealthy' || HealthStatus=='UNHEALTHY'][].[InstanceId]") ||
+        --query "[AutoScalingGroups[].Instances[?starts_with(LifecycleState, 'Terminat')][].InstanceId,
+            AutoScalingGroups[?!(SuspendedProcesses[?ProcessName=='ReplaceUnhealthy' || ProcessName=='Terminate'])].Instances[] |
+            [?HealthStatus=='Unhealthy' || HealthStatus=='UNHEALTHY'].InstanceId][]") ||
         echo "WARNING: cannot check whether Auto Scaling is terminating $*" >&2
     for node; do
         case $terminating in *"$node"*) echo "$node is not started, because Auto Scaling is terminating it" >&2 ;; *) echo "$node" ;; esac

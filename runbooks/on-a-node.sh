@@ -10,6 +10,7 @@ KEPT_PROGRAM=etcd-ops/restore-program
 KEPT_FOR_REPLAY=etcd-ops/replay-programs
 RECORD=/var/lib/etcd-ops/recovery
 LOCK=/run/etcd-ops/lock
+PROBES=/run/etcd-ops/probes
 ETCD=${ETCD:-main}
 INSTANCE=${INSTANCE:-$(uname -n)}
 
@@ -183,9 +184,94 @@ mount_points() { # volume, or a pattern
     sed -n "s|^[^ ]* \(/mnt/[^ ]*master-$1\) .*|\1|p" /proc/mounts
 }
 
+# Prints a line for each etcd volume that this node has mounted, or has tried to mount: its id, and the result of probe_volume.
+probe_volumes() (
+    for volume in $({ mount_points 'vol-[^ /]*' && printf '%s\n' /mnt/master-vol-* /mnt/disks/master-vol-*; } |
+        sed -n 's|.*/master-\(vol-[0-9a-z]*\)$|\1|p' | sort -u); do
+        { result=$(probe_volume "$volume") && echo "$volume $result"; } &
+    done
+    wait
+)
+
+# Prints works, unmounted, slow, unknown, or a failure: hangs, read_only or io_errors. It prints nothing for a volume without a
+# device. A process that waits for a hanging volume ignores every signal, so the probe runs on its own and is never killed. While
+# it runs, no second one starts.
+probe_volume() ( # volume
+    folder=$(mount_points "$1" | head -n 1) && device=$(device_of "$1") && [ -n "$folder$device" ] || exit
+    probe=$PROBES/$1
+    mkdir -p "$PROBES" 2>/dev/null && exec 9>"$probe.lock" || { echo unknown && exit; }
+    if flock -n 9; then
+        echo "$(uptime_seconds) $(uptime_seconds) $(completed_io "$device")" >"$probe.progress"
+        start_probe "$device" "$folder" >"$probe.said"
+    fi
+    exec 9>&-
+    asked=$(uptime_seconds)
+    until said=$(flock -w 1 "$probe.lock" cat "$probe.said"); do
+        ! report_delay "$probe.progress" "$device" "$asked" || exit 0
+    done
+    case $said in
+        *'Read-only file system'*) echo read_only ;;
+        *'Input/output error'* | *'Structure needs cleaning'* | *'Bad message'*) echo io_errors ;;
+        *succeeded*) if [ -n "$folder" ]; then echo works; else echo unmounted; fi ;;
+        *) echo unknown ;;
+    esac
+)
+
+# Reads past the page cache, and commits a new time of the top folder, which needs no free space. Neither mount options nor logs
+# show every failure: from Linux 6.12 on, a file system that has become read-only is still listed as rw.
+start_probe() { # device or '', mount point or ''
+    LC_ALL=C setsid sh -c '[ -z "$1" ] || dd if="$1" of=/dev/null bs=4096 count=1 iflag=direct || exit
+        [ -z "$2" ] || { cd "$2" && touch -c . && sync -d .; } || exit
+        [ -z "$2" ] || { ls -lR data pki; cat state; } >/dev/null
+        echo succeeded' sh "$1" "$2" </dev/null 2>&1 &
+}
+
+# Succeeds once a probe has had its time. A volume that still completes requests is only slow, or is loading from its snapshot.
+# The file has the start of the probe, when progress was last seen, and completed_io then. The first look cannot tell how old it is.
+report_delay() ( # file, device, since when the caller has been looking
+    read -r started progressed count <"$1" || exit
+    now=$(uptime_seconds) latest=$(completed_io "$2")
+    [ "$latest" = "$count" ] || { progressed=$now && echo "$started $now $latest" >"$1"; }
+    [ $((now - progressed)) -lt 20 ] || { echo hangs && exit; }
+    [ $((now - started)) -ge 25 ] && [ "$progressed" -gt $(($3 + 2)) ] && echo slow
+)
+
+# Prints nothing if the node has no such device. Only Nitro instances name the devices of volumes that are not mounted.
+device_of() ( # volume
+    for device in $(sed -n "s|^\([^ ]*\) /mnt/[^ ]*master-$1 .*|\1|p" /proc/mounts) \
+        "/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol${1#vol-}"; do
+        [ ! -b "$device" ] || { echo "$device" && exit; }
+    done
+)
+
+# Prints the MiB that were read and the sectors that were written. A few reads may still succeed while all writes hang.
+completed_io() ( # device
+    numbers=$(stat -Lc '0x%t 0x%T' "$1" 2>/dev/null) || exit
+    awk '{ print int($3 / 2048) "+" $7 }' "/sys/dev/block/$(printf %d:%d $numbers)/stat"
+)
+
+# Sets $probed to the output of probe_volumes, once per command.
+probe_once() {
+    [ -n "${probed+yes}" ] || probed=$(probe_volumes)
+}
+
+# Succeeds if probe_once has found that the volume with this file has failed.
+is_on_failed_volume() { # path
+    for failed in $(printf '%s\n' "${probed:-}" | awk '$2 ~ /^(hangs|read_only|io_errors)$/ { print $1 }'); do
+        case $1/ in */master-"$failed"/*) return 0 ;; esac
+    done
+    return 1
+}
+
+# Prints the mount points of the etcd volumes, without those that probe_once has found to fail.
+usable_mount_points() (
+    folders=$(mount_points 'vol-[^ /]*') || exit
+    for folder in $folders; do is_on_failed_volume "$folder" || echo "$folder"; done
+)
+
 # Prints the ids of the mounted etcd volumes that hold no member. They can belong to any etcd cluster.
 empty_volumes() (
-    folders=$(mount_points 'vol-[^ /]*') || exit
+    probe_once && folders=$(usable_mount_points) || exit
     for folder in $folders; do
         if is_empty_volume "$folder"; then echo "${folder##*/master-}"; fi
     done
@@ -373,13 +459,31 @@ restart_kubelet() {
 # Stops etcd and the API server of this node, and unmounts these volumes. Exits 3 if main had to be restarted and did not come back.
 # With KEEP_OTHER_ETCDS, it exits 4 instead of restarting another etcd cluster.
 stop_here() ( # volume...
-    check_manifest "etcd-$ETCD" && find_runtime || exit
+    check_manifest "etcd-$ETCD" && find_runtime && refuse_hanging "$@" || exit
     name=$(node_name)
     without_kubelet remove_pods || exit
     for volume; do release_volume "$volume" || exit; done
     left=$(pod_processes kube-apiserver && pod_processes "etcd-manager-$ETCD") || exit
     [ -z "$left" ] || fail "etcd $ETCD or the API server is still running, PID" $left || exit
     echo "$name: etcd $ETCD and the API server are stopped"
+)
+
+# Stops only the etcd-manager of a failed volume, and unmounts the volume. The API server may still serve from other members.
+release_failed() ( # volume
+    check_manifest "etcd-$ETCD" && find_runtime && refuse_hanging "$1" || exit
+    without_kubelet remove_manager && release_volume "$1" && echo "$INSTANCE: etcd $ETCD is stopped, and $1 is unmounted"
+)
+
+remove_manager() {
+    mkdir -p $ASIDE && move_manifests "etcd-$ETCD" $MANIFESTS $ASIDE && end_pods "etcd-manager-$ETCD" >/dev/null
+}
+
+# umount would hang too.
+refuse_hanging() ( # volume...
+    for volume; do
+        [ -z "$(mount_points "$volume")" ] || [ "$(probe_volume "$volume")" != hangs ] ||
+            fail "$volume hangs, so only a stop of the node releases it. See runbooks/volume-failed.md, A volume hangs" || exit
+    done
 )
 
 # For a node that runs an API server and no etcd.
@@ -479,7 +583,7 @@ keeps_running() { # command that prints processes
     first=$("$@" | head -n 1) && [ -n "$first" ] && sleep 2 && [ -e "/proc/$first" ]
 }
 
-# Prints the state of this node for `recover`, one NAME=VALUE per line. A value is empty if there is no answer. It changes nothing.
+# Prints the state of this node for `recover`, one NAME=VALUE per line. A value is empty if there is no answer. It changes no data.
 # With --no-wait, a member that reports no leader is not given time to elect one.
 describe_here() ( # [--no-wait], etcd cluster...
     waits=yes
@@ -493,8 +597,10 @@ describe_here() ( # [--no-wait], etcd cluster...
     command -v curl >/dev/null || echo "lacks_curl=yes"
     echo "lock=$(lock_holder)"
     [ ! -e "$RECORD" ] || echo "record=$(base64 -w 0 "$RECORD")"
+    echo "mounted_volumes=$(mount_points 'vol-[^ /]*' | sed 's|.*/master-||' | xargs)"
+    probe_once && printf '%s\n' "$probed" | sed -n 's/ /.probe=/p'
     echo "empty_volumes=$(empty_volumes | xargs)"
-    for folder in $(mount_points 'vol-[^ /]*'); do describe_volume "$folder"; done
+    for folder in $(usable_mount_points); do describe_volume "$folder"; done
     servers=$(pod_processes kube-apiserver) || exit
     echo "api_server=$(echo "$servers" | head -n 1)"
     # Without a quorum, each of these questions takes seconds to time out, so they are asked at the same time.
@@ -641,12 +747,13 @@ describe_member() (
 
 describe_failure() (
     latest_start | describe_lines "$ETCD.log"
-    for folder in $(mount_points 'vol-[^ /]*'); do echo "${folder##*/master-}.damaged_keys=$(damaged_keys "$folder" | xargs)"; done
+    for folder in $(usable_mount_points); do echo "${folder##*/master-}.damaged_keys=$(damaged_keys "$folder" | xargs)"; done
 )
 
 describe_process() ( # process of etcd
     echo "$ETCD.quota=$(variable_of "$1" ETCD_QUOTA_BACKEND_BYTES)"
     data=/proc/$1/root$(variable_of "$1" ETCD_DATA_DIR)
+    ! is_on_failed_volume "$data" || exit 0
     echo "$ETCD.created=$(timeout 10 stat -c %W "$data" 2>/dev/null)"
     echo "$ETCD.raft_snapshot=$(timeout 10 ls "$data/member/snap" 2>/dev/null | grep -m 1 '\.snap$')"
 )
@@ -729,14 +836,15 @@ write_record() ( # record in Base64
     check_identity || exit
     copies=0
     ! write_file "$RECORD" "$1" || copies=1
-    for folder in $(mount_points 'vol-[^ /]*'); do
+    probe_once
+    for folder in $(usable_mount_points); do
         ! write_file "$folder/etcd-ops/recovery-${folder##*/master-}" "$1" || copies=$((copies + 1))
     done
     [ $copies -gt 0 ] || fail "cannot store the record of the recovery"
 )
 
-# Replaces a file in one step, and reads it back. The time limit is for a volume that hangs. Without -d or -f, the sync of uutils
-# ignores its arguments and waits for every file system.
+# Replaces a file in one step, and reads it back. Without -d or -f, the sync of uutils ignores its arguments and waits for every
+# file system.
 write_file() { # path, contents in Base64
     echo "$2" | timeout 30 sh -c 'umask 077 && mkdir -p "${1%/*}" && base64 -d >"$1.new" && sync -d "$1.new" && mv "$1.new" "$1" &&
         sync -d "${1%/*}"' sh "$1" && [ "$(timeout 10 base64 -w 0 "$1")" = "$2" ]

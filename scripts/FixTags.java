@@ -29,6 +29,7 @@ import java.util.function.Function;
 
 import ec2.Ec2Writer;
 import change.Lookout;
+import guide.FailedVolumes;
 import repair.TagChanger;
 import command.ClusterState;
 import repair.VolumeCommand;
@@ -87,6 +88,9 @@ public final class FixTags extends VolumeCommand {
 
     @Mixin
     private BackupStores stores;
+
+    @Mixin
+    private FailedVolumes failedVolumes;
 
     @Mixin
     private Inspection inspection;

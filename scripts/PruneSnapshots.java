@@ -44,7 +44,6 @@ import command.ClusterState;
 import command.ClusterStateLoader.ContentReader;
 import change.PlanExecution.Guard;
 import change.PlannedCommand;
-import command.SafetyOptions;
 import command.TextForm;
 import cluster.Facts;
 import cluster.Snapshot;
@@ -170,7 +169,7 @@ public final class PruneSnapshots extends PlannedCommand {
             return names().refuseForWantOfVolumes();
         }
         String all = commands().of(List.of("prune-snapshots", "--cluster", cluster, "--deleted-cluster"),
-                SafetyOptions.of(invocation()));
+                invocation().safetyOptions());
         report().next(all);
         return refuse(List.of(Problem.error(ProblemCode.CLUSTER_GONE, cluster, cluster
                 + " has snapshot sets but no volumes. They may be the only copy of its data", "if it was deleted intentionally: " + all)),

@@ -130,7 +130,7 @@ public final class Recover extends OpsCommand {
             paramLabel = "INSTANCE",
             converter = InstanceId.class,
             description =
-                    "have EC2 force-stop this hung control-plane node first; repeatable; needs a terminal or --plan")
+                    "have EC2 force-stop this control-plane node first, because it or its etcd volume hangs; repeatable; needs a terminal or --plan")
     private List<String> stopNodes = new ArrayList<>();
 
     @Option(

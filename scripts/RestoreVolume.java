@@ -34,6 +34,7 @@ import cluster.QuorumJudgement;
 import cluster.Restores;
 import ec2.Ec2Writer;
 import change.Lookout;
+import guide.FailedVolumes;
 import repair.TagChanger;
 import scripts.volumes.CreatedVolumes;
 import scripts.volumes.VolumeMaker;
@@ -136,6 +137,9 @@ public final class RestoreVolume extends VolumeCommand {
 
     @Mixin
     private BackupStores stores;
+
+    @Mixin
+    private FailedVolumes failedVolumes;
 
     @Mixin
     private Inspection inspection;

@@ -32,7 +32,6 @@ import scripts.snapshots.SnapshotTaker.SnapshotStep;
 import scripts.snapshots.SnapshotTaker;
 import command.ClusterOptions;
 import command.OpsCommand;
-import command.SafetyOptions;
 import command.TextForm;
 import cluster.Snapshot;
 import cluster.EtcdCluster;
@@ -255,7 +254,7 @@ public final class SnapshotAll extends OpsCommand {
 
     private void next(List<String> clusters, List<SnapshotSet> sets) {
         List<String> of = clusters.size() == 1 ? List.of("--cluster", clusters.get(0)) : List.of();
-        List<String> safety = SafetyOptions.of(invocation());
+        List<String> safety = invocation().safetyOptions();
         report().next(dryRun ? commands().of(List.of("snapshot-all"), of, safety) : commands().of(List.of("verify-quorum-volumes"), of));
         if (sets.stream().anyMatch(s -> s.verdict() != SnapshotSet.Verdict.RESTORABLE)) {
             report().next(commands().of(List.of("snapshot-all"), of, List.of("--set", setId), stores.again(), safety));

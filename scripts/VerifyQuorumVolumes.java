@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
+import cluster.Content;
+import guide.FailedVolumes;
 import guide.RecoverySteps;
 import html.JudgementPage;
 import store.BackupFindings;
@@ -86,6 +88,9 @@ public final class VerifyQuorumVolumes extends OpsCommand {
     private BackupStores stores;
 
     @Mixin
+    private FailedVolumes failedVolumes;
+
+    @Mixin
     private Inspection inspection;
 
     @Mixin
@@ -128,7 +133,8 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             }
             if (judged.stream().anyMatch(e -> !e.isAtHome(state.facts()))) {
                 RecoverySteps steps = new RecoverySteps(scope(), commands(), report(), console().time());
-                boolean suitsRecover = steps.add(state.facts(), cluster, List.of(), set -> SetProof.UNREAD).suitsRecover();
+                boolean suitsRecover = steps.add(state.facts(), cluster, List.of(), set -> readIfRuined(set, state.facts()))
+                        .suitsRecover();
                 if (suitsRecover && judged.stream().noneMatch(EtcdCluster::isRunByProtokube)) {
                     report().recovery().recommend(commands().withStore(List.of("recover", "--cluster", cluster)));
                 }
@@ -137,6 +143,13 @@ public final class VerifyQuorumVolumes extends OpsCommand {
         count(facts, clusters, all);
         countNodes(facts, clusters, all);
         return all.stream().map(EtcdCluster::verdict).max(Comparator.naturalOrder()).map(Outcome::of).orElse(Outcome.LOST);
+    }
+
+    /** The latest sets of a ruined volume may be ruined too, so the steps must not name one unread. */
+    private SetProof readIfRuined(SnapshotSet set, Facts facts) {
+        boolean isAnyRuined = set.snapshots().stream().flatMap(snapshot -> facts.volume(snapshot.volume()).stream())
+                .anyMatch(volume -> facts.isKnown(volume, Content.Kind.RUINED));
+        return isAnyRuined ? inspection.proof(set) : SetProof.UNREAD;
     }
 
     /** Where no cluster is, nothing is known of any etcd. The line looks into every region. */

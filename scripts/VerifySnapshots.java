@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 import aws.KeyStates;
 import command.ClusterOptions;
 import command.OpsCommand;
-import command.SafetyOptions;
 import command.TextForm;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -284,7 +283,7 @@ public final class VerifySnapshots extends OpsCommand {
     private void sayHowToEnd(String cluster, List<String> left) {
         List<String> others = left.stream().flatMap(etcd -> Stream.of("--etcd", etcd)).toList();
         String line = left.isEmpty() ? commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster")
-                : commands().of(List.of("verify-snapshots", "--cluster", cluster), others, stores.again(), SafetyOptions.of(invocation()));
+                : commands().of(List.of("verify-snapshots", "--cluster", cluster), others, stores.again(), invocation().safetyOptions());
         String what = left.isEmpty() ? "the cluster" : String.join(", ", withoutVolumes.stream().map(Freshness::etcd).toList());
         report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.WARNING, cluster, "snapshot sets of " + cluster
                 + " exist, but no volumes remain for " + what, "if you removed " + what + " intentionally: " + line));

@@ -76,7 +76,9 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
         /** Nothing of etcd. A node would format such a volume, or has formatted it. */
         BLANK,
         /** Data with which the member cannot start, or data of another member. */
-        UNFIT
+        UNFIT,
+        /** The file system itself is damaged. */
+        RUINED
     }
 
     /**

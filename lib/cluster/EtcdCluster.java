@@ -119,7 +119,7 @@ public record EtcdCluster(
         /** Whether the member has no volume, or none that its node could use. */
         public boolean lacksVolume() {
             return claims.isEmpty()
-                    || volume().filter(Volume::isInError).isPresent()
+                    || claims.size() == 1 && has(Code.VOLUME_UNUSABLE)
                     || has(Code.WRONG_ZONE, Code.BEHIND_QUORUM);
         }
 

@@ -169,7 +169,7 @@ final class EtcdJudgement {
         List<Claim> held = new ArrayList<>(nearMisses);
         claims.values().forEach(held::addAll);
         held.removeIf(claim -> !ledger.isHeldByNode(claim.volume()));
-        held.removeIf(EtcdJudgement::isNoMember);
+        held.removeIf(claim -> isNoMember(claim) || hasFailed(claim));
         held.sort(
                 Comparator.comparing(EtcdJudgement::faults)
                         .thenComparing(claim -> claim.volume().id()));
@@ -184,6 +184,12 @@ final class EtcdJudgement {
             }
         }
         return running;
+    }
+
+    /** EC2 may never detach a failed volume, so it can be attached although it is retired. */
+    private boolean hasFailed(Claim claim) {
+        return facts.health(claim.volume()).isLost()
+                || claim.has(Code.RETIRED) && claim.volume().isDetaching();
     }
 
     private static long faults(Claim claim) {

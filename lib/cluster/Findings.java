@@ -76,7 +76,14 @@ public final class Findings {
         Volume volume = claim.volume();
         String value = volume.tag(reason.key()).map(v -> ". Its value is " + Characters.shown(v))
                 .orElseGet(() -> almost(volume.tags().keySet(), reason.key()));
-        if (reason.code() == Code.DUPLICATE_NAME) {
+        if (claim.has(Code.VOLUME_UNUSABLE) && reason.code() == Code.NOT_READY) {
+            // Its own remedy is to wait, which does not help here.
+            problems.add(new Problem(reason.toString(), severity, volume.id(), who + ": " + reason.sentence(), "see VOLUME_UNUSABLE"));
+            return;
+        }
+        if (reason.code() == Code.VOLUME_UNUSABLE) {
+            value = ". " + facts.health(volume).sentence();
+        } else if (reason.code() == Code.DUPLICATE_NAME) {
             value = copies(facts.withNameOf(volume));
         } else if (!claim.member().isEmpty() && volume.tag(LiveTags.NAME).isEmpty() && !EtcdTag.isOn(volume)) {
             value += ". Its snapshots identify it as member " + claim.member();

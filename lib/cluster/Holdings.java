@@ -235,7 +235,7 @@ public final class Holdings {
         List<Content> logs = new ArrayList<>();
         for (Claim claim : etcd.claimsOfMembers()) {
             Volume voter = claim.volume();
-            if (voter.isInError()) {
+            if (claim.has(Reason.Code.VOLUME_UNUSABLE)) {
                 continue;
             }
             Content log = facts.contents().get(voter.id());

@@ -532,7 +532,7 @@ final class Origins {
         restored.sort(newestFirst.thenComparing(Origin::member));
         Instant newest = restored.get(0).dataOf();
         List<Origin> wentOn = new ArrayList<>(origins);
-        wentOn.removeIf(s -> !s.wentOnAt(newest) || s.volume.isInError());
+        wentOn.removeIf(s -> !s.wentOnAt(newest) || facts.health(s.volume).isLost());
         if (wentOn.contains(o)) {
             return false; // from an earlier restore
         }

@@ -162,6 +162,13 @@ public record Reason(Code code, String key) implements ReportCode, Comparable<Re
                 "the volume is an outdated copy; joining the running quorum with it can"
                         + " lose acknowledged writes",
                 "give the member an empty volume: restore-volume --member MEMBER --empty"),
+        VOLUME_UNUSABLE(
+                Counts.NEVER,
+                Data.NONE,
+                Tags.NO_HELP,
+                "the volume has failed, so its member cannot use it",
+                "run recover, or follow runbooks/volume-failed.md. Do not reboot its node before"
+                        + " the volume is snapshotted"),
         IMPAIRED(
                 Counts.NEVER,
                 Data.UNCLEAR,

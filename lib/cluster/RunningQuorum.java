@@ -27,8 +27,8 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
     }
 
     /**
-     * Whether nodes run a quorum that is not known to be blank, regardless of the tags. This
-     * includes members for which several volumes are tagged.
+     * Whether nodes run a quorum that is not known to be blank or to have failed, regardless of the
+     * tags. This includes members for which several volumes are tagged.
      */
     public boolean mayBeUp() {
         return isQuorumRunning(etcd.members());
@@ -40,6 +40,7 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
         claims.removeIf(claim -> claim.has(Code.FOREIGN_ATTACHMENT));
         etcd.nearMisses().stream().filter(this::mayRun).forEach(claims::add);
         claims.removeIf(claim -> facts.isBlank(claim.volume().id()));
+        claims.removeIf(claim -> claim.has(Code.VOLUME_UNUSABLE));
         Set<String> nodes = new HashSet<>();
         claims.forEach(claim -> facts.runningHolderOf(claim.volume()).ifPresent(nodes::add));
         // If the membership is unknown, a single member may be the whole etcd cluster.
@@ -84,9 +85,7 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
         return count(
                 member -> {
                     boolean mayBeBlank = member.has(Code.BLANK_SUSPECT) && !member.counted();
-                    boolean isBroken =
-                            member.volume().orElseThrow().isInError()
-                                    || member.has(Code.DATA_UNFIT);
+                    boolean isBroken = member.has(Code.VOLUME_UNUSABLE, Code.DATA_UNFIT);
                     return !isBlank(member) && !mayBeBlank && !isBroken;
                 });
     }
@@ -111,7 +110,11 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
         for (Claim claim : etcd.claimsNotRetired()) {
             boolean isAttached = facts.runningHolderOf(claim.volume()).isPresent();
             boolean canJoin =
-                    !claim.has(Code.DATA_UNFIT, Code.BEHIND_QUORUM, Code.FOREIGN_ATTACHMENT);
+                    !claim.has(
+                            Code.VOLUME_UNUSABLE,
+                            Code.DATA_UNFIT,
+                            Code.BEHIND_QUORUM,
+                            Code.FOREIGN_ATTACHMENT);
             if (claim.member().equals(member) && isAttached && canJoin && !claim.isUntold()) {
                 return isQuorumWithout(member);
             }

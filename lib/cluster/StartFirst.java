@@ -37,7 +37,7 @@ record StartFirst(Facts facts, EtcdCluster etcd) {
         List<Start> starts = new ArrayList<>();
         for (Member member : etcd.members()) {
             member.volume()
-                    .filter(v -> !v.isInError())
+                    .filter(v -> !facts.health(v).isLost())
                     .flatMap(v -> start(member.name(), v, newest.get()))
                     .ifPresent(starts::add);
         }

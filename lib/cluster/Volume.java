@@ -99,6 +99,11 @@ public record Volume(
         return attachments.stream().anyMatch(a -> a.state().equals(ATTACHING) && a.since().isBefore(time));
     }
 
+    /** Whether a detachment was requested, and has not completed. */
+    public boolean isDetaching() {
+        return held().filter(a -> a.state().equals("detaching") || a.state().equals("busy")).isPresent();
+    }
+
     /** Whether EC2 tells that it was attached later than the other one. */
     public boolean isAttachedAfter(Volume other) {
         return attachedAt().isPresent() && other.attachedAt().filter(attachedAt().get()::isAfter).isPresent();

@@ -152,14 +152,15 @@ final class VolumeReasons {
 
     private List<Reason> ofState(Volume volume) {
         List<Reason> reasons = new ArrayList<>();
-        if (facts.troubles().containsKey(volume.id())) {
-            boolean isStuck = facts.troubles().get(volume.id()).equals(Volume.ATTACHING);
-            reasons.add(Reason.of(isStuck ? Code.ATTACHMENT_STUCK : Code.IMPAIRED));
+        Optional<Code> failure = facts.health(volume).reason();
+        if (failure.isPresent() || facts.troubles().containsKey(volume.id())) {
+            reasons.add(Reason.of(failure.orElse(Code.ATTACHMENT_STUCK)));
         }
         if (facts.troubles().containsKey(volume.kmsKey())) {
             reasons.add(Reason.of(Code.KEY_UNUSABLE));
         }
-        if (facts.isKnown(volume, Content.Kind.UNFIT)) {
+        if (facts.isKnown(volume, Content.Kind.UNFIT)
+                || facts.isKnown(volume, Content.Kind.RUINED)) {
             reasons.add(Reason.of(Code.DATA_UNFIT));
         }
         return reasons;

@@ -15,6 +15,7 @@ import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
 import cluster.Volume;
+import cluster.VolumeHealth;
 
 import ec2.ClusterSearch;
 
@@ -36,6 +37,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -134,8 +136,8 @@ public record ClusterStateLoader(
     }
 
     /**
-     * Adds impaired volumes, stuck attachments and unusable KMS keys. A failed call only adds a
-     * note to the report.
+     * Adds failed and impaired volumes, stuck attachments and unusable KMS keys. A failed call only
+     * adds a note to the report.
      */
     private Facts withVolumeAndKeyStates(Facts facts, List<String> clusters) {
         Clusters index = new Clusters(facts);
@@ -146,8 +148,11 @@ public record ClusterStateLoader(
         }
         Supplier<Map<String, String>> unusable = Connection.beside(() -> keys.unusable(used));
         Map<String, String> troubles = new HashMap<>();
+        Facts known = withNamedFailures(index, clusters);
         try {
-            session.search().impaired().forEach(volume -> troubles.put(volume, "impaired"));
+            for (ClusterSearch.Impairment impaired : session.search().impaired()) {
+                known = known.withSign(impaired.volume(), impaired.sign());
+            }
         } catch (AwsFailure failure) {
             noteUnknown("", failure.getMessage());
         }
@@ -157,14 +162,34 @@ public record ClusterStateLoader(
                             volume ->
                                     volume.isAttachingSince(
                                             report.startedAt().minus(LONGEST_ATTACHMENT)))
-                    .forEach(volume -> troubles.putIfAbsent(volume.id(), Volume.ATTACHING));
+                    .forEach(volume -> troubles.put(volume.id(), Volume.ATTACHING));
         }
         troubles.putAll(unusable.get());
         keys.untold()
                 .forEach(
                         (key, code) ->
                                 noteUnknown(key, "cannot describe KMS key " + key + ": " + code));
-        return facts.withTroubles(troubles);
+        return known.withTroubles(troubles);
+    }
+
+    /** A mistyped id must not leave the failed volume among the survivors. */
+    private Facts withNamedFailures(Clusters index, List<String> clusters) {
+        Facts known = index.facts();
+        for (String id : commands.failedVolumes()) {
+            Optional<Volume> volume = known.volume(id);
+            if (volume.isEmpty()
+                    || clusters.stream().noneMatch(c -> index.isHome(volume.get(), c))) {
+                throw new Foreseen(
+                        Outcome.REFUSED,
+                        ProblemCode.VOLUME_UNSEEN,
+                        id
+                                + " after --failed is not an etcd volume of "
+                                + String.join(" or ", clusters),
+                        commands.verifyWithoutFailed(clusters.get(0)));
+            }
+            known = known.withSign(id, VolumeHealth.NAMED);
+        }
+        return known;
     }
 
     /** Adds all nodes and snapshots of unhealthy clusters, without any optional read. */

@@ -11,6 +11,12 @@ import java.util.TreeMap;
 
 /** Builds commands for the operator to paste. They target the same AWS account as this run. */
 public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation invocation) {
+    public static final String FAILED = "--failed";
+
+    /** They repeat the option, so that the next command plans with the same facts. */
+    private static final List<String> WITH_FAILED =
+            List.of("verify-quorum-volumes", "fix-tags", "restore-volume");
+
     /** A command of etcd-ops. The first word is its name. */
     public String of(String... words) {
         return of(List.of(words));
@@ -22,7 +28,20 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
         for (List<String> part : words) {
             all.addAll(part);
         }
+        if (WITH_FAILED.contains(all.get(0)) && !all.contains("--rollback")) {
+            failedVolumes().forEach(id -> all.addAll(List.of(FAILED, id)));
+        }
         return command(all) + aws.whereAgain();
+    }
+
+    /** The volumes that the operator has named as failed. */
+    List<String> failedVolumes() {
+        return invocation.given().getOrDefault(FAILED, List.of());
+    }
+
+    /** The command that lists a cluster's volumes, for an operator who has named a wrong one. */
+    String verifyWithoutFailed(String cluster) {
+        return command(List.of("verify-quorum-volumes", "--cluster", cluster)) + aws.whereAgain();
     }
 
     /** A command that plans with the same state store as this run. */

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 
 /** The command line as the user typed it, with corrections to mistyped names. */
 public final class Invocation {
+    /** Each of them takes one value. */
+    private static final String SAFETY_OPTION = "--(keep-[a-z]+|max-[a-z-]+|lock|kms-key)";
+
     private final CommandSpec spec;
     private final String[] arguments;
     private final Map<String, String> env;
@@ -48,6 +51,19 @@ public final class Invocation {
                 .forEach(parameter -> given.put("", texts(parameter.getValue())));
         given.values().removeIf(List.of("false")::equals);
         return given;
+    }
+
+    /** The typed options that protect snapshots. A command that prints itself must keep them. */
+    public List<String> safetyOptions() {
+        List<String> words = new ArrayList<>();
+        for (int n = 0; n < arguments.length; n++) {
+            if (arguments[n].matches(SAFETY_OPTION)) {
+                words.addAll(List.of(arguments[n], arguments[n + 1]));
+            } else if (arguments[n].matches(SAFETY_OPTION + "=.*")) {
+                words.add(arguments[n]);
+            }
+        }
+        return words;
     }
 
     /** Whether the command has this option, and the command line does not use it. */

@@ -11,7 +11,6 @@
 //SOURCES OpsCommand.java
 //SOURCES OutputFile.java
 //SOURCES ReportingCommand.java
-//SOURCES SafetyOptions.java
 //SOURCES Scope.java
 //SOURCES TextForm.java
 //SOURCES Typed.java

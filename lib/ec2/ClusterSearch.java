@@ -3,6 +3,7 @@ package ec2;
 import cluster.Deleted;
 import cluster.Facts;
 import cluster.Snapshot;
+import cluster.VolumeHealth;
 
 import java.util.Collection;
 import java.util.List;
@@ -28,8 +29,10 @@ public interface ClusterSearch {
 
     List<Snapshot> snapshotsOfCluster(String cluster);
 
-    /** The ids of the volumes that EC2 reports as impaired. */
-    List<String> impaired();
+    /** A volume that EC2 reports as impaired, with or without disabling its I/O. */
+    record Impairment(String volume, VolumeHealth sign) {}
+
+    List<Impairment> impaired();
 
     /** What the Recycle Bin has. */
     List<Deleted> recycled();

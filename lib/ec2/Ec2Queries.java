@@ -24,6 +24,7 @@ import cluster.Facts;
 import cluster.Instance;
 import cluster.Snapshot;
 import cluster.Volume;
+import cluster.VolumeHealth;
 import process.Stop;
 
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -32,6 +33,7 @@ import software.amazon.awssdk.services.ec2.model.DescribeLockedSnapshotsResponse
 import software.amazon.awssdk.services.ec2.model.DescribeSnapshotsResponse;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.InitializationStatusDetails;
+import software.amazon.awssdk.services.ec2.model.InstanceStatus;
 import software.amazon.awssdk.services.ec2.model.InstanceStatusSummary;
 import software.amazon.awssdk.services.ec2.model.Reservation;
 import software.amazon.awssdk.services.ec2.model.Tag;
@@ -119,7 +121,7 @@ public final class Ec2Queries implements ClusterSearch {
         volumes.addAll(volumes(others));
         return around(volumes, volumes.stream().filter(Volume::exists).toList(), before)
                 .withTroubles(before.troubles()).withContents(before.contents()).withServed(before.served())
-                .withSpecified(before.specified()).withUnread(before.unread());
+                .withSpecified(before.specified()).withUnread(before.unread()).withSigns(before.signs());
     }
 
     /**
@@ -236,27 +238,46 @@ public final class Ec2Queries implements ClusterSearch {
 
     /** The volumes of the region that EC2 calls impaired: it cannot read them, or it switched them off to protect their data. */
     @Override
-    public List<String> impaired() {
+    public List<Impairment> impaired() {
         return paged("describing impaired volumes in " + region, token -> {
             var reply = ec2.describeVolumeStatus(r -> r.maxResults(PAGE).nextToken(token)
                     .filters(filter("volume-status.status", List.of("impaired"))));
-            return new Page<>(reply.volumeStatuses().stream().map(v -> text(v.volumeId())).toList(), reply.nextToken());
+            return new Page<>(reply.volumeStatuses().stream().map(Ec2Queries::impairment).toList(), reply.nextToken());
         });
     }
 
     /** The same among these volumes. It fails if one of them is gone. */
-    public List<String> impaired(Collection<String> ids) {
+    public List<Impairment> impaired(Collection<String> ids) {
         return inBatches(ids, batch -> connection.ask("describing the status of " + String.join(", ", batch),
                 () -> ec2.describeVolumeStatus(r -> r.volumeIds(batch).filters(filter("volume-status.status", List.of("impaired"))))
-                        .volumeStatuses().stream().map(v -> text(v.volumeId())).toList()));
+                        .volumeStatuses().stream().map(Ec2Queries::impairment).toList()));
     }
 
-    /** Those of these instances whose system or instance status check fails. */
+    private static Impairment impairment(VolumeStatusItem item) {
+        boolean isIoDisabled = item.volumeStatus() != null && item.volumeStatus().details().stream()
+                .anyMatch(check -> "io-enabled".equals(check.nameAsString()) && "failed".equals(check.status()));
+        return new Impairment(text(item.volumeId()), isIoDisabled ? VolumeHealth.IO_DISABLED : VolumeHealth.IMPAIRED);
+    }
+
+    /** Those of these instances whose system, instance or attached EBS status check fails. */
     public List<String> impairedInstances(List<String> ids) {
+        return instancesWith(ids, status -> isImpaired(status.systemStatus()) || isImpaired(status.instanceStatus()) || hasStalledVolume(status));
+    }
+
+    /** Those of these instances on which some volume cannot complete I/O. EC2 does not say which. */
+    public List<String> instancesWithStalledVolume(List<String> ids) {
+        return instancesWith(ids, Ec2Queries::hasStalledVolume);
+    }
+
+    private static boolean hasStalledVolume(InstanceStatus status) {
+        return status.attachedEbsStatus() != null && "impaired".equals(status.attachedEbsStatus().statusAsString());
+    }
+
+    private List<String> instancesWith(List<String> ids, Predicate<InstanceStatus> wanted) {
         return paged("describing the status of " + String.join(", ", ids), token -> {
             var reply = ec2.describeInstanceStatus(r -> r.instanceIds(ids).nextToken(token));
             List<String> page = reply.instanceStatuses().stream()
-                    .filter(status -> isImpaired(status.systemStatus()) || isImpaired(status.instanceStatus()))
+                    .filter(wanted)
                     .map(status -> text(status.instanceId())).toList();
             return new Page<>(page, reply.nextToken());
         });

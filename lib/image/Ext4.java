@@ -64,7 +64,7 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
             return;
         }
         if (number < 0 || number >= about.blocks()) {
-            throw Flaw.damaged("the file system references a block out of range");
+            throw Flaw.ruined("the file system references a block out of range");
         }
         image.read(number * blockSize() + from, count, bytes, to);
     }
@@ -119,7 +119,7 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
 
     private Inode inode(long number) {
         if (number < 1 || number > about.inodes()) {
-            throw Flaw.damaged("the file system references an inode that does not exist");
+            throw Flaw.ruined("the file system references an inode that does not exist");
         }
         long group = (number - 1) / about.inodesPerGroup();
         long place = group * about.groupSize();
@@ -135,7 +135,7 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
         }
         long size = b.u32(from + 4) + (b.u32(from + 0x6C) << 32);
         if (size < 0) {
-            throw Flaw.damaged("a file has an invalid size");
+            throw Flaw.ruined("a file has an invalid size");
         }
         boolean isLarge = about.inodeSize() >= 0x8C;
         return new Inode(kind, size, b.part(from + 0x28, 60), time(b.u32(from + 0xC), isLarge ? b.u32(from + 0x84) : 0),
@@ -158,12 +158,12 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
         int count = node.u16(2);
         int depth = node.u16(6);
         if (node.u16(0) != EXTENTS_MAGIC || depth > levels) {
-            throw Flaw.damaged("a file's extent tree is damaged");
+            throw Flaw.ruined("a file's extent tree is damaged");
         }
         for (int n = 0; n < count; n++) {
             long at = 12 + 12L * n;
             if (--left[0] < 0) {
-                throw Flaw.damaged("a file has too many extents");
+                throw Flaw.ruined("a file has too many extents");
             }
             if (depth > 0) {
                 long child = node.u32(at + 4) + ((long) node.u16(at + 8) << 32);
@@ -174,7 +174,7 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
             Extent extent = new Extent(node.u32(at), length > 32768 ? length - 32768 : length,
                     node.u32(at + 8) + ((long) node.u16(at + 6) << 32), length <= 32768);
             if (!into.isEmpty() && extent.first() < into.get(into.size() - 1).first() + into.get(into.size() - 1).length()) {
-                throw Flaw.damaged("a file's extents are out of order");
+                throw Flaw.ruined("a file's extents are out of order");
             }
             into.add(extent);
         }
@@ -183,7 +183,7 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
     /** The blocks of a folder's index look like entries without a file, so all of them can be read alike. */
     private Map<String, Long> entries(Inode folder) {
         if (folder.size > LARGEST_FOLDER) {
-            throw Flaw.damaged("a directory is too large for an etcd volume");
+            throw Flaw.ruined("a directory is too large for an etcd volume");
         }
         Ext4File file = file(folder);
         Map<String, Long> entries = new TreeMap<>();
@@ -192,7 +192,7 @@ public record Ext4(Image image, Superblock about, Map<Long, Journal.Copy> journa
             for (int at = 0; at + 8 <= blockSize(); ) {
                 int length = b.u16(at + 4);
                 if (length < 8 || length % 4 != 0) {
-                    throw Flaw.damaged("a directory is damaged");
+                    throw Flaw.ruined("a directory is damaged");
                 }
                 if (b.u32(at) != 0) {
                     entries.put(b.text(at + 8, b.u8(at + 6)), b.u32(at));

@@ -11,6 +11,8 @@ public final class Flaw extends RuntimeException {
         NO_ETCD,
         /** The bytes contradict themselves. */
         DAMAGED,
+        /** The same, in the file system and not in one of its files. */
+        RUINED,
         /** The bytes may be sound, and this reader does not know their form. */
         UNREADABLE
     }
@@ -24,6 +26,10 @@ public final class Flaw extends RuntimeException {
 
     public static Flaw damaged(String sentence) {
         return new Flaw(Kind.DAMAGED, sentence);
+    }
+
+    static Flaw ruined(String sentence) {
+        return new Flaw(Kind.RUINED, sentence);
     }
 
     public static Flaw unreadable(String sentence) {

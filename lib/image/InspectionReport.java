@@ -73,7 +73,7 @@ public final class InspectionReport {
         ProblemCode code =
                 switch (finding.kind()) {
                     case DOUBTFUL -> ProblemCode.MEMBER_DOUBTFUL;
-                    case OLD_DATABASE, DAMAGED, NO_ETCD -> ProblemCode.MEMBER_DAMAGED;
+                    case OLD_DATABASE, DAMAGED, RUINED, NO_ETCD -> ProblemCode.MEMBER_DAMAGED;
                     case NO_FILE_SYSTEM -> ProblemCode.NO_FILE_SYSTEM;
                     case UNREADABLE -> ProblemCode.VOLUME_UNREADABLE;
                 };

@@ -58,7 +58,7 @@ final class Journal {
         first = head.u32(0x14);
         end = head.u32(0x10);
         if (head.u32(0xC) != blockSize || first == 0 || first >= end || end > MOST_BLOCKS || end > file.size() / blockSize) {
-            throw Flaw.damaged("the journal superblock is damaged");
+            throw Flaw.ruined("the journal superblock is damaged");
         }
         wide = (features & WIDE) != 0;
         isThird = (features & CHECKSUM_3) != 0;
@@ -71,7 +71,7 @@ final class Journal {
     static Map<Long, Copy> copies(Ext4File file, int blockSize) {
         Bytes head = new Bytes("the journal", file.read(0, blockSize), ByteOrder.BIG_ENDIAN);
         if (head.u32(0) != MAGIC) {
-            throw Flaw.damaged("the journal has no superblock");
+            throw Flaw.ruined("the journal has no superblock");
         }
         if (head.u32(0x1C) == 0) {
             return Map.of(); // s_start: nothing to write
@@ -89,7 +89,7 @@ final class Journal {
     /** Takes a transaction when its commit block is there. What follows the last commit block never happened. */
     private void scan(long start, long sequence) {
         if (start < first || start >= end) {
-            throw Flaw.damaged("the journal's start block is out of range");
+            throw Flaw.ruined("the journal's start block is out of range");
         }
         Map<Long, Copy> open = new HashMap<>();
         Map<Long, Long> revoked = new HashMap<>();
@@ -119,7 +119,7 @@ final class Journal {
                     if (b.i64(0x30) < committedAt) {
                         break; // left from an earlier use of these blocks
                     }
-                    throw Flaw.damaged("a journal transaction is damaged");
+                    throw Flaw.ruined("a journal transaction is damaged");
                 }
                 committedAt = b.i64(0x30);
                 copies.putAll(open);
@@ -160,7 +160,7 @@ final class Journal {
             long number = b.u32(at) + (wide ? b.u32(at + 8) << 32 : 0);
             count++;
             if (count >= end - first) {
-                throw Flaw.damaged("a transaction is longer than the journal");
+                throw Flaw.ruined("a transaction is longer than the journal");
             }
             into.put(number, new Copy(after(descriptor, count), (flags & ESCAPED) != 0, transaction));
             at += tagSize + ((flags & SAME_UUID) != 0 ? 0 : 16);

@@ -119,7 +119,8 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
             }
             boolean isOfCluster = !i.isMistaken() && data.cluster().equals(most);
             boolean isSound = data.canStart() && isOfCluster && !isReplaced(data, peers);
-            Content.Kind kind = data.isBlank() ? Content.Kind.BLANK : isSound ? Content.Kind.SOUND : Content.Kind.UNFIT;
+            Content.Kind unsound = data.isRuined() ? Content.Kind.RUINED : Content.Kind.UNFIT;
+            Content.Kind kind = data.isBlank() ? Content.Kind.BLANK : isSound ? Content.Kind.SOUND : unsound;
             contents.put(i.resource(), new Content(kind, data.cluster(), i.membership(), i.members(), data.lastTerm(),
                     data.lastIndex(), data.id(), data.peers().stream().map(Peer::id).toList(), Duration.ZERO));
         }

@@ -51,6 +51,7 @@ public record Member(
         /** etcd starts with its whole log, and serves an old database. */
         OLD_DATABASE(Health.DAMAGED),
         NO_FILE_SYSTEM(Health.DAMAGED), NO_ETCD(Health.DAMAGED), DAMAGED(Health.DAMAGED),
+        RUINED(Health.DAMAGED),
         UNREADABLE(Health.UNREADABLE);
 
         private final Health health;
@@ -104,6 +105,11 @@ public record Member(
     /** Whether the volume holds nothing yet, or nothing any more. */
     public boolean isBlank() {
         return findings.stream().anyMatch(finding -> finding.kind == Kind.NO_FILE_SYSTEM || finding.kind == Kind.NO_ETCD);
+    }
+
+    /** Whether the file system itself is damaged. */
+    boolean isRuined() {
+        return findings.stream().anyMatch(finding -> finding.kind == Kind.RUINED);
     }
 
     /** Whether the member can start with this data, and serve it. */

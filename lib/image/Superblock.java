@@ -46,7 +46,7 @@ public record Superblock(
         int inodeSize = b.u32(0x4C) == 0 ? 128 : b.u16(0x58);
         int groupSize = wide ? b.u16(0xFE) : 32;
         if (log > 6 || inodeSize < 128 || inodeSize > AT << log || groupSize < 32 || groupSize > 1024 || b.u32(0x28) == 0) {
-            throw Flaw.damaged("the superblock is damaged");
+            throw Flaw.ruined("the superblock is damaged");
         }
         return new Superblock(AT << log, b.u32(0x4) + (wide ? b.u32(0x150) << 32 : 0), b.u32(0x14) + 1, b.u32(0x28), b.u32(0),
                 inodeSize, groupSize, hasJournal ? b.u32(0xE0) : 0, (incompatible & RECOVER) != 0);

@@ -16,6 +16,7 @@ import cluster.SnapshotRecord;
 import cluster.Times;
 import cluster.Trace;
 import cluster.Verdict;
+import cluster.VolumeHealth;
 
 import restore.Proposals.Options;
 import restore.RestoreRequest.GuardOverride;
@@ -155,9 +156,29 @@ final class RestoreChoice {
                 lossWarnings.addAll(
                         new UnrestoredWrites(ledger, statusOf(set.etcd()), set)
                                 .warnings(duplicates(set)));
+                lossWarnings.addAll(unreadOfFailedVolumes(set));
             }
         }
         return lossWarnings;
+    }
+
+    /** Only the operator knows when a volume that they have named has failed. */
+    private List<Problem> unreadOfFailedVolumes(SnapshotSet set) {
+        List<Problem> warnings = new ArrayList<>();
+        for (Snapshot snapshot : set.snapshots()) {
+            if (ledger.facts().signsOf(snapshot.volume()).contains(VolumeHealth.NAMED)
+                    && !options.inspections().apply(set).isRead()) {
+                warnings.add(
+                        Problem.warning(
+                                ProblemCode.DATA_UNREAD,
+                                snapshot.id(),
+                                "This snapshot of a failed volume was not read. If it was taken"
+                                        + " after the failure, it may be damaged too.",
+                                "Add --inspect, or name a snapshot set from before the failure"
+                                        + " with --set."));
+            }
+        }
+        return warnings;
     }
 
     /** The snapshots that are not restored because the set has several for their member. */

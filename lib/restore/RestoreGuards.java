@@ -367,11 +367,14 @@ final class RestoreGuards {
                 .anyMatch(p -> p.member().equals(member.name()) && p.isFrom(snapshot));
     }
 
-    /** Excludes a member that is about to get an empty volume, because it has no data. */
+    /** Excludes the members without data. */
     private int runningMembers() {
         RunningQuorum quorum = plan.status().serving(facts);
-        return quorum.count(
-                m -> !request.createsOnlyEmptyVolumes() || !request.isInStage(m.name()));
+        return quorum.count(m -> !m.has(Reason.Code.VOLUME_UNUSABLE) && !getsEmptyVolume(m));
+    }
+
+    private boolean getsEmptyVolume(Member member) {
+        return request.createsOnlyEmptyVolumes() && request.isInStage(member.name());
     }
 
     /** The snapshots and the remaining volumes must list the same members. */

@@ -139,7 +139,7 @@ final class RestorePlan {
         return source.isFrom(volume.snapshot())
                 && isDiscoverable(volume)
                 && !trace.isRetired()
-                && !volume.isInError()
+                && !ledger.facts().health(volume).isLost()
                 && request.memberOf(volume).equals(source.member());
     }
 

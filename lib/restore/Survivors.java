@@ -15,6 +15,7 @@ import cluster.Reason.Data;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
+import cluster.VolumeHealth;
 
 import sets.SetProof;
 
@@ -204,16 +205,18 @@ final class Survivors {
                                 + ". To discard its writes: restore-volume --discard-survivors"));
     }
 
-    /** For NOT_READY, the volume's state is more specific than the reason. */
     private Data effectOnData(Reason reason, Volume volume) {
-        return reason.code() == Reason.Code.NOT_READY ? ofState(volume) : reason.code().data();
+        return switch (reason.code()) {
+            case NOT_READY -> isAtRest(volume) ? Data.SOUND : Data.UNCLEAR;
+            case VOLUME_UNUSABLE -> mayBeRepaired(volume) ? Data.UNCLEAR : Data.NONE;
+            default -> reason.code().data();
+        };
     }
 
-    private Data ofState(Volume volume) {
-        if (volume.isInError()) {
-            return Data.NONE; // EC2 cannot recover it (EC2 API reference, Volume).
-        }
-        return isAtRest(volume) ? Data.SOUND : Data.UNCLEAR;
+    /** Whether only an old snapshot shows its failure. fsck may have repaired it since. */
+    private boolean mayBeRepaired(Volume volume) {
+        return facts.health(volume) == VolumeHealth.RUINED
+                && !facts.contents().get(volume.id()).isCurrent();
     }
 
     /** Unattached, or attached to a stopped node. */

@@ -12,6 +12,7 @@ import cluster.ReportCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
+import cluster.VolumeHealth;
 
 import restore.RestorePlan.OldVolume;
 import restore.RestoreRequest.MemberSource;
@@ -182,6 +183,7 @@ final class VolumeGuards {
         boolean isBlank = facts.isBlank(volume.id());
         if (!isBlank || !isForeign && EtcdTag.isOn(volume)) {
             facts.runningHolderOf(volume)
+                    .filter(any -> !VolumeHealth.isOutOfUse(volume, facts))
                     .map(instance -> stillAttached(volume, description, instance))
                     .ifPresent(refusals::add);
         }

@@ -4,6 +4,7 @@ import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Instance;
+import cluster.Reason;
 import cluster.Volume;
 
 import steps.NodeStep.Operation;
@@ -41,6 +42,24 @@ record NodeSteps(PlanBuilder plan) {
                 plan.onNodes(
                         Operation.DETACH_UNUSED, List.of(node.id()), Set.of(etcd.etcd()), does, 30),
                 plan.facts().withVolumes(volumes));
+    }
+
+    /** etcd-manager keeps a failed volume, and attaches no other. A quorum runs without it. */
+    boolean detachFailed() {
+        for (EtcdCluster etcd : plan.selected()) {
+            List<String> nodes =
+                    plan.state().running(etcd).stream()
+                            .filter(member -> member.has(Reason.Code.VOLUME_UNUSABLE))
+                            .flatMap(member -> member.volume().stream())
+                            .filter(volume -> !volume.isDetaching())
+                            .flatMap(volume -> volume.attachedTo().stream())
+                            .toList();
+            if (!nodes.isEmpty() && plan.quorum(etcd).isUp()) {
+                plan.stop(Set.of(etcd.etcd()), nodes, "stop etcd and detach the failed volume");
+                return true;
+            }
+        }
+        return false;
     }
 
     /** etcd-manager adds an empty member only while no other empty member is waiting. */

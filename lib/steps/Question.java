@@ -34,7 +34,7 @@ public enum Question {
     EXPORT_SURVIVOR("export-a-survivor.md", "Procedure"),
     WHICH_SNAPSHOTS("restore-troubleshooting.md", "Only snapshots from another tool exist"),
     WHICH_BACKUP("restore-s3-backup.md", "Procedure"),
-    FAILED_VOLUME("one-member-volume-lost.md", "Manual procedure"),
+    FAILED_VOLUME("volume-failed.md", "Manual procedure"),
     WHICH_NODES_FIRST("quorum-lost.md", "Manual procedure"),
     WHICH_WRITES("quorum-lost.md", "Manual procedure"),
     WHICH_SET("restore-troubleshooting.md", "Snapshots have the wrong member names"),
@@ -101,6 +101,12 @@ public enum Question {
         if (areMembersUnknown && !etcd.claimsNotRetired().isEmpty()) {
             return WHICH_MEMBERS.ask("which members " + etcd.etcd() + " currently has");
         }
+        List<Claim> impaired =
+                etcd.claimsOfMembers().stream().filter(claim -> claim.has(Code.IMPAIRED)).toList();
+        if (!impaired.isEmpty()) {
+            return FAILED_VOLUME.ask(
+                    "whether to repair or to replace the impaired " + ids(impaired));
+        }
         if (has(refusals, ProblemCode.SURVIVOR_UNCLEAR)) {
             return WHICH_WRITES.ask(
                     "whether the data on a surviving " + etcd.etcd() + " volume is still needed");
@@ -122,13 +128,7 @@ public enum Question {
                                 + " should have, because fix-tags refuses to set them");
             }
         }
-        for (Claim claim : etcd.claimsNotRetired()) {
-            boolean hasFailed = claim.has(Code.IMPAIRED) || claim.volume().isInError();
-            if (hasFailed && etcd.verdict() == Verdict.DEGRADED) {
-                return FAILED_VOLUME.ask(
-                        "whether to replace the failed volume " + claim.volume().id());
-            }
-        }
+
         return WHICH_NODES_FIRST.ask("which nodes of " + etcd.etcd() + " start first");
     }
 

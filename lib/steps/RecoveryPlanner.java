@@ -126,6 +126,7 @@ public final class RecoveryPlanner {
                         removed::retire,
                         removed::detach,
                         spares::askAboutMistagged,
+                        nodes::detachFailed,
                         nodes::joinInTurn,
                         new RestoreSteps(plan, false)::restore,
                         new RestoreSteps(plan, false)::rollBack,

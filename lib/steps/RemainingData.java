@@ -19,7 +19,11 @@ import java.util.function.BinaryOperator;
 /** What is left of an etcd cluster that no snapshot set can restore, apart from the S3 backup. */
 record RemainingData(Facts facts, EtcdCluster etcd) {
     private static final Set<Reason.Code> WITHOUT_USABLE_DATA =
-            Set.of(Reason.Code.BLANK_SUSPECT, Reason.Code.DATA_UNFIT, Reason.Code.BEHIND_QUORUM);
+            Set.of(
+                    Reason.Code.BLANK_SUSPECT,
+                    Reason.Code.DATA_UNFIT,
+                    Reason.Code.BEHIND_QUORUM,
+                    Reason.Code.VOLUME_UNUSABLE);
 
     /** The members' volumes whose data can be exported as a backup. */
     List<Claim> survivors() {

@@ -71,7 +71,9 @@ record SnapshotCoverage(PlanningState state, List<EtcdCluster> selected) {
         for (SnapshotPlan.Source source : sources) {
             Volume volume = source.volume();
             boolean isNeeded = stranded.contains(volume) || !isRecentlyRestored(volume);
-            if (volume.isReadable() && isNeeded && !saved.contains(volume.id())) {
+            // EC2 may never complete a snapshot of a failed volume.
+            boolean canBeSaved = volume.isReadable() && !state.facts().health(volume).isLost();
+            if (canBeSaved && isNeeded && !saved.contains(volume.id())) {
                 return false;
             }
         }

@@ -71,7 +71,7 @@ public class RepositoryTest {
             "lib/command", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "picocli.",
                     "store.", "com.fasterxml.jackson."),
             "lib/change", List.of("java.", "cluster.", "process.", "report.", "aws.", "ec2.", "command.", "picocli."),
-            "lib/guide", List.of("java.", "cluster.", "sets.", "steps.", "report.", "command."),
+            "lib/guide", List.of("java.", "cluster.", "sets.", "steps.", "report.", "command.", "picocli."),
             "lib/repair", List.of("java.", "cluster.", "sets.", "restore.", "report.", "html.", "aws.", "ec2.", "change.", "guide."),
             "scripts/copies", List.of("java.", "change.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
             "scripts/retention", List.of("java.", "cluster.", "sets.", "inventory.", "process.", "report.", "aws.", "ec2.",

@@ -27,6 +27,8 @@ public record Call(
                     "keep_backup",
                     "request_nodes",
                     "release_volumes",
+                    "release_failed",
+                    "force_detach",
                     "stop_api_servers",
                     "start_api_servers",
                     "pause_etcd",

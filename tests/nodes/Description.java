@@ -6,6 +6,7 @@ import practice.Worlds;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -35,8 +36,15 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         ofRecord(node, out);
         List<String> empty = new ArrayList<>();
         for (Member member : machines.membersOn(node)) {
-            if (member.pod().cannotMount) {
-                out.accept(member.etcd() + ".log=unable to mount master volume: fsck found errors");
+            out.accept(member.volume() + ".probe=" + member.probe());
+            mountError(member)
+                    .ifPresent(
+                            error ->
+                                    out.accept(
+                                            member.etcd()
+                                                    + ".log=unable to mount master volume: "
+                                                    + error));
+            if (!member.hasMounted() || member.failure().isPresent()) {
                 continue;
             }
             Consumer<String> ofVolume = line -> out.accept(member.volume() + "." + line);
@@ -46,12 +54,26 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
                 empty.add(member.volume());
             }
         }
+        out.accept(
+                "mounted_volumes="
+                        + machines.membersOn(node).stream()
+                                .filter(Member::hasMounted)
+                                .map(Member::volume)
+                                .collect(Collectors.joining(" ")));
         out.accept("empty_volumes=" + String.join(" ", empty));
         for (String etcd : SimulatedNodes.ETCDS) {
             Consumer<String> ofEtcd = line -> out.accept(etcd + "." + line);
             ofManager(etcd, host.pod(etcd), ofEtcd);
             machines.member(etcd, node).ifPresent(member -> ofMember(member, ofEtcd));
         }
+    }
+
+    private static Optional<String> mountError(Member member) {
+        if (member.pod().cannotMount) {
+            return Optional.of("mount: command not found");
+        }
+        return Optional.of("/mnt/master-" + member.volume() + ": 'fsck' found errors")
+                .filter(any -> !member.hasMounted() && member.disk().isRuined);
     }
 
     private void ofRecord(String place, Consumer<String> out) {

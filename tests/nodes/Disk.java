@@ -41,6 +41,9 @@ public final class Disk {
 
     public boolean hasWrongValue;
 
+    /** Whether its file system is beyond repair. */
+    boolean isRuined;
+
     /** Stands for the inode of its data directory. */
     int timesSetAside;
 
@@ -131,6 +134,7 @@ public final class Disk {
     Disk copy() {
         Disk copy = new Disk();
         copy.state = state;
+        copy.isRuined = isRuined;
         copy.data.putAll(data);
         copy.staged.putAll(staged);
         copy.statesBefore.putAll(statesBefore);

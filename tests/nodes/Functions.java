@@ -73,6 +73,11 @@ record Functions(
                             () -> waits.forSameData(call, etcd));
             case "request_nodes" -> done(() -> machines.launch(call.argument(0)));
             case "release_volumes" -> release(call);
+            case "release_failed" -> releaseFailed(call, etcd);
+            case "force_detach" ->
+                    machines.forceDetach(call.argument(0))
+                            ? Exit.SUCCESS
+                            : call.fail("EC2 does not detach " + call.argument(0));
             case "wait_for_leader" -> waits.forLeader(call, etcd);
             case "wait_for_members" -> waits.forMembers(call, etcd);
             case "same_data" -> waits.forSameData(call, etcd);
@@ -158,6 +163,7 @@ record Functions(
                 call,
                 node ->
                         machines.member(etcd, node)
+                                .filter(member -> member.failure().isEmpty())
                                 .map(
                                         member ->
                                                 assertDoesNotThrow(
@@ -188,8 +194,23 @@ record Functions(
                 : done(() -> call.nodes().forEach(machines::release));
     }
 
+    private Exit releaseFailed(Call call, String etcd) {
+        return then(
+                endPods(call, etcd, node -> machines.host(node).pod(etcd).isStopped = true),
+                () -> onNodes(call, node -> machines.host(node).unmounted.add(call.argument(0))));
+    }
+
+    private Exit endPods(Call call, String etcd, Consumer<String> effect) {
+        Exit exit = onPods(call, etcd, effect);
+        boolean isStuck =
+                machines.named(call).stream()
+                        .flatMap(node -> machines.member(etcd, node).stream())
+                        .anyMatch(Member::isStuck);
+        return isStuck ? call.fail("the pod is still running after SIGKILL") : exit;
+    }
+
     private Exit pause(Call call, String etcd) {
-        return onPods(
+        return endPods(
                 call,
                 etcd,
                 node -> {

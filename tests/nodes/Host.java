@@ -2,8 +2,10 @@ package nodes;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The programs and the root volume of one node. */
 public final class Host {
@@ -14,7 +16,7 @@ public final class Host {
         /** Whether its manifest is neither in place nor where stop_etcd puts it. */
         public boolean lacksManifest;
 
-        /** Whether its etcd-manager fails to mount the volume that it has attached. */
+        /** Whether its etcd-manager fails to mount its volume, through no fault of the volume. */
         public boolean cannotMount;
 
         /** Whether its etcd cannot reach its peers. */
@@ -48,6 +50,9 @@ public final class Host {
 
     /** Lines of describe_node that replace the usual ones of the same name. */
     public final List<String> reported = new ArrayList<>();
+
+    /** The attached volumes that are not mounted, because they have failed. */
+    final Set<String> unmounted = new HashSet<>();
 
     private final Map<String, Pod> pods = new HashMap<>();
 

@@ -1,6 +1,9 @@
 package nodes;
 
+import practice.VolumeFailure;
 import practice.World;
+
+import software.amazon.awssdk.services.ec2.model.Ec2Exception;
 
 import support.RestoreFixture;
 
@@ -40,6 +43,7 @@ final class Machines {
                                                 && node.tags().containsKey("k8s.io/role/master"))
                         .toList();
         List<Member> found = new ArrayList<>();
+        Map<String, VolumeFailure> failures = account.cloud().failures();
         for (String etcd : SimulatedNodes.ETCDS) {
             for (World.Volume volume : volumes(etcd)) {
                 String node = volume.attachedTo();
@@ -53,7 +57,8 @@ final class Machines {
                                     volume.id(),
                                     volumes.disk(volume.id()),
                                     node,
-                                    host(node)));
+                                    host(node),
+                                    Optional.ofNullable(failures.get(volume.id()))));
                 }
             }
         }
@@ -109,13 +114,20 @@ final class Machines {
         if (held.filter(Member::runs).isEmpty()) {
             host(node).pod(etcd).restart();
         }
-        if (held.isPresent() || host(node).pod(etcd).isStopped) {
+        if (host(node).pod(etcd).isStopped) {
+            return;
+        }
+        if (held.isPresent()) {
+            if (host(node).unmounted.contains(held.get().volume())) {
+                mount(held.get().volume(), node);
+            }
             return;
         }
         String zone = account.now().instance(node).zone();
-        String device = etcd.equals("main") ? "/dev/xvdy" : "/dev/xvdz";
+        String device = freeDevice(etcd, node);
         volumes(etcd).stream()
                 .filter(volume -> volume.attachedTo().isEmpty() && volume.zone().equals(zone))
+                .filter(volume -> !volume.state().equals("error"))
                 .findFirst()
                 .ifPresent(
                         volume -> {
@@ -125,8 +137,61 @@ final class Machines {
                                                     r.volumeId(volume.id())
                                                             .instanceId(node)
                                                             .device(device));
+                            mount(volume.id(), node);
                             pass(Duration.ofSeconds(10));
                         });
+    }
+
+    /** A failed volume that EC2 has not detached keeps its device name. */
+    private String freeDevice(String etcd, String node) {
+        List<String> names =
+                new ArrayList<>(
+                        List.of(
+                                etcd.equals("main") ? "/dev/xvdy" : "/dev/xvdz",
+                                "/dev/xvdp",
+                                "/dev/xvdq"));
+        account.cloud().volumes().stream()
+                .filter(volume -> volume.attachedTo().equals(node))
+                .forEach(volume -> names.remove(volume.device()));
+        return names.get(0);
+    }
+
+    /** A volume that still hangs, or is ruined, does not mount. */
+    private void mount(String volume, String node) {
+        account.cloud().unmounted(volume);
+        boolean hangs =
+                Optional.ofNullable(account.cloud().failures().get(volume))
+                        .filter(failure -> failure.symptom() == VolumeFailure.Symptom.HANGS)
+                        .isPresent();
+        if (hangs || volumes.disk(volume).isRuined) {
+            host(node).unmounted.add(volume);
+        } else {
+            host(node).unmounted.remove(volume);
+        }
+        refresh();
+    }
+
+    void fail(String volume, VolumeFailure failure) {
+        volumes.disk(volume).isRuined |= failure.symptom() == VolumeFailure.Symptom.RUINED;
+        account.cloud().fail(volume, failure);
+        refresh();
+    }
+
+    /** As force_detach. Returns whether the volume can be retired. */
+    boolean forceDetach(String volume) {
+        for (boolean isForced : List.of(false, true)) {
+            try {
+                if (!account.now().volume(volume).attachedTo().isEmpty()) {
+                    account.ec2().detachVolume(r -> r.volumeId(volume).force(isForced));
+                    pass(Duration.ofSeconds(20));
+                }
+            } catch (Ec2Exception refused) {
+                if (isForced) {
+                    return account.now().volume(volume).state().equals("error");
+                }
+            }
+        }
+        return true;
     }
 
     void detach(Member member) {
@@ -154,7 +219,7 @@ final class Machines {
         for (World.Instance node : account.cloud().instances()) {
             if (node.zone().equals(zone)
                     && node.state().equals("stopped")
-                    && !node.tags().containsKey("aws:autoscaling:groupName")) {
+                    && !account.cloud().isReplacedIfStopped(node)) {
                 account.ec2().startInstances(r -> r.instanceIds(node.id()));
                 booting.add(node.id());
             }
@@ -184,6 +249,7 @@ final class Machines {
     void boot(String node) {
         host(node).isUnreachable = false;
         host(node).isApiStopped = false;
+        membersOn(node).forEach(member -> host(node).unmounted.add(member.volume()));
         for (String etcd : SimulatedNodes.ETCDS) {
             host(node).pod(etcd).lacksManifest = false;
             host(node).pod(etcd).restart();

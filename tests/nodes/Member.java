@@ -1,13 +1,16 @@
 package nodes;
 
+import practice.VolumeFailure;
 import practice.Worlds;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An etcd volume, and the running node that holds it.
  *
  * @param names of all members of its etcd cluster
+ * @param failure of its volume
  */
 public record Member(
         String etcd,
@@ -16,7 +19,8 @@ public record Member(
         String volume,
         Disk disk,
         String node,
-        Host host) {
+        Host host,
+        Optional<VolumeFailure> failure) {
     public Host.Pod pod() {
         return host.pod(etcd);
     }
@@ -25,9 +29,38 @@ public record Member(
     boolean runs() {
         return !pod().isStopped
                 && !pod().isCrashing
-                && !pod().cannotMount
+                && hasMounted()
+                && failure.isEmpty()
                 && disk.state.isPresent()
                 && !disk.isDamaged();
+    }
+
+    /** Whether the volume is in the node's mount table. */
+    boolean hasMounted() {
+        return !pod().cannotMount && !host.unmounted.contains(volume);
+    }
+
+    boolean hasSymptom(VolumeFailure.Symptom symptom) {
+        return failure.filter(each -> each.symptom() == symptom).isPresent();
+    }
+
+    /** Whether no signal ends its etcd. */
+    boolean isStuck() {
+        return hasMounted() && hasSymptom(VolumeFailure.Symptom.HANGS);
+    }
+
+    /** What probe_volume prints. */
+    String probe() {
+        if (hasSymptom(VolumeFailure.Symptom.HANGS)) {
+            return "hangs";
+        }
+        if (!hasMounted()) {
+            return "unmounted";
+        }
+        if (hasSymptom(VolumeFailure.Symptom.READ_ONLY)) {
+            return "read_only";
+        }
+        return failure.isPresent() ? "io_errors" : "works";
     }
 
     EtcdData newData(String token, List<String> keys) {

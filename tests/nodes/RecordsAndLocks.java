@@ -32,7 +32,9 @@ public final class RecordsAndLocks {
 
     void write(String node, List<Member> mounted, String record) {
         records.put(node, record);
-        mounted.forEach(member -> records.put(member.volume(), record));
+        mounted.stream()
+                .filter(member -> member.failure().isEmpty())
+                .forEach(member -> records.put(member.volume(), record));
     }
 
     /**

@@ -3,6 +3,7 @@ package nodes;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import practice.VolumeFailure;
 import practice.World;
 
 import scripts.recovery.nodes.NodeCommands;
@@ -191,6 +192,13 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
     /** For a past that the members' files do not show. It starts no election. */
     public void assumeServed(String etcd, String token, List<String> writes) {
         plane.quorum(etcd).acknowledged.put(token, new ArrayList<>(writes));
+    }
+
+    /**
+     * @param failure as {@link VolumeFailure#parse} reads it
+     */
+    public void fail(String volume, String failure) {
+        machines.fail(volume, VolumeFailure.parse(failure));
     }
 
     /** Terminates a node. Auto Scaling launches another one on request. */

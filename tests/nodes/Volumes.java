@@ -17,6 +17,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** What the volumes and snapshots of a simulated account hold. */
@@ -72,8 +73,7 @@ public final class Volumes {
                                                     new long[] {
                                                         current(arguments[0]).isPresent() ? 1 : 0
                                                     });
-                                    case "block" ->
-                                            image(current(arguments[0]).orElseThrow(), folder);
+                                    case "block" -> block((String) arguments[0], folder);
                                     default -> method.invoke(blank, arguments);
                                 }));
     }
@@ -90,6 +90,17 @@ public final class Volumes {
 
     private void copy(Object from, Object to) {
         disks.put((String) to, disk((String) from).copy());
+    }
+
+    private byte[] block(String snapshot, Path folder) {
+        byte[] image = image(current(snapshot).orElseThrow(), folder);
+        if (!disk(snapshot).isRuined) {
+            return image;
+        }
+        byte[] garbage = new byte[image.length];
+        new Random(1).nextBytes(garbage);
+        System.arraycopy(image, 0, garbage, 0, 4096); // the superblock
+        return garbage;
     }
 
     private static byte[] image(EtcdData data, Path folder) {

@@ -47,7 +47,10 @@ public final class Waits {
     Exit forMounts(Call call, String etcd) {
         return forAll(
                 call,
-                node -> machines.member(etcd, node).isPresent(),
+                node ->
+                        machines.member(etcd, node)
+                                .filter(member -> member.pod().cannotMount || member.hasMounted())
+                                .isPresent(),
                 "a node has not attached a volume yet");
     }
 

@@ -10,6 +10,8 @@ import nodes.SimulatedNodes;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.World;
 import practice.Worlds;
@@ -36,14 +38,17 @@ class AutoScalingTest extends RebuildFixture {
     /** The node keeps running in Terminating:Wait, next to its replacement. */
     private void scaleInAndOut(String instance) {
         String group = GROUPS.instance(instance).tags().get("Name");
-        try (AutoScalingClient client =
-                AutoScalingClient.builder()
-                        .httpClientBuilder(UrlConnectionHttpClient.builder())
-                        .endpointOverride(account.cloud().endpoint())
-                        .build()) {
+        try (AutoScalingClient client = client()) {
             client.updateAutoScalingGroup(r -> r.autoScalingGroupName(group).desiredCapacity(0));
             client.updateAutoScalingGroup(r -> r.autoScalingGroupName(group).desiredCapacity(1));
         }
+    }
+
+    private AutoScalingClient client() {
+        return AutoScalingClient.builder()
+                .httpClientBuilder(UrlConnectionHttpClient.builder())
+                .endpointOverride(account.cloud().endpoint())
+                .build();
     }
 
     private void assertNothingLost(Harness.Ran ran) {
@@ -69,6 +74,24 @@ class AutoScalingTest extends RebuildFixture {
                 account.writes().stream()
                         .filter(call -> call.matches("CreateVolume|StartInstances"))
                         .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ReplaceUnhealthy", "Terminate"})
+    void stopped_nodes_are_started_if_their_groups_do_not_replace_them(String process) {
+        start(GROUPS);
+        try (AutoScalingClient client = client()) {
+            for (String node : List.of(NODE_B, NODE_C)) {
+                String group = GROUPS.instance(node).tags().get("Name");
+                client.suspendProcesses(
+                        r -> r.autoScalingGroupName(group).scalingProcesses(process));
+            }
+        }
+        stop(NODE_B, NODE_C);
+
+        assertNothingLost(recover("--yes"));
+
+        assertEquals("running", account.now().instance(NODE_B).state());
     }
 
     @Test

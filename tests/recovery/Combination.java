@@ -2,6 +2,8 @@ package recovery;
 
 import nodes.EtcdData;
 
+import practice.VolumeFailure;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,11 +21,16 @@ import java.util.stream.Stream;
  *
  * @param members in the order of their names
  * @param damage of every damaged member
+ * @param failure of every failed volume, as {@link VolumeFailure#parse} reads it; empty if none has
+ *     failed
  */
-record Combination(List<Condition> members, Age set, Age backup, Damage damage) {
+record Combination(List<Condition> members, Age set, Age backup, Damage damage, String failure) {
     static final int BEHIND = 3;
     static final int ALL = 7;
     static final String FOREIGN_KEY = "/k/foreign";
+
+    /** The conditions that {@link #all} combines. {@link #withFailures} adds the other one. */
+    private static final int PLAIN_CONDITIONS = Condition.FAILED.ordinal();
 
     enum Condition {
         CURRENT,
@@ -35,7 +42,10 @@ record Combination(List<Condition> members, Age set, Age backup, Damage damage) 
         /** Its volume is current, and its node cannot be launched. */
         NO_NODE,
         /** Its volume is current, and its node is launched on request. */
-        LATE_NODE
+        LATE_NODE,
+
+        /** Its volume is current, and has failed under its node. */
+        FAILED
     }
 
     /** Compared with a member that is behind. */
@@ -59,7 +69,7 @@ record Combination(List<Condition> members, Age set, Age backup, Damage damage) 
 
     /** In every order of the members. The kind of damage varies with the combination. */
     static List<Combination> all(int size) {
-        int count = (int) Math.pow(Condition.values().length, size) * 9;
+        int count = (int) Math.pow(PLAIN_CONDITIONS, size) * 9;
         return IntStream.range(0, count)
                 .mapToObj(number -> numbered(size, number))
                 .filter(Combination::isPossible)
@@ -75,12 +85,42 @@ record Combination(List<Condition> members, Age set, Age backup, Damage damage) 
     private static Combination numbered(int size, int number) {
         List<Condition> members = new ArrayList<>();
         Condition[] conditions = Condition.values();
-        for (int rest = number / 9; members.size() < size; rest /= conditions.length) {
-            members.add(conditions[rest % conditions.length]);
+        for (int rest = number / 9; members.size() < size; rest /= PLAIN_CONDITIONS) {
+            members.add(conditions[rest % PLAIN_CONDITIONS]);
         }
         Damage damage = Damage.values()[new SplittableRandom(number).nextInt(3)];
         return new Combination(
-                members, Age.values()[number % 3], Age.values()[number / 3 % 3], damage);
+                members, Age.values()[number % 3], Age.values()[number / 3 % 3], damage, "");
+    }
+
+    /** Random combinations in which at least one volume has failed. */
+    static Combination withFailures(long seed) {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        int size = List.of(1, 3, 3, 3, 3, 5).get(random.nextInt(6));
+        Combination plain =
+                numbered(size, random.nextInt((int) Math.pow(PLAIN_CONDITIONS, size) * 9));
+        List<Condition> members = new ArrayList<>(plain.members);
+        members.replaceAll(
+                each ->
+                        List.of(each, each, Condition.CURRENT, Condition.FAILED)
+                                .get(random.nextInt(4)));
+        members.set(random.nextInt(size), Condition.FAILED);
+        Combination drawn =
+                new Combination(
+                        members, plain.set, plain.backup, plain.damage, randomFailure(random));
+        return drawn.isPossible() ? drawn : withFailures(random.nextLong());
+    }
+
+    static String randomFailure(Random random) {
+        return Stream.of(
+                        List.of("hangs", "io_errors", "read_only", "ruined"),
+                        List.of("", "permanent"),
+                        List.of("", "", "status=impaired", "status=io_disabled", "status=error"),
+                        List.of("", "", "", "snapshot=refused", "snapshot=fails", "snapshot=hangs"),
+                        List.of("", "", "", "detach=needs_force", "detach=hangs", "detach=refused"))
+                .map(words -> words.get(random.nextInt(words.size())))
+                .filter(word -> !word.isEmpty())
+                .collect(Collectors.joining(","));
     }
 
     /** The reverse of {@link #toString}. */
@@ -90,17 +130,19 @@ record Combination(List<Condition> members, Age set, Age backup, Damage damage) 
                 Stream.of(parts[0].split(" ")).map(Condition::valueOf).toList(),
                 Age.valueOf(parts[1]),
                 Age.valueOf(parts[2]),
-                Damage.valueOf(parts[3]));
+                Damage.valueOf(parts[3]),
+                parts.length > 4 ? parts[4] : "");
     }
 
     @Override
     public String toString() {
-        return "%s set=%s backup=%s damage=%s"
+        return "%s set=%s backup=%s damage=%s%s"
                 .formatted(
                         members.stream().map(Enum::name).collect(Collectors.joining(" ")),
                         set,
                         backup,
-                        damage);
+                        damage,
+                        failure.isEmpty() ? "" : " failure=" + failure);
     }
 
     /**
@@ -168,10 +210,21 @@ record Combination(List<Condition> members, Age set, Age backup, Damage damage) 
                                 case CURRENT, NO_NODE, LATE_NODE -> ALL;
                                 case BEHIND -> BEHIND;
                                 case DAMAGED -> ofDamaged;
+                                case FAILED -> keepsData(failure) ? ALL : 0;
                                 case NO_VOLUME, BLANK, FOREIGN -> 0;
                             });
         }
         return most;
+    }
+
+    /** Whether a remount or a snapshot yields the data of a volume that fails like this. */
+    static boolean keepsData(String failure) {
+        VolumeFailure parsed = VolumeFailure.parse(failure);
+        boolean hasSnapshot =
+                parsed.snapshot() == VolumeFailure.Snapshot.WORKS
+                        && parsed.status() != VolumeFailure.Status.ERROR
+                        && parsed.symptom() != VolumeFailure.Symptom.RUINED;
+        return parsed.endsAtRemount() || hasSnapshot;
     }
 
     static List<String> keys(int count) {

@@ -113,6 +113,7 @@ class CombinationsOnNodesTest extends OnNodesFixture implements Operator.Cluster
         forEach(
                 "wait_until 300 on_node $(holder @) 'latest_start | grep -q process.exited'",
                 Condition.DAMAGED);
+        forEach("fail_volumes " + faults.failure() + " main @", Condition.FAILED);
         if (faults.members().size() - faults.count(Condition.NO_NODE, Condition.LATE_NODE)
                 >= faults.quorum()) {
             shell("ETCD=events wait_until 300 same_data $(nodes)");

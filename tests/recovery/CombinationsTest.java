@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -82,6 +83,29 @@ class CombinationsTest {
         Operator.Result result = check(faults);
         System.err.println(faults + ": " + result);
         RESULTS.merge(faults.members().size() + " members, " + result, 1, Integer::sum);
+    }
+
+    static Stream<Combination> someFailures() {
+        return IntStream.rangeClosed(1, 8).mapToObj(Combination::withFailures);
+    }
+
+    /** FAILURES=FIRST-LAST selects other seeds. */
+    static Stream<Combination> moreFailures() {
+        return Seeds.of("FAILURES", "9-30").mapToObj(Combination::withFailures);
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @MethodSource("someFailures")
+    void the_promise_holds_in_a_sample_with_failed_volumes(Combination faults) throws Exception {
+        check(faults);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("moreFailures")
+    void the_promise_holds_with_failed_volumes(Combination faults) throws Exception {
+        the_promise_holds_in_every_combination(faults);
     }
 
     /** No node shows that they are empty, so the steps on volumes would let them join in turn. */

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import practice.VolumeFailure;
+
 import recovery.Combination.Condition;
 
 import support.Harness;
@@ -27,6 +29,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A combination of faults, and one more just before a step of its recovery. The operator confirms
@@ -40,7 +43,8 @@ class FaultsDuringRecoveryTest {
         DIES,
         IS_DAMAGED,
         LOSES_ITS_NODE,
-        CALL_FAILS
+        CALL_FAILS,
+        VOLUME_FAILS
     }
 
     @TempDir private Path home;
@@ -72,14 +76,39 @@ class FaultsDuringRecoveryTest {
         check(seed);
     }
 
+    static IntStream someFailures() {
+        return IntStream.rangeClosed(1, 4);
+    }
+
+    static IntStream moreFailures() {
+        return Seeds.of("FAILURES", "5-20");
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @MethodSource("someFailures")
+    void a_volume_that_fails_meanwhile_is_repaired_in_a_sample(int seed) throws Exception {
+        check(seed, Fault.VOLUME_FAILS);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("moreFailures")
+    void a_volume_that_fails_meanwhile_is_repaired(int seed) throws Exception {
+        check(seed, Fault.VOLUME_FAILS);
+    }
+
     private void check(int seed) throws Exception {
+        check(seed, Fault.values()[seed % Fault.VOLUME_FAILS.ordinal()]);
+    }
+
+    private void check(int seed, Fault fault) throws Exception {
         Random random = new Random(new SplittableRandom(seed).nextLong());
         List<Combination> all =
                 Combination.all(3).stream()
                         .filter(FaultsDuringRecoveryTest::isRecoverable)
                         .toList();
         Combination faults = all.get(random.nextInt(all.size()));
-        Fault fault = Fault.values()[seed % Fault.values().length];
         outage = new ModelOutage(faults, home);
         leastKeys = faults.savableKeys();
         session = new Session(options -> outage.recover(options));
@@ -121,15 +150,16 @@ class FaultsDuringRecoveryTest {
                     members.removeIf(
                             member ->
                                     fault != Fault.LOSES_ITS_NODE
+                                            && fault != Fault.VOLUME_FAILS
                                             && (member.disk().current().isEmpty()
                                                     || member.disk().isDamaged()));
                     if (!members.isEmpty()) {
-                        cause(fault, members.get(random.nextInt(members.size())));
+                        cause(fault, members.get(random.nextInt(members.size())), random);
                     }
                 });
     }
 
-    private void cause(Fault fault, Member member) {
+    private void cause(Fault fault, Member member, Random random) {
         struck = member.etcd() + "/" + member.name();
         switch (fault) {
             case DIES -> {
@@ -137,11 +167,27 @@ class FaultsDuringRecoveryTest {
                 dead = Optional.of(member);
             }
             case LOSES_ITS_NODE -> outage.nodes.terminate(member.node());
+            case VOLUME_FAILS -> failVolume(member, random);
             default -> {
                 // Its database lacks one write.
                 member.disk().change(data -> data.damaged(Combination.Damage.WAL.parts()));
                 leastKeys -= member.etcd().equals("main") ? 1 : 0;
             }
+        }
+    }
+
+    /** The failure keeps the data, so that the newest copy is still known. */
+    private void failVolume(Member member, Random random) {
+        String failure =
+                Stream.generate(() -> Combination.randomFailure(random))
+                        .filter(Combination::keepsData)
+                        .findFirst()
+                        .orElseThrow();
+        struck += " " + failure;
+        outage.nodes.fail(member.volume(), failure);
+        // The snapshot of a damaged member is no copy, because only its node can salvage it.
+        if (member.disk().isDamaged() && !VolumeFailure.parse(failure).endsAtRemount()) {
+            leastKeys = 0;
         }
     }
 

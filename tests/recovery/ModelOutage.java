@@ -77,6 +77,8 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
                         RestoreFixture.quick().disks(volumes.readAsImages(home)));
         nodes = new SimulatedNodes(account, volumes);
         instances(Condition.LATE_NODE).forEach(nodes::allowLaunch);
+        faults.names(Condition.FAILED)
+                .forEach(member -> nodes.fail(RecoverFixture.main(member), faults.failure()));
     }
 
     EtcdData data(String token, String member, int keys) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import practice.VolumeFailure;
+
 import recovery.Combination.Condition;
 
 import support.Harness;
@@ -117,30 +119,49 @@ final class Operator {
 
     /** Another plan may follow only if a node's launch has shown something new. */
     private Harness.Ran follow() throws Exception {
+        String[] stops = {};
         for (int round = 0; round < MOST_PLANS; round++) {
-            String[] options = {};
+            String[] options = stops;
             Harness.Ran plan = run(options);
+            if (stops.length == 0 && Session.stopNodes(plan).length > 0) {
+                options = Session.stopNodes(plan);
+                plan = run(options);
+            }
             if (plan.errors().contains("HISTORIES_DIFFER")) {
                 assertTrue(
                         faults.count(Condition.FOREIGN) > 0, "it asks only about several clusters");
                 wasAsked = true;
-                options = answer(plan);
+                options = RestoreFixture.with(options, answer(plan));
                 plan = run(options);
             }
             if (!plan.next().toString().contains("--yes --plan")) {
                 return plan;
             }
             Harness.Ran ran = run(RestoreFixture.with(options, "--yes", "--plan", plan.planId()));
-            if (Collections.disjoint(
-                    ran.errors(),
-                    List.of("PLAN_DIFFERS", "LOSS_NOT_CONFIRMED", "HISTORIES_DIFFER"))) {
+            stops =
+                    ran.code() == 21 && !ran.next().toString().contains("--yes")
+                            ? Session.stopNodes(ran)
+                            : new String[0];
+            if (stops.length == 0
+                    && Collections.disjoint(
+                            ran.errors(),
+                            List.of("PLAN_DIFFERS", "LOSS_NOT_CONFIRMED", "HISTORIES_DIFFER"))) {
                 return ran;
             }
             assertTrue(
-                    faults.count(Condition.NO_NODE, Condition.LATE_NODE) > 0,
+                    faults.count(Condition.NO_NODE, Condition.LATE_NODE) > 0
+                            || mayNeedAnotherPlan(),
                     "one confirmation is enough");
         }
         throw new AssertionError("the plans do not end");
+    }
+
+    /** Only a remount that cures the volume is sure to end as it was planned. */
+    private boolean mayNeedAnotherPlan() {
+        return faults.count(Condition.FAILED) > 0
+                && (!VolumeFailure.parse(faults.failure()).endsAtRemount()
+                        || faults.count(Condition.CURRENT, Condition.FAILED)
+                                < faults.members().size());
     }
 
     /** The operator knows which volumes came from another cluster. */

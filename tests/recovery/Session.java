@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * An operator who confirms each plan of recover, and does nothing else. It fails if a plan that has
@@ -32,10 +34,14 @@ final class Session {
     }
 
     /** Ends when recover has succeeded, or proposes nothing more. */
-    Harness.Ran follow(String... options) throws Exception {
+    Harness.Ran follow(String... given) throws Exception {
         Set<String> failed = new HashSet<>();
         while (true) {
-            Harness.Ran plan = run(options);
+            Harness.Ran plan = run(given);
+            String[] options = RestoreFixture.with(given, stopNodes(plan));
+            if (options.length > given.length) {
+                plan = run(options);
+            }
             if (!plan.next().toString().contains("--yes --plan")) {
                 return plan;
             }
@@ -50,6 +56,15 @@ final class Session {
                 return ran;
             }
         }
+    }
+
+    /** The options of a suggested --stop-node command. Empty if there is none. */
+    static String[] stopNodes(Harness.Ran ran) {
+        return Pattern.compile("--stop-node i-\\w+")
+                .matcher(ran.next().toString())
+                .results()
+                .flatMap(match -> Stream.of(match.group().split(" ")))
+                .toArray(String[]::new);
     }
 
     Harness.Ran run(String... options) throws Exception {

@@ -134,6 +134,28 @@ class AwsCliTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"ReplaceUnhealthy, true", "Terminate, true", "AZRebalance, false"})
+    void an_unhealthy_instance_is_started_if_its_group_does_not_replace_it(
+            String suspended, boolean isStarted) throws Exception {
+        World world = Worlds.named("auto-scaling");
+        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick())) {
+            Map<String, String> env =
+                    new HashMap<>(new CommandRunner(cloud, world, Map.of()).settings());
+            env.put("EVIDENCE", folder.toString());
+            String script =
+                    """
+                    aws autoscaling suspend-processes --auto-scaling-group-name %s --scaling-processes %s
+                    aws ec2 stop-instances --instance-ids %s >&2
+                    . runbooks/commands.sh >&2 && without_terminating %3$s
+                    """;
+            String group = world.instance(NODE_A).tags().get("Name");
+            assertEquals(
+                    isStarted ? NODE_A : "",
+                    sh(env, script.formatted(group, suspended, NODE_A)).strip());
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"aws", "aws-1"})
     void the_replacement_of_a_stopped_node_gets_its_volumes(String cli) throws Exception {
         assumeTrue(PracticeFixture.isInstalled(cli), cli + " is not installed");

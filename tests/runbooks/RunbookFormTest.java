@@ -91,7 +91,7 @@ class RunbookFormTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"quorum-lost", "single-master", "one-member-volume-lost", "volumes-not-mounted", "cluster-deleted", "go-back",
-        "quota-exceeded", "cluster-reset", "disk-full", "certificates-expired"})
+        "quota-exceeded", "cluster-reset", "disk-full", "certificates-expired", "volume-failed"})
     void an_incident_page_has_the_usual_sections_and_its_test_runs_recover(String name) {
         RunbookPage page = RunbookPage.read("runbooks/" + name + ".md");
         assertTrue(headings(page).containsAll(List.of("Symptoms", "Procedure", "Verification", "Rollback")), name);
@@ -240,7 +240,7 @@ class RunbookFormTest {
     /** Each of these makes blank volumes with all live tags where volumes are missing or not found. */
     @ParameterizedTest
     @ValueSource(strings = {"quorum-lost", "single-master", "manual-restore", "roll-back-a-restore", "volumes-not-mounted",
-        "cluster-deleted"})
+        "cluster-deleted", "volume-failed"})
     void a_page_for_a_lost_quorum_forbids_what_makes_blank_volumes_before_its_first_command(String name) {
         String text = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));
         String before = text.substring(0, text.indexOf("```sh"));

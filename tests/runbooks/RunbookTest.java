@@ -28,6 +28,7 @@ import practice.CommandRunner;
 import practice.PracticeFixture;
 import practice.Settings;
 import practice.World;
+import practice.Worlds;
 
 import support.BootedCluster;
 import support.Checkout;
@@ -58,7 +59,9 @@ import java.util.stream.Stream;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("nodes")
 class RunbookTest {
-    private static final String MAIN_PAGE = "runbooks/quorum-lost.md";
+    /** Their first parts also run without the real etcd-manager. */
+    private static final List<String> MAIN_PAGES =
+            List.of("runbooks/quorum-lost.md", "runbooks/volume-failed.md");
 
     private static final Map<String, String> TOOLS =
             Map.of(
@@ -74,7 +77,8 @@ class RunbookTest {
                     "apt-get install curl");
 
     /** Simulated nodes have no shell. */
-    private static final Pattern NEEDS_SHELL = Pattern.compile("jbang recover|mount_points");
+    private static final Pattern NEEDS_SHELL =
+            Pattern.compile("jbang recover|mount_points|probe_volumes|--failed|\\$NODES");
 
     @TempDir Path folder;
 
@@ -91,18 +95,21 @@ class RunbookTest {
         List<RunbookPage.Part> wanted =
                 parts().filter(part -> isWanted.test(part.toString())).toList();
         assertFalse(wanted.isEmpty(), "no page matches PAGE");
-        assertTrue(
-                parts().anyMatch(part -> part.page().equals(MAIN_PAGE)),
-                MAIN_PAGE + " has no scenario");
+        assertEquals(MAIN_PAGES.size(), parts().filter(RunbookTest::isMain).count());
         return wanted.stream();
     }
 
-    static Stream<RunbookPage.Part> mainPage() {
-        return wantedParts().filter(part -> part.page().equals(MAIN_PAGE));
+    private static boolean isMain(RunbookPage.Part part) {
+        return MAIN_PAGES.contains(part.page())
+                && RunbookPage.read(part.page()).parts().get(0).line() == part.line();
+    }
+
+    static Stream<RunbookPage.Part> mainPages() {
+        return wantedParts().filter(RunbookTest::isMain);
     }
 
     static Stream<RunbookPage.Part> otherPages() {
-        return wantedParts().filter(part -> !part.page().equals(MAIN_PAGE));
+        return wantedParts().filter(part -> !isMain(part));
     }
 
     /**
@@ -117,7 +124,7 @@ class RunbookTest {
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("mainPage")
+    @MethodSource("mainPages")
     @Tag("ci")
     void a_lost_quorum_is_recovered_as_the_page_says(RunbookPage.Part part) throws Exception {
         a_page_shows_what_it_says(part);
@@ -128,6 +135,34 @@ class RunbookTest {
     void a_page_shows_what_it_says(RunbookPage.Part part) throws Exception {
         Site site = RunbookPage.read(part.page()).isForIncidents() ? Site.OTHER : Site.SAMPLE;
         follow(site.edited(part), site, folder);
+    }
+
+    /** The page shows volumes in the state error. The blocks from the stop on show the same. */
+    static Stream<RunbookPage.Part> ruinedVolumes() {
+        return wantedParts()
+                .filter(part -> part.incident().endsWith("volumes-in-error.sh") && !isMain(part));
+    }
+
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("ruinedVolumes")
+    void the_same_blocks_replace_ruined_volumes(RunbookPage.Part part) throws Exception {
+        List<RunbookPage.Block> blocks = new ArrayList<>(part.blocks());
+        blocks.set(1, expecting(blocks.get(1), List.of(), "DONE  " + Worlds.CLUSTER + " ..."));
+        blocks.set(2, expecting(blocks.get(2), List.of("[exit 20]"), "VOLUME_UNUSABLE DATA_UNFIT"));
+        a_page_shows_what_it_says(
+                new RunbookPage.Part(
+                        part.page(),
+                        part.line(),
+                        part.world(),
+                        part.runs(),
+                        part.version(),
+                        part.incident().replace("in-error", "ruined"),
+                        blocks));
+    }
+
+    private static RunbookPage.Block expecting(
+            RunbookPage.Block block, List<String> failures, String line) {
+        return new RunbookPage.Block(block.commands(), block.end(), failures, List.of(line));
     }
 
     /** Sets up the scenario, pastes the blocks and checks their output. */
@@ -202,7 +237,7 @@ class RunbookTest {
                     "etcd " + part.version() + " is not on the PATH");
             return manager;
         } catch (TestAbortedException lacks) {
-            if (part.page().equals(MAIN_PAGE) && Programs.lacks().isEmpty()) {
+            if (isMain(part) && Programs.lacks().isEmpty()) {
                 return Optional.of(BootedCluster.STUB_MANAGER);
             }
             if (part.commands().stream().map(c -> c.text()).anyMatch(NEEDS_SHELL.asPredicate())) {

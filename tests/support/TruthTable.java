@@ -234,7 +234,7 @@ public final class TruthTable {
         mainCDegraded("T22 a volume is still being created", v -> v.detached().state("creating")).onlyInPracticeCloud()
                 .says("c out: NOT_READY").unchangedByFixTags();
         mainCDegraded("T22 a volume is in error", v -> v.detached().state("error")).onlyInPracticeCloud()
-                .says("c out: NOT_READY").unchangedByFixTags();
+                .says("c out: NOT_READY, VOLUME_UNUSABLE").unchangedByFixTags();
         row("T23 a volume is attached to a rescue instance", withRescueInstance().withVolume(vol("main", "c"),
                 v -> v.attachedTo(Worlds.id("i", "rescue")))).main(DEGRADED).events(HEALTHY).exits(21)
                 .says("c out: FOREIGN_ATTACHMENT").unchangedByFixTags();

@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import cluster.Volume;
+import cluster.VolumeHealth;
 import com.fasterxml.jackson.databind.JsonNode;
 import cluster.Facts;
 import restore.TagFixes;
@@ -92,7 +94,7 @@ public final class TruthTableRow {
 
     /** What verify-quorum-volumes must answer. */
     public void checkJudgement(Facts ofEc2) {
-        Facts facts = ofEc2.withTroubles(troubles).withServed(served);
+        Facts facts = withStates(ofEc2);
         List<EtcdCluster> all = QuorumJudgement.judge(facts, TruthTable.C, asked(), Set.of());
         Map<String, EtcdCluster> judged = all.stream().collect(Collectors.toMap(EtcdCluster::etcd, e -> e));
         assertEquals(main, judged.get("main").verdict(), name);
@@ -140,7 +142,7 @@ public final class TruthTableRow {
 
     /** Everything that the decisions say, see {@link DecisionsAsText}. */
     public List<String> decisions(Facts facts) {
-        return DecisionsAsText.ofAccount(facts.withTroubles(troubles).withServed(served),
+        return DecisionsAsText.ofAccount(withStates(facts),
                 asked());
     }
 
@@ -224,6 +226,17 @@ public final class TruthTableRow {
     TruthTableRow onlyInPracticeCloud() {
         isOnlyInPracticeCloud = true;
         return this;
+    }
+
+    private Facts withStates(Facts ofEc2) {
+        Map<String, String> ofKeys = new TreeMap<>(troubles);
+        Facts facts = ofEc2.withServed(served);
+        for (Volume volume : ofEc2.volumes()) {
+            if (ofKeys.remove(volume.id()) != null) {
+                facts = facts.withSign(volume.id(), VolumeHealth.IO_DISABLED);
+            }
+        }
+        return facts.withTroubles(ofKeys);
     }
 
     /** EC2 calls the volume impaired. moto knows no such state. */

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,12 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
     private static final String COMMANDS = "runbooks/commands.sh";
 
     /** The functions report progress while they wait, but a command on a node can hang. */
-    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(45);
+    private static final Duration USUAL_SILENCE = Duration.ofMinutes(45);
+
+    /** After each such silence, the nodes are asked whether a volume hangs. */
+    private static final Duration PROBED_AFTER = Duration.ofSeconds(30);
+
+    private static final String PROBE = "hanging_volumes";
 
     private final Map<String, String> env;
     private final Stop stop;
@@ -70,9 +76,10 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
             builder.environment().putAll(env);
             builder.environment().putAll(variables);
             builder.environment().put("ETCD_OPS_SSH", sshSession().toString());
+            Watchdog watchdog = silence -> whyGiveUp(variables, call, silence, until, output);
             return until.isAsked()
                     ? Exit.FAILURE
-                    : await(builder.start(), new Lines(output), until);
+                    : await(builder.start(), new Lines(output), watchdog, until);
         } catch (IOException e) {
             output.accept("Cannot run " + COMMANDS + ": " + e.getMessage());
             return Exit.FAILURE;
@@ -82,21 +89,70 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
         }
     }
 
+    /** Decides whether a silent function is abandoned. */
+    private interface Watchdog {
+        Optional<Exit> after(Duration silence);
+    }
+
+    /**
+     * No signal ends a process that waits for a hanging volume, so a time limit there is no help.
+     */
+    private Optional<Exit> whyGiveUp(
+            Map<String, String> variables,
+            List<String> call,
+            Duration silence,
+            Stop until,
+            Consumer<String> output) {
+        List<String> nodes = call.stream().filter(word -> word.startsWith("i-")).toList();
+        List<String> hanging = new ArrayList<>();
+        if (!nodes.isEmpty() && !call.contains(PROBE)) {
+            Map<String, String> limited = new HashMap<>(variables);
+            limited.put(LONGEST_SILENCE, Long.toString(PROBED_AFTER.toSeconds()));
+            run(limited, NodeCommands.call(nodes, PROBE), hanging::add, until);
+            hanging.removeIf(line -> !line.startsWith("vol-"));
+        }
+        if (!hanging.isEmpty()) {
+            output.accept(String.join(" and ", hanging) + " hangs");
+            return Optional.of(Exit.VOLUME_HANGS);
+        }
+        long limit =
+                Optional.ofNullable(variables.get(LONGEST_SILENCE))
+                        .map(Long::valueOf)
+                        .orElse(USUAL_SILENCE.toSeconds());
+        if (silence.toSeconds() < limit) {
+            return Optional.empty();
+        }
+        output.accept("no answer within " + silence.toSeconds() + " s");
+        return Optional.of(Exit.FAILURE);
+    }
+
     /** Does not wait for the end of the output, because an ssh control master keeps it open. */
-    private static Exit await(Process process, Lines output, Stop stop)
+    private static Exit await(Process process, Lines output, Watchdog watchdog, Stop stop)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + LONGEST_SILENCE.toNanos();
+        long heardAt = System.nanoTime();
+        long checkedAt = heardAt;
         InputStream printed = process.getInputStream();
         try (output) {
-            boolean hasEnded = false;
-            while (!hasEnded && !stop.isAsked() && System.nanoTime() < deadline) {
-                hasEnded = process.waitFor(100, TimeUnit.MILLISECONDS);
+            while (!stop.isAsked()) {
+                boolean hasEnded = process.waitFor(100, TimeUnit.MILLISECONDS);
                 if (printed.available() > 0) {
-                    deadline = System.nanoTime() + LONGEST_SILENCE.toNanos();
+                    heardAt = System.nanoTime();
+                    checkedAt = heardAt;
                 }
                 output.write(printed.readNBytes(printed.available()));
+                if (hasEnded) {
+                    return Exit.of(process.exitValue());
+                }
+                if (System.nanoTime() - checkedAt > PROBED_AFTER.toNanos()) {
+                    Optional<Exit> end =
+                            watchdog.after(Duration.ofNanos(System.nanoTime() - heardAt));
+                    if (end.isPresent()) {
+                        return end.get();
+                    }
+                    checkedAt = System.nanoTime();
+                }
             }
-            return hasEnded ? Exit.of(process.exitValue()) : Exit.FAILURE;
+            return Exit.FAILURE;
         } finally {
             List<ProcessHandle> children = process.descendants().toList();
             process.destroy();

@@ -83,6 +83,16 @@ public record NodeActions(
         run(List.of(etcd), call(nodes, "stop_etcd"));
     }
 
+    /** Stops etcd and unmounts its failed volume. The API server keeps running. */
+    public void releaseFailed(String etcd, String node, String volume) throws Halt {
+        run(List.of(etcd), List.of("on_node", node, "release_failed", volume));
+    }
+
+    /** It succeeds if the volume can be retired, even if EC2 has not detached it. */
+    public void forceDetach(String volume) throws Halt {
+        run(List.of(), List.of("force_detach", volume));
+    }
+
     public void startEtcd(String etcd, List<String> nodes) throws Halt {
         run(List.of(etcd), call(nodes, "start_etcd"));
     }

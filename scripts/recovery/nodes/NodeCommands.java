@@ -16,6 +16,9 @@ import java.util.function.Consumer;
  * NodeActions}.
  */
 public interface NodeCommands {
+    /** With this variable, a function fails once it has printed nothing for so many seconds. */
+    String LONGEST_SILENCE = "ETCD_OPS_SILENCE";
+
     /**
      * How a function has ended. The special codes are those of sysexits.h, which sh does not use.
      */
@@ -25,7 +28,10 @@ public interface NodeCommands {
         /** A wait has used a part of its time. */
         STILL_WAITING,
         /** etcd does not start from a member's files, through no fault of the node. */
-        COPY_UNUSABLE;
+        COPY_UNUSABLE,
+
+        /** The function was abandoned, because a volume of its node hangs. */
+        VOLUME_HANGS;
 
         static Exit of(int code) {
             return switch (code) {

@@ -46,6 +46,13 @@ public final class NodeQueries {
             Pattern.compile(
                     "([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)? [0-9a-f]{64}");
 
+    /** A first login can wait for a passphrase. */
+    private static final Duration USUAL_SILENCE = Duration.ofMinutes(5);
+
+    /** Longer than a probe of a volume. */
+    private static final Duration SUSPECT_SILENCE = Duration.ofSeconds(30);
+
+    private final Map<String, Node> hung = new HashMap<>();
     private final ClusterShell commands;
     private final Ec2Queries ec2;
 
@@ -88,9 +95,28 @@ public final class NodeQueries {
     /** A read without a leader takes 5 s to time out, so it waits only if one can be elected. */
     public List<Node> describe(List<Instance> instances, Collection<String> etcds) {
         commands.remember(ec2.logins(instances.stream().map(Instance::id).toList()));
-        List<Node> nodes = askAll(instances, call(etcds, "--no-wait"));
+        List<Node> nodes = askAll(instances, call(etcds, "--no-wait"), USUAL_SILENCE);
         boolean mayElect = etcds.stream().anyMatch(etcd -> mayBeElecting(nodes, etcd));
-        return mayElect ? askAll(instances, etcds) : nodes;
+        return mayElect ? askAll(instances, etcds, USUAL_SILENCE) : nodes;
+    }
+
+    /** For nodes that may hang themselves. One that does not answer is not asked again. */
+    public List<Node> describeSuspects(List<Instance> instances, Collection<String> etcds) {
+        List<Instance> open =
+                instances.stream().filter(each -> !hung.containsKey(each.id())).toList();
+        if (!open.isEmpty()) {
+            commands.remember(ec2.logins(open.stream().map(Instance::id).toList()));
+        }
+        List<Node> nodes = new ArrayList<>();
+        instances.stream()
+                .filter(each -> !open.contains(each))
+                .forEach(each -> nodes.add(hung.get(each.id())));
+        nodes.addAll(askAll(open, call(etcds, "--no-wait"), SUSPECT_SILENCE));
+        nodes.stream()
+                .filter(node -> node.failure().isPresent())
+                .forEach(node -> hung.put(node.id(), node));
+        nodes.sort(Comparator.comparing(Node::id));
+        return nodes;
     }
 
     private static boolean mayBeElecting(List<Node> nodes, String etcd) {
@@ -101,16 +127,28 @@ public final class NodeQueries {
         return voters > 1 && nodes.stream().anyMatch(node -> node.skippedRead(etcd));
     }
 
-    private List<Node> askAll(List<Instance> instances, Collection<String> arguments) {
+    private List<Node> askAll(
+            List<Instance> instances, Collection<String> arguments, Duration silence) {
         List<Supplier<Node>> answers = new ArrayList<>();
         for (Instance instance : instances) {
             List<String> call = call(arguments, "describe_node", instance.id());
-            answers.add(Connection.beside(() -> parse(instance, ask("main", call))));
+            answers.add(Connection.beside(() -> describe(instance, call, silence)));
         }
         return answers.stream().map(Supplier::get).toList();
     }
 
-    private static Node parse(Instance instance, NodeCommands.Output answer) {
+    /** If a volume begins to hang after its probe, the probe of a second attempt finds that. */
+    private Node describe(Instance instance, List<String> call, Duration silence) {
+        Map<String, String> variables =
+                Map.of(
+                        "ETCD",
+                        "main",
+                        NodeCommands.LONGEST_SILENCE,
+                        Long.toString(silence.toSeconds()));
+        NodeCommands.Output answer = ask(variables, call);
+        if (answer.exit() == NodeCommands.Exit.VOLUME_HANGS) {
+            answer = ask(variables, call);
+        }
         return Node.parse(instance, answer.isSuccess(), answer.lines());
     }
 
@@ -136,7 +174,7 @@ public final class NodeQueries {
                 switch (answer.exit()) {
                     case SUCCESS -> FileCheck.Result.INTACT;
                     case COPY_UNUSABLE -> FileCheck.Result.DAMAGED;
-                    case FAILURE, STILL_WAITING -> FileCheck.Result.UNKNOWN;
+                    case FAILURE, STILL_WAITING, VOLUME_HANGS -> FileCheck.Result.UNKNOWN;
                 };
         String reason = answer.failure().orElse("").replace(member.nodeId() + ": ", "");
         return new FileCheck(result, reason, applied);
@@ -288,7 +326,11 @@ public final class NodeQueries {
     }
 
     private NodeCommands.Output ask(String etcd, List<String> call) {
+        return ask(Map.of("ETCD", etcd), call);
+    }
+
+    private NodeCommands.Output ask(Map<String, String> variables, List<String> call) {
         List<String> lines = new ArrayList<>();
-        return new NodeCommands.Output(commands.run(Map.of("ETCD", etcd), call, lines::add), lines);
+        return new NodeCommands.Output(commands.run(variables, call, lines::add), lines);
     }
 }

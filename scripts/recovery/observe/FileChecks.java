@@ -16,7 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Has the nodes check the files of the members that do not answer. A check copies a member's data,
@@ -46,6 +48,18 @@ final class FileChecks {
     FileChecks(NodeQueries queries, Console console) {
         this.queries = queries;
         this.console = console;
+    }
+
+    /** The volumes on which a check has met an I/O error. */
+    Set<String> unreadableVolumes() {
+        return results.keySet().stream()
+                .filter(data -> results.get(data).check.hasMetIoError())
+                .map(Data::volume)
+                .collect(Collectors.toSet());
+    }
+
+    void forget(String volume) {
+        results.keySet().removeIf(data -> data.volume.equals(volume));
     }
 
     /** The same state, with the results. */

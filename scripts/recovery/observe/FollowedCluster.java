@@ -123,7 +123,7 @@ public final class FollowedCluster implements ClusterSearch {
     }
 
     @Override
-    public synchronized List<String> impaired() {
+    public synchronized List<Impairment> impaired() {
         try {
             return ec2.impaired(listed.stream().filter(id -> !last.isGone(id)).toList());
         } catch (AwsFailure failure) {

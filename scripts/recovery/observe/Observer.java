@@ -3,6 +3,7 @@ package scripts.recovery.observe;
 import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
+import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Instance;
 import cluster.Problem;
@@ -23,6 +24,7 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.VolumeRepair;
 
 import store.BackupFindings;
 import store.BackupStore;
@@ -38,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Checks the cluster as {@code verify-quorum-volumes --inspect} does, and asks the nodes too. */
@@ -89,23 +92,30 @@ public final class Observer {
         comparisons.forget(etcd);
     }
 
+    /** The files on this volume are checked again if its member still does not start. */
+    public void forgetFileChecks(String volume) {
+        fileChecks.forget(volume);
+    }
+
     public Observation observe(RecoveryRecord record, List<Problem> damagedRecords) {
+        Set<String> unreadable = fileChecks.unreadableVolumes();
         Observation now = look(record, damagedRecords);
         // Files are checked after the statuses were read, so a member that has just started can be
         // ahead of those. The next look keeps the checks, and has later statuses.
         boolean seemsAhead =
                 now.etcdNames().stream().anyMatch(etcd -> !now.aheadOfQuorum(etcd).isEmpty());
-        return seemsAhead ? look(record, damagedRecords) : now;
+        boolean hasMetIoError = !unreadable.containsAll(fileChecks.unreadableVolumes());
+        return seemsAhead || hasMetIoError ? look(record, damagedRecords) : now;
     }
 
     private Observation look(RecoveryRecord record, List<Problem> damagedRecords) {
         Report findings = new Report("recover", console.time());
         ClusterStateLoader loader = template.reportingTo(findings);
         ClusterState state = read(loader);
-        List<Instance> toStop = new ArrayList<>(state.facts().runningNodes(cluster));
-        toStop.removeIf(node -> !stopNodes.contains(node.id()));
-        toStop.removeIf(node -> record.hasForceStopped(node.id()));
-        state = afterStop(state, toStop);
+        List<Instance> named = new ArrayList<>(state.facts().runningNodes(cluster));
+        named.removeIf(node -> !stopNodes.contains(node.id()) || record.hasForceStopped(node.id()));
+        List<Instance> toStop = new ArrayList<>(named);
+        state = afterStop(state, named);
         List<Instance> leaving =
                 new ArrayList<>(
                         terminations.among(
@@ -129,9 +139,30 @@ public final class Observer {
         for (BackupStore store : backups) {
             BackupFindings.dangers(store, Problem.Severity.ERROR).forEach(findings::add);
         }
-        facts = withRebuilt(state.facts(), nodes, record);
+        nodes = new ArrayList<>(nodes);
+        for (Node node : nodes) {
+            if (stopNodes.contains(node.id()) && needsAnotherStop(node, facts, record)) {
+                toStop.add(node.instance());
+            }
+        }
+        facts = withRebuilt(afterStop(state, toStop).facts(), nodes, record);
+        nodes.addAll(queries.describeSuspects(named, specified));
+        facts =
+                new VolumeSigns(
+                                nodes,
+                                record,
+                                fileChecks.unreadableVolumes(),
+                                session.queries(),
+                                console.time().instant())
+                        .addTo(facts);
         List<EtcdCluster> judged = loader.judge(facts, cluster);
         loader.checkRecycleBin(judged, cluster);
+        for (EtcdCluster etcd : judged) {
+            nodes = VolumeSigns.withoutFailedMembers(nodes, etcd);
+        }
+        List<Node> stopping =
+                nodes.stream().filter(node -> toStop.contains(node.instance())).toList();
+        nodes = nodes.stream().filter(node -> !stopping.contains(node)).toList();
         Map<String, Comparison> compared = new TreeMap<>();
         for (EtcdCluster etcd : judged) {
             Optional<Comparison> comparison = comparisons.of(etcd.etcd(), nodes);
@@ -153,7 +184,7 @@ public final class Observer {
                         stateStore,
                         backups,
                         findings.problems(),
-                        toStop,
+                        stopping,
                         leaving,
                         record,
                         damagedRecords));
@@ -179,6 +210,17 @@ public final class Observer {
         console.err().println("Waiting for " + String.join(" and ", booting) + " to boot");
         queries.awaitBoot(booting, USUAL_BOOT);
         return observe(record, List.of());
+    }
+
+    /** Whether its volume hangs again after its stop, or could not be detached. */
+    private static boolean needsAnotherStop(Node node, Facts facts, RecoveryRecord record) {
+        boolean holdsStuckVolume =
+                record.etcds().stream()
+                        .flatMap(etcd -> etcd.volumeRepairs().stream())
+                        .filter(repair -> repair.stage() == VolumeRepair.Stage.RETIRING)
+                        .flatMap(repair -> facts.volume(repair.volume()).stream())
+                        .anyMatch(volume -> node.holds(volume) && EtcdTag.isOn(volume));
+        return holdsStuckVolume || !node.hangingMounts().isEmpty();
     }
 
     private static ClusterState afterTermination(ClusterState state, List<Instance> nodes) {

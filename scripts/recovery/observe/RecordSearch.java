@@ -35,7 +35,7 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
     public Found find(String subject, String operator, Instant time) {
         RecoveryRecord fresh = RecoveryRecord.begunAt(time, subject, operator);
         Observation now = observer.observeOnceBooted(fresh);
-        StoredRecords stored = StoredRecords.everywhere(now.nodes(), folders, subject);
+        StoredRecords stored = StoredRecords.everywhere(now.asked(), folders, subject);
         Optional<RecoveryRecord> open = stored.current().filter(RecoveryRecord::isOpen);
         RecoveryRecord record = open.orElse(fresh);
         if (open.isPresent()) {

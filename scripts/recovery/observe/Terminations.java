@@ -11,6 +11,7 @@ import cluster.Volume;
 
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
+import software.amazon.awssdk.services.autoscaling.model.SuspendedProcess;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -77,7 +78,7 @@ final class Terminations {
                                 .autoScalingGroups());
     }
 
-    /** A running node that is marked unhealthy may stay, if the group's processes are suspended. */
+    /** A running node that is marked unhealthy may recover. */
     private static List<String> leaving(AutoScalingGroup group, Facts facts) {
         List<String> ids = new ArrayList<>();
         for (var member : group.instances()) {
@@ -85,13 +86,21 @@ final class Terminations {
             boolean isDoomed =
                     "Unhealthy".equalsIgnoreCase(member.healthStatus())
                             && node != null
-                            && !node.isRunning();
+                            && !node.isRunning()
+                            && replacesUnhealthy(group);
             if (isDoomed
                     || String.valueOf(member.lifecycleStateAsString()).startsWith("Terminat")) {
                 ids.add(member.instanceId());
             }
         }
         return ids;
+    }
+
+    /** EC2 Auto Scaling User Guide, "Suspend and resume Amazon EC2 Auto Scaling processes". */
+    private static boolean replacesUnhealthy(AutoScalingGroup group) {
+        return group.suspendedProcesses().stream()
+                .map(SuspendedProcess::processName)
+                .noneMatch(Set.of("ReplaceUnhealthy", "Terminate")::contains);
     }
 
     /** The facts once these nodes are gone. */

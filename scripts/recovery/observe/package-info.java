@@ -13,6 +13,7 @@
 //SOURCES Salvaging.java
 //SOURCES StoredRecords.java
 //SOURCES Terminations.java
+//SOURCES VolumeSigns.java
 //SOURCES WalReader.java
 //SOURCES Workers.java
 //DEPS software.amazon.awssdk:autoscaling:2.59.7@fatjar

@@ -7,6 +7,11 @@ import java.util.Set;
 
 /** The kinds of step. The report names them in lower case. */
 public enum Action {
+    /** The targets of this and the next two are failed volumes. */
+    SAVE_FAILED(30, Effect.ONLY_PREPARES),
+    REMOUNT_FAILED(40, Effect.ONLY_PREPARES),
+    RETIRE_FAILED(40, Effect.ONLY_PREPARES),
+
     STOP_NODES(0, Effect.ONLY_PREPARES),
     /** A node that is being terminated may write until it has stopped. */
     AWAIT_TERMINATION(300, Effect.ONLY_PREPARES, Effect.ONLY_WAITS),

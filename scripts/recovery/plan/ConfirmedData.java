@@ -48,24 +48,30 @@ public final class ConfirmedData {
         return isReviewed;
     }
 
-    /** The keys of the plan's rebuilds that need no further confirmation. */
+    /** The keys of the plan's rebuilds and repairs that need no further confirmation. */
     public List<String> covered(RecoveryPlan plan) {
         // A quorum accepts writes, which the confirmed copy lacks.
         byEtcd.keySet().removeIf(plan.now()::serves);
-        return plan.rebuilds().stream()
-                .filter(
-                        rebuild ->
-                                isReviewed
-                                        && (rebuild.keepsData() || keepsConfirmed(rebuild, plan)))
-                .map(Rebuild::key)
-                .toList();
+        List<String> keys = new ArrayList<>(isReviewed ? plan.keys() : List.of());
+        plan.rebuilds().stream()
+                .filter(rebuild -> !rebuild.keepsData() && !keepsConfirmed(rebuild, plan))
+                .forEach(rebuild -> keys.remove(rebuild.key()));
+        return keys;
     }
 
     private boolean keepsConfirmed(Rebuild rebuild, RecoveryPlan plan) {
         Kept kept = byEtcd.get(rebuild.etcd());
         Optional<Selection> selection = plan.strategy().selection(rebuild.etcd());
         Optional<DataCopy> used = selection.flatMap(Selection::used);
-        if (kept == null || used.isEmpty() || rebuild.loss().compareTo(kept.loss) > 0) {
+        if (kept == null || used.isEmpty()) {
+            return false;
+        }
+        // The snapshot of a failed volume is announced in the plan, and can only add writes.
+        boolean isAnnounced =
+                Optional.ofNullable(plan.now().facts().snapshots().get(used.get().name()))
+                        .filter(plan.now().record().of(rebuild.etcd())::isOfFailedVolume)
+                        .isPresent();
+        if (!isAnnounced && rebuild.loss().compareTo(kept.loss) > 0) {
             return false;
         }
         Identity confirmed = kept.copy.identity();

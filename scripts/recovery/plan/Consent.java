@@ -6,6 +6,7 @@ import cluster.ProblemCode;
 
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestorePoint;
@@ -53,7 +54,7 @@ public record Consent(RecoveryPlan plan) {
     public Optional<String> missingAtStart(Optional<String> target) {
         Strategy strategy = plan.strategy();
         boolean needsReview =
-                strategy.hasRebuilds() || !now().toStop().isEmpty() || !strategy.risks().isEmpty();
+                !plan.keys().isEmpty() || !now().toStop().isEmpty() || !strategy.risks().isEmpty();
         if (!given().isGiven()) {
             return (needsReview ? missing() : Optional.<String>empty()).or(this::lateBump);
         }
@@ -89,6 +90,11 @@ public record Consent(RecoveryPlan plan) {
         for (Rebuild rebuild : plan.rebuilds()) {
             if (!completesRestore(rebuild) && !given().rebuilds().contains(rebuild.key())) {
                 return Optional.of("The plan for " + rebuild.etcd() + " needs your confirmation.");
+            }
+        }
+        for (FailedVolume failed : plan.failedVolumes()) {
+            if (!given().rebuilds().contains(failed.key())) {
+                return Optional.of("The repair of " + failed.id() + " needs your confirmation.");
             }
         }
         if (!given().stops().containsAll(plan.stopKeys())) {
@@ -179,7 +185,7 @@ public record Consent(RecoveryPlan plan) {
     }
 
     private Set<String> rebuildKeys() {
-        return new TreeSet<>(plan.rebuilds().stream().map(Rebuild::key).toList());
+        return new TreeSet<>(plan.keys());
     }
 
     private Set<String> volumes() {

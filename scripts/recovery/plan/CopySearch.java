@@ -186,7 +186,17 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
 
     private DataCopy snapshot(Kind kind, MemberDisk of, Snapshot snapshot) throws Halt {
         Rebuild.Data data = DataCopy.dataOf(snapshot);
-        Optional<Volume> source = now.facts().volume(SnapshotRecord.sourceVolume(snapshot));
+        // A volume that was retired because it failed is lost, and not left behind by a restore.
+        Optional<Volume> source =
+                now.facts()
+                        .volume(SnapshotRecord.sourceVolume(snapshot))
+                        .filter(
+                                volume ->
+                                        volume.isTaggedFor(etcd)
+                                                || now.record()
+                                                        .of(etcd)
+                                                        .volumeRepair(volume.id())
+                                                        .isEmpty());
         Optional<Inspected> read = sources.read(snapshot).filter(found -> found.data().canStart());
         if (read.isEmpty()) {
             String why = snapshot.isCompleted() ? " cannot be read." : " has not completed yet.";

@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
 import steps.CommandStep;
@@ -14,8 +15,8 @@ import java.util.Optional;
  * One step of a plan. The table, the report, the guards and the loop all read these values.
  *
  * @param etcds the etcd clusters that it acts on; empty if it concerns none in particular
- * @param nodes the nodes that it stops or starts, if they are known in advance, or the zones in
- *     which it launches them
+ * @param nodes the nodes that it stops or starts, if they are known in advance, the zones in which
+ *     it launches them, or the failed volumes that it repairs
  * @param seconds how long it usually takes
  * @param onVolumes the step of {@code steps.RecoveryPlanner} that it stands for
  */
@@ -81,6 +82,14 @@ public record PlannedStep(
         return onVolumes.orElse(null) instanceof CommandStep.Change change
                 ? change.proposal().plan().id()
                 : this;
+    }
+
+    /** Empty without --stop-node. */
+    static Optional<PlannedStep> stopping(Observation now) {
+        List<String> hung = now.toStop().stream().map(Node::id).toList();
+        String does = "have EC2 force-stop " + String.join(" and ", hung);
+        return Optional.of(Action.STOP_NODES.on(List.of(), hung, does))
+                .filter(any -> !hung.isEmpty());
     }
 
     static PlannedStep launching(List<String> etcds, Observation now) {

@@ -46,8 +46,33 @@ public record Planner(Request request, Readings readings) {
                 return abort;
             }
         }
+        VolumeRepairs repairs = VolumeRepairs.of(now, history, request.offersRebuilds());
+        return repairs.failed().isEmpty()
+                ? onUsableVolumes(now, history, doubts)
+                : afterRepairs(repairs, doubts);
+    }
+
+    private RecoveryPlan onUsableVolumes(Observation now, History history, List<Doubt> doubts) {
         RecoveryPlan plan = recovery(now, history, doubts);
         return withRebuildsAfterRetagging(plan, history).orElse(plan);
+    }
+
+    /** The first plan shows what follows the repairs, so that one confirmation covers both. */
+    private RecoveryPlan afterRepairs(VolumeRepairs repairs, List<Doubt> doubts) {
+        RecoveryPlan then = onUsableVolumes(repairs.expected(), repairs.history(), doubts);
+        Optional<Halt> obstacle = repairs.obstacle().or(then::refusal);
+        if (obstacle.isEmpty()) {
+            return then.after(repairs, repairs.before(then.steps()));
+        }
+        // A remount or a snapshot may still yield the data that is missing now.
+        boolean isWrongTarget = request.target().isPresent() && then.refusal().isPresent();
+        List<PlannedStep> harmless = isWrongTarget ? List.of() : repairs.harmless();
+        if (harmless.isEmpty()) {
+            return then.withoutRebuilds(List.of()).after(repairs, harmless).refused(obstacle.get());
+        }
+        String note = "Another plan follows these steps. " + obstacle.get().getMessage();
+        return then.withoutRebuilds(List.of(Problem.warning(obstacle.get().code(), "", note)))
+                .after(repairs, harmless);
     }
 
     /**
@@ -128,7 +153,8 @@ public record Planner(Request request, Readings readings) {
                         List.of(),
                         List.of(),
                         true,
-                        Optional.empty());
+                        Optional.empty(),
+                        List.of());
         return undo.whyNoAbort().map(plan::refused).orElse(plan);
     }
 
@@ -168,7 +194,8 @@ public record Planner(Request request, Readings readings) {
                 bumps.due(),
                 bumps.warnings(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /** What is done on the nodes replaces the usual steps for its etcd cluster. */

@@ -2,8 +2,10 @@ package scripts.recovery.plan;
 
 import cluster.EtcdCluster;
 import cluster.ProblemCode;
+import cluster.Snapshot;
 
 import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedRejoin;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
@@ -12,6 +14,7 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Rebuild.Origin;
+import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.UnusableCopy;
 
 import sets.RecoveryPoint;
@@ -72,7 +75,8 @@ final class QuorumChoice {
         boolean lacksNodes =
                 !placement.absent().isEmpty() && !now.nodes().isEmpty() && !isRestoring;
         boolean needsNodes =
-                hasUnfitMember()
+                hasFailedVolume()
+                        || hasUnfitMember()
                         || hasStrayMember()
                         || lacksNodes
                         || now.record().of(name).hasNewQuorum();
@@ -83,6 +87,13 @@ final class QuorumChoice {
 
     private Optional<FailedRejoin> failedRejoin() {
         return now.record().of(name).failedRejoin();
+    }
+
+    /**
+     * The steps on volumes would go by EC2's status, and by the snapshots from before a remount.
+     */
+    private boolean hasFailedVolume() {
+        return now.record().of(name).hasFailedVolume();
     }
 
     private boolean hasUnfitMember() {
@@ -121,7 +132,10 @@ final class QuorumChoice {
                                 problem ->
                                         problem.is(ProblemCode.DATA_UNREAD)
                                                 && problem.resource().isEmpty());
-        if (etcd.isAtHome(now.facts()) || hasStrayMember() || lacksNodes && isReadable) {
+        if (etcd.isAtHome(now.facts())
+                || hasFailedVolume()
+                || hasStrayMember()
+                || lacksNodes && isReadable) {
             return Optional.empty();
         }
         return RecoveryPlanner.sourceOfQuorum(planning, name);
@@ -256,7 +270,7 @@ final class QuorumChoice {
             best =
                     new Salvages(sources, now, name)
                             .ofIntact(diskOf(best), selection.ranking().copies());
-        } else if (best.is(DataCopy.Kind.SNAPSHOT) && canBecomeSurvivor(best)) {
+        } else if (best.is(DataCopy.Kind.SNAPSHOT) && canBecomeSurvivor(best) && !prefersSwitch()) {
             return aroundSnapshot(best);
         }
         // A volume that only looks blank was not compared, so the restore stops if it holds a
@@ -274,6 +288,13 @@ final class QuorumChoice {
         Rebuild restore = restoring(name, best, replaced, Collections.max(List.of(loss, ofRejoin)));
         new RebuildChecks(sources, now).checkBackup(restore);
         return restore;
+    }
+
+    /** A switch takes only the files, and leaves a file system behind that may fail its fsck. */
+    private boolean prefersSwitch() {
+        return hasFailedVolume()
+                && sources.readings().restoreSupport(name, now.versions(name).current(), now)
+                        != RestoreSupport.NOTHING;
     }
 
     private DataLoss lossOf(DataCopy copy) {
@@ -349,7 +370,17 @@ final class QuorumChoice {
                 && failedRejoin().isEmpty()
                 && Survivors.all(name, now).isEmpty()
                 && !hasUnfitMember()
-                && now.facts().snapshots().get(snapshot.name()).isCompleted();
+                && mayMount(now.facts().snapshots().get(snapshot.name()));
+    }
+
+    /** A volume from the snapshot of a failed one would have the same file system. */
+    private boolean mayMount(Snapshot snapshot) {
+        EtcdRecord record = now.record().of(name);
+        boolean wasTried =
+                record.volumeRepairs().stream()
+                        .flatMap(repair -> now.facts().volume(repair.volume()).stream())
+                        .anyMatch(volume -> volume.snapshot().equals(snapshot.id()));
+        return snapshot.isCompleted() && !wasTried && !record.isOfFailedVolume(snapshot);
     }
 
     private Rebuild aroundSnapshot(DataCopy snapshot) {

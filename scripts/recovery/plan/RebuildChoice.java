@@ -34,7 +34,10 @@ record RebuildChoice(
                 request.offersRebuilds()
                         || !now.record().confirmation().rebuilds().isEmpty()
                         || now.record().etcds().stream()
-                                .anyMatch(etcd -> etcd.failedRejoin().isPresent());
+                                .anyMatch(
+                                        etcd ->
+                                                etcd.failedRejoin().isPresent()
+                                                        || etcd.hasFailedVolume());
         List<Choice> choices = new ArrayList<>();
         for (String etcd : now.etcdNames()) {
             Optional<Rebuild> continued = begun.continued(etcd);

@@ -98,6 +98,11 @@ public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation
                 .map(now.facts().snapshots()::get);
     }
 
+    /** Whether a single member gets a volume from a snapshot. */
+    public boolean restoresOnlyMember() {
+        return now.disks(etcd).size() == 1 && snapshotFor(now.disks(etcd).get(0)).isPresent();
+    }
+
     /** Whether a mounted empty volume is in the place of the one from the lone snapshot. */
     public boolean mustDetach() {
         return now.disks(etcd).stream()

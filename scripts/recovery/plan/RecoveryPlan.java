@@ -6,6 +6,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.Causes;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -28,13 +29,14 @@ import java.util.Set;
 /**
  * The steps from an observed state, and what they may lose.
  *
- * @param expected the state from which the rebuilds start. It differs while tags must be repaired
- *     first
+ * @param expected the state from which the rebuilds start. It differs while tags or failed volumes
+ *     must be repaired first
  * @param recoveryPoints the results of the restores so far and of the planned ones
  * @param bumps the etcd clusters whose revision a later step bumps
  * @param warnings about revisions that go back
  * @param isAbort whether the steps return to the state before the recovery
  * @param refusal why the request cannot be carried out
+ * @param failedVolumes those that it repairs
  */
 public record RecoveryPlan(
         Observation now,
@@ -45,7 +47,8 @@ public record RecoveryPlan(
         List<String> bumps,
         List<Problem> warnings,
         boolean isAbort,
-        Optional<Halt> refusal) {
+        Optional<Halt> refusal,
+        List<FailedVolume> failedVolumes) {
 
     RecoveryPlan refused(Halt why) {
         return new RecoveryPlan(
@@ -57,7 +60,8 @@ public record RecoveryPlan(
                 bumps,
                 List.of(),
                 isAbort,
-                Optional.of(why));
+                Optional.of(why),
+                failedVolumes);
     }
 
     /** This plan of an expected state, after the steps that lead there from the observed one. */
@@ -73,7 +77,45 @@ public record RecoveryPlan(
                 bumps,
                 warnings,
                 false,
-                refusal);
+                refusal,
+                failedVolumes);
+    }
+
+    /** This plan of the state after the repairs, with the steps from the observed one. */
+    RecoveryPlan after(VolumeRepairs repairs, List<PlannedStep> all) {
+        return new RecoveryPlan(
+                repairs.now(),
+                expected,
+                strategy,
+                all,
+                recoveryPoints,
+                bumps,
+                warnings,
+                false,
+                Optional.empty(),
+                repairs.failed());
+    }
+
+    /** What is left of it if its steps are not taken yet. */
+    RecoveryPlan withoutRebuilds(List<Problem> notes) {
+        return new RecoveryPlan(
+                now,
+                expected,
+                strategy.postponed(notes),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                false,
+                refusal,
+                failedVolumes);
+    }
+
+    /** The keys of the rebuilds and repairs, which a plain --yes does not confirm. */
+    public List<String> keys() {
+        List<String> keys = new ArrayList<>(rebuilds().stream().map(Rebuild::key).toList());
+        failedVolumes.forEach(volume -> keys.add(volume.key()));
+        return keys;
     }
 
     public boolean hasWork() {
@@ -135,7 +177,7 @@ public record RecoveryPlan(
     }
 
     /** Whether its rebuilds can begin only in a later plan. */
-    public boolean repairsTagsFirst() {
+    public boolean isPreview() {
         return expected != now;
     }
 
@@ -150,7 +192,7 @@ public record RecoveryPlan(
 
     public Causes causes() {
         boolean stopsOrWaits =
-                strategy.hasRebuilds()
+                !keys().isEmpty()
                         || !strategy.volumeSteps().isEmpty()
                         || !now.emptyMembers().isEmpty()
                         || !now.leaving().isEmpty()
@@ -164,9 +206,13 @@ public record RecoveryPlan(
     }
 
     /**
-     * Whether it repairs members or the quota, or leaves a member out, and nothing else is wrong.
+     * Whether it repairs an attached volume, members or the quota, or leaves a member out, and EC2
+     * shows no loss.
      */
     public boolean isRepair() {
+        if (failedVolumes.stream().anyMatch(each -> !each.volume().isFree())) {
+            return true;
+        }
         boolean areVolumesHealthy = now.etcds().stream().allMatch(e -> e.isAtHome(now.facts()));
         boolean replacesMembers =
                 rebuilds().stream()
@@ -205,7 +251,9 @@ public record RecoveryPlan(
 
     /** With the launch time, a confirmation does not apply to the node's next boot. */
     List<String> stopKeys() {
-        return now.toStop().stream().map(n -> "stop " + n.id() + " " + n.launchedAt()).toList();
+        return now.toStop().stream()
+                .map(n -> "stop " + n.id() + " " + n.instance().launchedAt())
+                .toList();
     }
 
     /**
@@ -222,6 +270,8 @@ public record RecoveryPlan(
         }
         strategy.restorePoints().forEach(point -> lines.add(point.etcd() + " " + point.loss()));
         rebuilds().forEach(rebuild -> lines.add(rebuild.key() + " " + rebuild.loss()));
+        failedVolumes.forEach(
+                each -> lines.add(each.key() + (each.mayRecover() ? " remount" : " retire")));
         lines.addAll(stopKeys());
         if (rebuilds().isEmpty()) {
             lines.addAll(strategy.onNodes());

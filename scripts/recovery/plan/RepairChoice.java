@@ -31,6 +31,7 @@ final class RepairChoice {
             }
         }
         return isRebuilt
+                        || now.record().of(etcd).hasFailedVolume()
                         || hasLostSeveral(etcd, now, usual)
                         || !now.placement(etcd).leftOut().isEmpty()
                 ? Choice.onNodes(etcd)

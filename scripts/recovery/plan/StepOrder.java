@@ -1,7 +1,5 @@
 package scripts.recovery.plan;
 
-import cluster.Instance;
-
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -103,11 +101,7 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
 
     private List<PlannedStep> preparations() {
         List<PlannedStep> steps = new ArrayList<>();
-        List<String> hung = now.toStop().stream().map(Instance::id).toList();
-        if (!hung.isEmpty()) {
-            String does = "have EC2 force-stop " + String.join(" and ", hung);
-            steps.add(Action.STOP_NODES.on(List.of(), hung, does));
-        }
+        PlannedStep.stopping(now).ifPresent(steps::add);
         // These copies are in addition to the snapshots, so a run tries them only once.
         List<String> uncopied =
                 now.etcdNames().stream()

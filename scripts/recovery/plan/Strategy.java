@@ -59,6 +59,30 @@ public record Strategy(
         return new Strategy(choices, steps, risks, notes, doubts);
     }
 
+    /** Keeps the copies that were compared, and plans nothing. */
+    Strategy postponed(List<Problem> why) {
+        List<Choice> open =
+                choices.stream()
+                        .map(
+                                each ->
+                                        new Choice(
+                                                each.etcd(),
+                                                false,
+                                                Optional.empty(),
+                                                each.selection()
+                                                        .filter(found -> found.used().isEmpty()),
+                                                Optional.empty()))
+                        .toList();
+        List<Problem> all = new ArrayList<>(why);
+        notes.stream().filter(note -> note.is(ProblemCode.NO_READABLE_COPY)).forEach(all::add);
+        return new Strategy(open, onVolumes.withoutSteps(), List.of(), all, doubts);
+    }
+
+    /** Whether the data of this etcd cluster comes from the best of its copies. */
+    public boolean comparesCopies(String etcd) {
+        return selection(etcd).isPresent();
+    }
+
     public void haltOnDoubt() throws Halt {
         if (!doubts.isEmpty()) {
             throw doubts.get(0).toHalt();
@@ -176,6 +200,10 @@ public record Strategy(
                 etcd.claimsNotRetired().forEach(claim -> read.add(claim.volume().id()));
             }
         }
+        // The snapshot of a failed volume may never complete.
+        now.record()
+                .etcds()
+                .forEach(etcd -> etcd.volumeRepairs().forEach(each -> read.remove(each.volume())));
         return snapshots.stream()
                 .filter(snapshot -> read.contains(snapshot.volume()))
                 .filter(snapshot -> !snapshot.isCompleted() && !snapshot.isFailed())

@@ -38,6 +38,7 @@
 //SOURCES Survivors.java
 //SOURCES SwitchSteps.java
 //SOURCES UndoSteps.java
+//SOURCES VolumeRepairs.java
 
 /**
  * Turns an observation and a request into one list of steps, and says what they may lose. It

@@ -49,7 +49,7 @@ record ControlLoop(
                 RecoveryPlan plan = seen.plan();
                 check(plan, previous);
                 previous = plan;
-                plan.rebuilds().forEach(rebuild -> tried.add(rebuild.key()));
+                tried.addAll(plan.keys());
                 try {
                     take(plan, plan.steps().get(0));
                 } catch (Halt failed) {
@@ -157,7 +157,7 @@ record ControlLoop(
     }
 
     private void take(RecoveryPlan plan, PlannedStep step) throws Halt {
-        if (!plan.isAbort()) {
+        if (!plan.isAbort() && plan.failedVolumes().isEmpty()) {
             plan.now().etcdNames().forEach(etcd -> recordRebuild(etcd, plan, step));
             plan.strategy().notes().stream()
                     .filter(note -> note.is(ProblemCode.GO_BACK_CANCELLED))
@@ -186,7 +186,7 @@ record ControlLoop(
         }
         boolean onlyPrepares = step.action().has(Action.Effect.ONLY_PREPARES);
         if (!plan.onlyLacksApi()
-                && !plan.repairsTagsFirst()
+                && !plan.isPreview()
                 && planned.filter(rebuild -> !onlyPrepares || !rebuild.discarded().isEmpty())
                         .isPresent()) {
             record.begin(planned.get());

@@ -10,17 +10,19 @@ import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
 import scripts.recovery.state.Check;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Decides whether EC2 may stop nodes that cannot be asked, and stops them. */
+/** Decides whether EC2 may stop nodes that hang or have a hanging volume, and stops them. */
 public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
     /** EC2 forces the stop after a clean shutdown has timed out. */
     private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
@@ -39,8 +41,21 @@ public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
         return objection(now, silent).isEmpty() ? silent : List.of();
     }
 
+    /** Of these nodes, as many as can be stopped together. */
+    public List<String> stoppable(Observation now, List<String> candidates) {
+        List<String> ids = new ArrayList<>();
+        for (String id : candidates) {
+            ids.add(id);
+            if (objection(now, ids).isPresent()) {
+                ids.remove(id);
+                break;
+            }
+        }
+        return ids;
+    }
+
     Check check(Observation now) {
-        List<String> ids = now.toStop().stream().map(Instance::id).toList();
+        List<String> ids = now.toStop().stream().map(Node::id).toList();
         Optional<String> failure = objection(now, ids);
         try {
             ids.forEach(writer::tryStop);
@@ -53,8 +68,11 @@ public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
 
     private Optional<String> objection(Observation now, List<String> ids) {
         String nodes = String.join(" and ", ids);
+        if (hasNoQuorumToLose(now)) {
+            return Optional.empty();
+        }
         for (EtcdCluster etcd : now.etcds()) {
-            int serving = now.serving(etcd).size();
+            long serving = now.serving(etcd).stream().filter(id -> !ids.contains(id)).count();
             if (serving > 0 && serving < etcd.quorum()) {
                 return Optional.of("The quorum of " + etcd.etcd() + " needs " + nodes + ".");
             }
@@ -68,6 +86,15 @@ public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
         return Optional.empty();
     }
 
+    /** Whether a volume has failed, and the API is known to be down, or has only this one node. */
+    private static boolean hasNoQuorumToLose(Observation now) {
+        boolean isApiDown =
+                now.asked().stream()
+                        .noneMatch(node -> node.serves("main") || node.failure().isPresent());
+        return !FailedVolume.in(now).isEmpty()
+                && (isApiDown || now.etcd("main").members().size() == 1);
+    }
+
     /** The read is optional, because deployed IAM policies lack it. */
     private List<String> impaired(List<String> ids) {
         try {
@@ -78,7 +105,7 @@ public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
     }
 
     void stop(Observation now, Progress progress) throws Halt {
-        List<String> ids = now.toStop().stream().map(Instance::id).toList();
+        List<String> ids = now.toStop().stream().map(Node::id).toList();
         Optional<String> objection = objection(now, ids);
         if (objection.isPresent()) {
             throw new Halt(ProblemCode.CHECK_FAILED, objection.get());

@@ -43,7 +43,8 @@ record NodeWaits(Watch seen, NodeActions nodes, Progress progress) {
                         finding(etcd, node, now)
                                 .filter(
                                         found ->
-                                                found.cause() == Cause.MOUNT_FAILED
+                                                found.cause() == Cause.VOLUME_UNUSABLE
+                                                        || found.cause() == Cause.MOUNT_FAILED
                                                         || found.cause() == Cause.NODE_DENIED)
                                 .map(NodeWaits::sentence));
     }

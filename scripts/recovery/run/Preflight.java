@@ -23,6 +23,7 @@ import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.RebuildVolumes;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Check;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
@@ -291,6 +292,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         plan.strategy()
                 .onNodes()
                 .forEach(etcd -> proposals.addAll(RebuildVolumes.of(etcd, plan).forRunningNodes()));
+        toRetire().forEach(failed -> proposals.add(failed.retirement()));
         if (isDrill) {
             now().etcds().forEach(etcd -> trialRestore(etcd).ifPresent(proposals::add));
         }
@@ -332,9 +334,17 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                 : "Check that the AWS CLI works here: aws sts get-caller-identity";
     }
 
+    private List<FailedVolume> toRetire() {
+        return plan.failedVolumes().stream().filter(failed -> !failed.mayRecover()).toList();
+    }
+
     private List<Volume> volumesToDetach() {
         if (!isDrill && plan.strategy().volumeSteps().stream().noneMatch(Step::leavesEtcdStopped)) {
-            return List.of();
+            // EC2 may refuse any call for a volume in the state error.
+            return toRetire().stream()
+                    .map(FailedVolume::volume)
+                    .filter(volume -> volume.isReadable() && !volume.isFree())
+                    .toList();
         }
         return etcdVolumes().stream().filter(volume -> now().holderOf(volume).isPresent()).toList();
     }

@@ -93,7 +93,10 @@ final class StepActions {
 
     private Progress.Work work(PlannedStep step) {
         return switch (step.action()) {
-            case STOP_NODES -> () -> stopNodes(step.nodes());
+            case SAVE_FAILED -> () -> failedVolumes().save(step);
+            case REMOUNT_FAILED -> () -> failedVolumes().remount(step);
+            case RETIRE_FAILED -> () -> failedVolumes().retire(step);
+            case STOP_NODES -> () -> failedVolumes().aroundStop(() -> stopNodes(step.nodes()));
             case AWAIT_TERMINATION -> launches()::awaitTermination;
             case RELEASE_VOLUMES -> () -> nodes.releaseVolumes(step.nodes());
             case KEEP_COPIES -> () -> forEach(step, this::keepCopies);
@@ -139,6 +142,10 @@ final class StepActions {
 
     private Rebuild rebuild(PlannedStep step) {
         return seen.plan().strategy().rebuild(step.etcd()).orElseThrow();
+    }
+
+    private FailedVolumeActions failedVolumes() {
+        return new FailedVolumeActions(seen, nodes, volumes, journal, progress);
     }
 
     private VolumeSupply supply() {

@@ -17,6 +17,7 @@ import restore.Proposal;
 import restore.RestoreRequest.GuardOverride;
 
 import scripts.recovery.nodes.Lines;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.RestorePoint;
 import scripts.recovery.state.Retag;
@@ -39,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Carries out the steps that are commands of etcd-ops, and keeps their reports as evidence. */
@@ -116,6 +118,16 @@ public final class VolumeActions {
         }
     }
 
+    /** fix-tags does not ask the nodes, so it is told that the volume has failed. */
+    void retire(FailedVolume failed) throws Halt {
+        Proposal proposal = failed.retirement();
+        seen.record().changingVolumes();
+        journal.save();
+        List<String> options = options(proposal);
+        options.addAll(List.of("--failed", failed.id()));
+        finish(run(new CommandStep.Change(proposal, false, "", 0), options));
+    }
+
     /**
      * Starts a snapshot set, whose name is the run id of the report.
      *
@@ -147,22 +159,45 @@ public final class VolumeActions {
         await(seen.now().facts().snapshots().values());
     }
 
-    private List<String> pendingReads(Collection<Snapshot> snapshots) {
-        return seen.plan().strategy().pendingReads(snapshots, seen.now());
+    /** Returns the set's snapshots of these volumes, as they are after at most this time. */
+    List<Snapshot> awaitSnapshots(String set, List<String> volumes, Duration longest) throws Halt {
+        List<Snapshot> taken =
+                new ArrayList<>(tools.ec2().snapshotsOfSet(set, seen.now().cluster()));
+        taken.removeIf(snapshot -> !volumes.contains(snapshot.volume()));
+        await(taken, VolumeActions::pending, longest);
+        return tools.ec2().snapshots(taken.stream().map(Snapshot::id).toList());
+    }
+
+    private static List<String> pending(Collection<Snapshot> snapshots) {
+        return snapshots.stream()
+                .filter(each -> !each.isCompleted() && !each.isFailed())
+                .map(Snapshot::id)
+                .toList();
+    }
+
+    private void await(Collection<Snapshot> snapshots) throws Halt {
+        await(
+                snapshots,
+                all -> seen.plan().strategy().pendingReads(all, seen.now()),
+                LONGEST_SNAPSHOT);
     }
 
     /** After the time limit, the planner treats the snapshots as unread. */
-    private void await(Collection<Snapshot> snapshots) throws Halt {
+    private void await(
+            Collection<Snapshot> snapshots,
+            Function<Collection<Snapshot>, List<String>> awaited,
+            Duration longest)
+            throws Halt {
         Stop stop = tools.stop();
-        Instant limit = stop.clock().instant().plus(LONGEST_SNAPSHOT);
-        List<String> pending = pendingReads(snapshots);
+        Instant limit = stop.clock().instant().plus(longest);
+        List<String> pending = awaited.apply(snapshots);
         for (int round = 0; !pending.isEmpty() && stop.clock().instant().isBefore(limit); round++) {
             if (round % 15 == 0) {
                 progress.detail("Waiting to read " + String.join(", ", pending));
             }
             stop.pause(Duration.ofSeconds(round < 15 ? 1 : 4));
             progress.haltIfInterrupted();
-            pending = pendingReads(tools.ec2().snapshots(pending));
+            pending = awaited.apply(tools.ec2().snapshots(pending));
         }
     }
 

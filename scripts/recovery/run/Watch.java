@@ -106,6 +106,10 @@ public final class Watch {
         observer.forgetComparison(etcd);
     }
 
+    void forgetFileChecks(String volume) {
+        observer.forgetFileChecks(volume);
+    }
+
     CachedReadings readings() {
         return observer.readings();
     }

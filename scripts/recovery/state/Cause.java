@@ -11,6 +11,13 @@ import java.util.regex.Pattern;
  * checked. The log patterns apply only to the latest start of a member that is not serving.
  */
 public enum Cause {
+    /** {@link cluster.VolumeHealth} decides this. Its files are then not looked at. */
+    VOLUME_UNUSABLE(
+            ProblemCode.VOLUME_UNUSABLE,
+            "The volume has failed",
+            "volume-failed.md, Procedure",
+            ""),
+
     /**
      * No etcd-manager process exists. The evidence is in the kubelet's journal or the pod's log.
      */

@@ -2,13 +2,16 @@ package scripts.recovery.state;
 
 import cluster.EtcdCluster;
 import cluster.Problem;
+import cluster.Reason;
 import cluster.Volume;
+import cluster.VolumeHealth;
 
 import report.Launcher;
 
 import scripts.recovery.state.MemberHealth.Finding;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +28,9 @@ public final class Causes {
      *     purpose
      */
     public Causes(Observation now, boolean isRecovering) {
+        FailedVolume.in(now).forEach(failed -> findings.add(failed.finding()));
         for (EtcdCluster etcd : now.etcds()) {
+            warnings.addAll(outdatedStatuses(etcd, now));
             List<MemberHealth> members = members(etcd, now);
             diagnose(etcd, members, now);
             findings.addAll(deniedAttachments(etcd, now));
@@ -34,7 +39,7 @@ public final class Causes {
             }
         }
         if (isRecovering) {
-            findings.removeIf(found -> isPartOfRecovery(found, now));
+            findings.removeIf(found -> found.cause().mayPass() && isPartOfRecovery(found, now));
         }
         findings.sort(
                 Comparator.comparing((Finding found) -> isRecovering && found.cause().mayPass())
@@ -52,7 +57,7 @@ public final class Causes {
                         || node.hasExited(etcd);
         boolean isCrashing = node.manager(etcd).isPresent() && node.hasExited(etcd);
         boolean isStopped = now.record().of(etcd).isStopped() && !isCrashing;
-        return found.cause().mayPass() && (!isOwnFault || isStopped);
+        return !isOwnFault || isStopped;
     }
 
     private static List<MemberHealth> members(EtcdCluster etcd, Observation now) {
@@ -60,6 +65,7 @@ public final class Causes {
         for (EtcdCluster.Member member : etcd.running(now.facts())) {
             now.holderOf(member.volume().orElseThrow())
                     .filter(node -> node.failure().isEmpty())
+                    .filter(any -> !now.facts().health(member.volume().get()).fails())
                     .map(
                             node ->
                                     new MemberHealth(
@@ -70,6 +76,22 @@ public final class Causes {
                     .ifPresent(members::add);
         }
         return members;
+    }
+
+    /** The volumes that EC2 reports as impaired, although their nodes can use them. */
+    private static List<Problem> outdatedStatuses(EtcdCluster etcd, Observation now) {
+        Set<VolumeHealth> ofEc2 = Set.of(VolumeHealth.IMPAIRED, VolumeHealth.IO_DISABLED);
+        return etcd.volumes().stream()
+                .filter(volume -> now.facts().health(volume) == VolumeHealth.WORKS)
+                .filter(volume -> !Collections.disjoint(now.facts().signsOf(volume.id()), ofEc2))
+                .map(
+                        volume ->
+                                Problem.warning(
+                                        Reason.Code.IMPAIRED,
+                                        volume.id(),
+                                        "EC2 reports the volume as impaired, but its node can read and write it.",
+                                        "If the status stays, see runbooks/volume-failed.md, Manual procedure"))
+                .toList();
     }
 
     /** The members whose volume is free, because AWS does not let a node of its zone attach it. */
@@ -152,6 +174,7 @@ public final class Causes {
 
     public static boolean isRepairable(Cause cause) {
         return Set.of(
+                        Cause.VOLUME_UNUSABLE,
                         Cause.DAMAGED,
                         Cause.KEY_DAMAGED,
                         Cause.REMOVED,

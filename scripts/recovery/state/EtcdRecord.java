@@ -1,6 +1,8 @@
 package scripts.recovery.state;
 
 import cluster.RaftPosition;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
 
 import sets.RecoveryPoint.DataLoss;
 
@@ -44,6 +46,7 @@ public final class EtcdRecord {
     private String returnSet;
 
     private final List<Rebuild> repairs = new ArrayList<>();
+    private final Map<String, VolumeRepair> volumeRepairs = new TreeMap<>();
     private final Map<String, String> rejected = new TreeMap<>();
     private Map<String, RaftPosition> walEnds = Map.of();
     private Bump bump = Bump.NOT_DONE;
@@ -227,6 +230,30 @@ public final class EtcdRecord {
 
     public void reject(Rebuild.Data copy, String why) {
         rejected.put(copy.location(), why);
+    }
+
+    public List<VolumeRepair> volumeRepairs() {
+        return List.copyOf(volumeRepairs.values());
+    }
+
+    public Optional<VolumeRepair> volumeRepair(String volume) {
+        return Optional.ofNullable(volumeRepairs.get(volume));
+    }
+
+    public void repairing(VolumeRepair repair) {
+        volumeRepairs.put(repair.volume(), repair);
+    }
+
+    public boolean hasFailedVolume() {
+        return !volumeRepairs.isEmpty();
+    }
+
+    /** Whether this recovery has taken the snapshot of a volume that had failed. */
+    public boolean isOfFailedVolume(Snapshot snapshot) {
+        String set = SnapshotRecord.of(snapshot).set().orElse("");
+        return volumeRepair(snapshot.volume())
+                .filter(each -> each.sets().contains(set))
+                .isPresent();
     }
 
     public Optional<FailedRejoin> failedRejoin() {

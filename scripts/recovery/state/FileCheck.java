@@ -1,5 +1,7 @@
 package scripts.recovery.state;
 
+import java.util.Locale;
+
 /**
  * What a node found in the files of a member that does not serve. See {@code check_files} in {@code
  * runbooks/on-a-node.sh}.
@@ -14,6 +16,12 @@ public record FileCheck(Result result, String reason, long applied) {
         DAMAGED,
         /** The node or the connection has failed, which says nothing about the files. */
         UNKNOWN
+    }
+
+    /** A file that cannot be read is not a damaged file. Its volume has failed. */
+    public boolean hasMetIoError() {
+        return result == Result.UNKNOWN
+                && reason.toLowerCase(Locale.ROOT).contains("input/output error");
     }
 
     public boolean is(Result wanted) {

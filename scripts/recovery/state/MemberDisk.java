@@ -47,7 +47,12 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
             return new MemberDisk(member.name(), Kind.MISSING, Optional.empty(), Optional.empty());
         }
         Volume volume = member.claims().get(0).volume();
-        Optional<Node> node = now.holderOf(volume).filter(holder -> holder.hasMounted(volume));
+        Optional<Node> node =
+                now.holderOf(volume)
+                        .filter(
+                                holder ->
+                                        holder.hasMounted(volume)
+                                                && !now.facts().health(volume).fails());
         boolean isStoppedByUs = now.record().of(etcd).isStopped();
         Kind kind =
                 node.map(holder -> new MemberHealth(etcd, member.name(), holder, volume))

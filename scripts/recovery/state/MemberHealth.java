@@ -3,6 +3,7 @@ package scripts.recovery.state;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Volume;
+import cluster.VolumeHealth;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
                     cause.code().word(),
                     severity,
                     etcd + "/" + member,
-                    cause.sentence() + " on " + node + ": " + evidence,
+                    cause.sentence() + (node.isEmpty() ? "" : " on " + node) + ": " + evidence,
                     "See " + cause.runbook() + ", " + cause.heading());
         }
     }
@@ -138,8 +139,16 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
         }
         return outOfMemory()
                 .or(() -> inLog(Cause.DISK_SLOW))
+                .or(this::slowProbe)
                 .or(() -> inLog(Cause.NODE_DENIED))
                 .orElseGet(() -> withFileCheck(last));
+    }
+
+    private Optional<Finding> slowProbe() {
+        String evidence =
+                volume.id() + " completes I/O, but a test write has taken over 25 seconds.";
+        return Optional.of(finding(Cause.DISK_SLOW, evidence))
+                .filter(any -> node.signOf(etcd, volume) == VolumeHealth.PENDING);
     }
 
     private Optional<Finding> outOfMemory() {

@@ -2,6 +2,7 @@ package scripts.recovery.state;
 
 import cluster.Instance;
 import cluster.Volume;
+import cluster.VolumeHealth;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +41,17 @@ public record Node(
 
     /** etcd 3.5.35, server/etcdserver/quota.go. kops sets no other. */
     private static final long DEFAULT_QUOTA = 2L << 30;
+
+    /**
+     * A mount that has failed because of the volume, and not of the node, as mount-utils 0.35.3
+     * (mount_linux.go) and mount of util-linux 2.38 report it.
+     */
+    private static final String FILE_SYSTEM_FAULT =
+            "'fsck' found errors|bad superblock|can't read superblock|Structure needs cleaning"
+                    + "|Bad message|Input/output error";
+
+    private static final Pattern MOUNT_FAULT =
+            Pattern.compile("unable to mount master volume.*(" + FILE_SYSTEM_FAULT + ")");
 
     /** The state of one etcd member. */
     public enum State {
@@ -156,6 +169,73 @@ public record Node(
     /** Whether the node has mounted this volume, and found no member on it. */
     boolean hasMountedEmpty(Volume volume) {
         return List.of(value("empty_volumes").orElse("").split(" ")).contains(volume.id());
+    }
+
+    public boolean holds(Volume volume) {
+        return volume.attachedTo().equals(Optional.of(id()));
+    }
+
+    /** Whether the volume is in the node's mount table, even if it has failed. */
+    boolean mounts(Volume volume) {
+        return mountedVolumes().contains(volume.id());
+    }
+
+    private List<String> mountedVolumes() {
+        return List.of(value("mounted_volumes").orElse("").split(" "));
+    }
+
+    /** The ids of the mounted volumes that hang. */
+    public List<String> hangingMounts() {
+        return mountedVolumes().stream().filter(id -> probe(id).equals("hangs")).toList();
+    }
+
+    private String probe(String volume) {
+        return value(volume + ".probe").orElse("");
+    }
+
+    /** What {@code probe_volume} or a failed mount shows about a volume. */
+    public VolumeHealth signOf(String etcd, Volume volume) {
+        return switch (probe(volume.id())) {
+            case "works" -> VolumeHealth.WORKS;
+            case "slow" -> VolumeHealth.PENDING;
+            case "hangs" -> VolumeHealth.HANGS;
+            case "io_errors" -> VolumeHealth.IO_ERRORS;
+            case "read_only" -> VolumeHealth.READ_ONLY;
+            default ->
+                    mountError(etcd, volume).isPresent()
+                            ? VolumeHealth.UNMOUNTABLE
+                            : VolumeHealth.UNKNOWN;
+        };
+    }
+
+    public boolean findsFault(String etcd, Volume volume) {
+        return signOf(etcd, volume).fails();
+    }
+
+    /** The log can be that of an earlier volume. */
+    Optional<String> mountError(String etcd, Volume volume) {
+        return startLog(etcd)
+                .lastMatch(MOUNT_FAULT)
+                .filter(line -> line.contains(volume.id()) && !mounts(volume))
+                .map(line -> line.replaceFirst(".*?(?=" + FILE_SYSTEM_FAULT + ")", ""))
+                .map(line -> line.replaceFirst("\\\\n.*|\"$", ""));
+    }
+
+    /** The same node, with a member that neither serves nor explains why. */
+    public Node silent(String etcd) {
+        Map<String, String> rest = new HashMap<>(values);
+        rest.keySet().removeAll(List.of(etcd + ".serves", etcd + ".error"));
+        return new Node(instance, rest, logs, fileChecks, failure);
+    }
+
+    /** The node as it is once etcd-manager has been restarted without this volume. */
+    Node without(String etcd, Volume volume) {
+        Map<String, String> rest = new HashMap<>(silent(etcd).values);
+        rest.keySet().removeIf(name -> name.startsWith(volume.id() + "."));
+        rest.keySet().removeAll(List.of(etcd + ".process", etcd + ".status"));
+        Map<String, StartLog> otherLogs = new HashMap<>(logs);
+        otherLogs.remove(etcd + ".log");
+        return new Node(instance, rest, otherLogs, fileChecks, failure);
     }
 
     /** Whether the node has mounted this volume, and can read it. */

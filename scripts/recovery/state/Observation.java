@@ -8,6 +8,7 @@ import cluster.Instance;
 import cluster.Problem;
 import cluster.QuorumJudgement;
 import cluster.Volume;
+import cluster.VolumeHealth;
 
 import restore.Proposals;
 import restore.RestoreRequest.GuardOverride;
@@ -52,22 +53,49 @@ public record Observation(
         Optional<String> stateStore,
         List<BackupStore> stores,
         List<Problem> problems,
-        List<Instance> toStop,
+        List<Node> toStop,
         List<Instance> leaving,
         RecoveryRecord record,
         List<Problem> damagedRecords) {
 
     public Observation with(List<Node> changed) {
-        return with(facts, etcds, changed);
+        return with(facts, etcds, changed, record);
     }
 
     /** The state that is expected once the volumes are like this. */
     public Observation expecting(Facts changed) {
         QuorumJudgement judgement = new QuorumJudgement(new Clusters(changed), cluster, generation);
-        return with(changed, judgement.judge(Set.of()), nodes);
+        return with(changed, judgement.judge(Set.of()), nodes, record);
     }
 
-    private Observation with(Facts newFacts, List<EtcdCluster> newEtcds, List<Node> newNodes) {
+    /** The state that is expected once this volume is remounted, or else retired. */
+    public Observation afterRepairing(String volume) {
+        FailedVolume failed =
+                FailedVolume.in(this).stream()
+                        .filter(each -> each.id().equals(volume))
+                        .findFirst()
+                        .orElseThrow();
+        RecoveryRecord later = RecordFile.copy(record);
+        later.become(RecoveryRecord.Status.RUNNING);
+        later.of(failed.etcd()).repairing(failed.repair());
+        List<Node> restarted = new ArrayList<>(nodes);
+        restarted.replaceAll(
+                node ->
+                        node.holds(failed.volume())
+                                ? node.without(failed.etcd(), failed.volume())
+                                : node);
+        Facts repaired =
+                failed.mayRecover()
+                        ? facts.withSign(volume, VolumeHealth.WORKS)
+                        : failed.retirement().after(time);
+        return with(facts, etcds, restarted, later).expecting(repaired);
+    }
+
+    private Observation with(
+            Facts newFacts,
+            List<EtcdCluster> newEtcds,
+            List<Node> newNodes,
+            RecoveryRecord newRecord) {
         return new Observation(
                 cluster,
                 time,
@@ -82,7 +110,7 @@ public record Observation(
                 problems,
                 toStop,
                 leaving,
-                record,
+                newRecord,
                 damagedRecords);
     }
 
@@ -136,6 +164,11 @@ public record Observation(
         return nodes.stream().map(Node::id).toList();
     }
 
+    /** The running control-plane nodes, including those that are to be stopped. */
+    public List<Node> asked() {
+        return Stream.concat(nodes.stream(), toStop.stream()).toList();
+    }
+
     /** The control-plane nodes that answered. */
     public List<Node> reachable() {
         return nodes.stream().filter(node -> node.failure().isEmpty()).toList();
@@ -147,9 +180,7 @@ public record Observation(
     }
 
     public Optional<Node> holderOf(Volume volume) {
-        return nodes.stream()
-                .filter(node -> volume.attachedTo().equals(Optional.of(node.id())))
-                .findFirst();
+        return nodes.stream().filter(node -> node.holds(volume)).findFirst();
     }
 
     /** The running nodes that hold a member's volume. */
@@ -210,9 +241,17 @@ public record Observation(
             parts.add(etcd.etcd() + (serving(etcd).isEmpty() ? " has no leader" : where));
         }
         if (parts.isEmpty()) {
-            parts.add(hasAlarm() ? "refuses writes" : "has members with different data");
+            String otherwise =
+                    FailedVolume.in(this).isEmpty()
+                            ? "has members with different data"
+                            : "lacks a member";
+            parts.add(hasAlarm() ? "refuses writes" : otherwise);
         }
-        return "The volumes are in place, but etcd " + String.join(" and ", parts) + ".";
+        String volumes =
+                FailedVolume.in(this).isEmpty()
+                        ? "The volumes are in place, but"
+                        : "A volume has failed, and";
+        return volumes + " etcd " + String.join(" and ", parts) + ".";
     }
 
     /** Whether every node could be reached, and could ask its members. */

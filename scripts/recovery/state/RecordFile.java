@@ -59,6 +59,11 @@ public final class RecordFile {
         return record;
     }
 
+    /** A record that can be changed without any effect on the given one. */
+    public static RecoveryRecord copy(RecoveryRecord record) {
+        return JSON.convertValue(JSON.valueToTree(record), RecoveryRecord.class);
+    }
+
     private static String checksum(JsonNode record) {
         return Plan.fingerprint(List.of(record.toString()));
     }

@@ -11,6 +11,7 @@
 //SOURCES EtcdctlError.java
 //SOURCES FailedLaunch.java
 //SOURCES FailedRejoin.java
+//SOURCES FailedVolume.java
 //SOURCES FileCheck.java
 //SOURCES Halt.java
 //SOURCES Identity.java
@@ -37,6 +38,7 @@
 //SOURCES Switchover.java
 //SOURCES Trashed.java
 //SOURCES UnusableCopy.java
+//SOURCES VolumeRepair.java
 //DEPS com.google.protobuf:protobuf-java:4.36.2
 
 /**

@@ -26,8 +26,10 @@ import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Node;
 
 import sets.RecoveryPoint;
 
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Turns the end of a run into an outcome and the next commands.
@@ -80,6 +83,7 @@ public record Advice(
     }
 
     private Outcome planned() {
+        suggestEnablingIo();
         run.plan().backupAhead().ifPresent(name -> report.next(recover("--to", name)));
         report.next(confirmation());
         offerAbort();
@@ -191,6 +195,7 @@ public record Advice(
     }
 
     public Foreseen halted(Halt halt) {
+        suggestEnablingIo();
         suggestAfter(halt.code());
         Outcome outcome = run.isApplying() ? Outcome.PARTIAL : Outcome.REFUSED;
         if (halt.code() == ProblemCode.ETCD_SILENT || halt.code() == ProblemCode.STEP_FAILED) {
@@ -230,6 +235,7 @@ public record Advice(
             case NO_SNAPSHOT -> report.next(listing());
             case QUOTA_TOO_SMALL -> report.next(read("quota-exceeded.md", "Raise the quota"));
             case ETCD_SILENT, CHECK_FAILED -> report.next(afterDiagnosis());
+            case VOLUME_UNUSABLE -> suggestStop();
             case HISTORIES_DIFFER -> suggestCopies();
             case MEMBERS_DISAGREE -> suggestMembers();
             case CLUSTER_RESET -> report.next(read(DoubtView.RESET_RUNBOOK, "Procedure"));
@@ -282,6 +288,37 @@ public record Advice(
         }
     }
 
+    /** It comes first, because the volume may then work again with all its data. */
+    private void suggestEnablingIo() {
+        FailedVolume.in(run.now()).stream()
+                .filter(FailedVolume::isIoDisabled)
+                .forEach(failed -> report.next(RecoverReport.enablingIo(failed, commands)));
+    }
+
+    /** For the nodes on which a volume hangs, or that a step could not free of a failed one. */
+    private void suggestStop() {
+        List<FailedVolume> failed = run.plan().failedVolumes();
+        List<String> hung = nodeIds(failed.stream().flatMap(each -> each.blockedNode().stream()));
+        List<String> stuck =
+                nodeIds(
+                        failed.stream()
+                                .filter(each -> each.repair().isUnderWay())
+                                .flatMap(each -> each.node().stream()));
+        List<String> options = new ArrayList<>();
+        run.hungNodes()
+                .stoppable(run.now(), hung.isEmpty() ? stuck : hung)
+                .forEach(node -> options.addAll(List.of("--stop-node", node)));
+        if (!options.isEmpty()) {
+            run.request().target().ifPresent(name -> options.addAll(List.of("--to", name)));
+            report.next(recover(options.toArray(String[]::new)));
+        }
+        report.next(read("volume-failed.md", "A volume hangs"));
+    }
+
+    private static List<String> nodeIds(Stream<Node> nodes) {
+        return nodes.map(Node::id).distinct().toList();
+    }
+
     private void suggestDecision() {
         Strategy strategy = run.plan().strategy();
         // Without --yes, recover would plan a rebuild.
@@ -326,7 +363,7 @@ public record Advice(
             return again;
         }
         Optional<String> ofCause =
-                causes.runbook(console.env()).filter(any -> !run.plan().strategy().hasRebuilds());
+                causes.runbook(console.env()).filter(any -> run.plan().keys().isEmpty());
         Optional<Check> failed = run.checks().stream().filter(Check::preventsRecovery).findFirst();
         if (ofCause.isPresent() || failed.isPresent()) {
             return ofCause.orElseGet(() -> remedy(failed.get()));

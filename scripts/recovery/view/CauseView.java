@@ -58,12 +58,17 @@ record CauseView(Causes causes) {
         List<String> members = all.stream().map(f -> f.etcd() + "/" + f.member()).toList();
         String what =
                 "%s: %s (%s)".formatted(cause.sentence(), String.join(", ", members), cause.code());
-        return new Rows(
-                "",
-                List.of(
-                        Row.labelled("Cause", what),
-                        Row.labelled("Evidence", all.get(0).evidence()),
-                        advice));
+        List<Row> rows =
+                new ArrayList<>(
+                        List.of(
+                                Row.labelled("Cause", what),
+                                Row.labelled("Evidence", all.get(0).evidence())));
+        if (cause == Cause.VOLUME_UNUSABLE) {
+            // Each names its volume.
+            all.stream().skip(1).forEach(found -> rows.add(Row.labelled(" ", found.evidence())));
+        }
+        rows.add(advice);
+        return new Rows("", rows);
     }
 
     /** Whether the blocks say all that this problem would. */
@@ -72,7 +77,8 @@ record CauseView(Causes causes) {
                 causes.findings().stream().anyMatch(f -> f.cause() == Cause.CERTIFICATE_EXPIRED);
         return !causes.isEmpty() && problem.is(ProblemCode.ETCD_SILENT)
                 || hasExpired && problem.resource().equals("etcdctl")
-                || causes.findings().stream().anyMatch(found -> problem.is(found.cause().code()));
+                || causes.findings().stream().anyMatch(found -> problem.is(found.cause().code()))
+                        && !problem.resource().isEmpty();
     }
 
     void fill(ArrayNode json) {

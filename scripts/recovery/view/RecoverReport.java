@@ -1,10 +1,14 @@
 package scripts.recovery.view;
 
 import cluster.EtcdCluster;
+import cluster.Problem;
+import cluster.Reason;
 import cluster.VolumeSummary;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import command.CommandLines;
 
 import guide.RecoverySteps;
 
@@ -21,6 +25,7 @@ import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.EtcdRecord.BackupLead;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -74,6 +79,16 @@ public record RecoverReport(RecoveryRun run) {
             doubt.notes().forEach(report::add);
         }
         plan.causes().problems().forEach(report::add);
+        for (FailedVolume failed : FailedVolume.in(now)) {
+            if (failed.isIoDisabled()) {
+                report.add(
+                        Problem.warning(
+                                Reason.Code.IMPAIRED,
+                                failed.id(),
+                                "EBS has disabled its I/O. Enable that first, and run recover again. The volume may still have all its data.",
+                                enablingIo(failed, steps.commands())));
+            }
+        }
         run.checks().forEach(check -> check.problems().forEach(report::add));
         strategy.risks().forEach(report::add);
         strategy.notes().forEach(report::add);
@@ -82,6 +97,10 @@ public record RecoverReport(RecoveryRun run) {
                 .flatMap(change -> change.proposal().restore().stream())
                 .forEach(restore -> restore.differingSettings().forEach(report::add));
         now.record().followUps().forEach(report::add);
+    }
+
+    static String enablingIo(FailedVolume failed, CommandLines commands) {
+        return "aws ec2 enable-volume-io --volume-id " + failed.id() + commands.awsOptions();
     }
 
     /** The copies are compared only until a rebuild begins, so the first plan has the evidence. */

@@ -15,6 +15,7 @@ import report.Rows;
 import report.Tone;
 
 import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.plan.Action;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.run.RecoveryRun;
@@ -139,7 +140,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         blocks.addAll(doubtView.blocks(canConfirm));
         blocks.addAll(
                 causeView.blocks(
-                        plan.strategy().hasRebuilds() && canConfirm,
+                        !plan.keys().isEmpty() && canConfirm,
                         next,
                         hasStopped(report) ? "Advice" : "Next"));
         if (showsPlan()) {
@@ -197,6 +198,9 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         }
         if (rebuilds.stream().anyMatch(Rebuild::replacesDatabase)) {
             return "Unknown. The staged data replaces the old data, and its origin is not recorded.";
+        }
+        if (run.plan().has(Action.REMOUNT_FAILED) && !run.plan().strategy().endsWithQuestion()) {
+            return "None. If a remount fails and data could be lost, you are asked again.";
         }
         return run.plan().strategy().endsWithQuestion()
                 ? "Unknown. It depends on your decision."

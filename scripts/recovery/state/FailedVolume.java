@@ -1,0 +1,120 @@
+package scripts.recovery.state;
+
+import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.Reason;
+import cluster.Volume;
+import cluster.VolumeHealth;
+
+import restore.Proposal;
+import restore.Proposals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A member's volume that cannot be used, and what may help. */
+public record FailedVolume(String etcd, String member, Volume volume, Observation now) {
+    /** A volume on another machine is left to the operator. */
+    public static List<FailedVolume> in(Observation now) {
+        List<FailedVolume> failed = new ArrayList<>();
+        for (EtcdCluster etcd : now.etcds()) {
+            for (EtcdCluster.Claim claim : etcd.claimsOfMembers()) {
+                if (now.facts().health(claim.volume()).fails()
+                        && !claim.has(Reason.Code.FOREIGN_ATTACHMENT)) {
+                    failed.add(new FailedVolume(etcd.etcd(), claim.member(), claim.volume(), now));
+                }
+            }
+        }
+        return failed;
+    }
+
+    public String id() {
+        return volume.id();
+    }
+
+    /** Such as main/a. */
+    public String name() {
+        return etcd + "/" + member;
+    }
+
+    /** What the operator confirms. It covers a remount, and the replacement if that fails. */
+    public String key() {
+        return "repair " + id();
+    }
+
+    /** The running node that holds it. */
+    public Optional<Node> node() {
+        return now.holderOf(volume);
+    }
+
+    /** Whether --stop-node names the node that holds it. */
+    public boolean isOnNodeToStop() {
+        return now.toStop().stream().anyMatch(node -> node.holds(volume));
+    }
+
+    public boolean isRecorded() {
+        return now.record().of(etcd).volumeRepair(id()).isPresent();
+    }
+
+    /** What is recorded about it, with its present failure. */
+    public VolumeRepair repair() {
+        Optional<VolumeRepair> known = now.record().of(etcd).volumeRepair(id());
+        return new VolumeRepair(
+                id(),
+                now.facts().health(volume),
+                known.map(VolumeRepair::stage).orElse(VolumeRepair.Stage.FOUND),
+                known.map(VolumeRepair::sets).orElse(List.of()));
+    }
+
+    /** Whether it gets a remount. Otherwise it is retired, and its member counts as lost. */
+    public boolean mayRecover() {
+        return switch (repair().stage()) {
+            case FOUND -> !isBeyondRemount();
+            case REMOUNTING -> !volume.isInError();
+            case REMOUNTED, RETIRING -> false;
+        };
+    }
+
+    /** etcd-manager itself tries every minute to mount a volume that is not mounted. */
+    private boolean isBeyondRemount() {
+        boolean failsToMount =
+                node().filter(node -> node.findsFault(etcd, volume) && !node.mounts(volume))
+                        .isPresent();
+        return volume.isInError()
+                || isIoDisabled()
+                || failsToMount
+                || now.facts().isKnown(volume, Content.Kind.RUINED);
+    }
+
+    public boolean isIoDisabled() {
+        return now.facts().signsOf(id()).contains(VolumeHealth.IO_DISABLED);
+    }
+
+    /** The node that must be stopped first, because neither etcd nor the mount would end. */
+    public Optional<Node> blockedNode() {
+        return node().filter(node -> node.hangingMounts().contains(id()));
+    }
+
+    /** What {@code fix-tags --retire --failed} does once the volume is detached. */
+    public Proposal retirement() {
+        List<Volume> volumes = new ArrayList<>(now.facts().volumes());
+        volumes.replaceAll(each -> each.id().equals(id()) ? each.free() : each);
+        return new Proposals(
+                        now.facts().withVolumes(volumes).withSign(id(), VolumeHealth.NAMED),
+                        now.cluster(),
+                        List.of())
+                .ofSpare(id());
+    }
+
+    MemberHealth.Finding finding() {
+        String error =
+                node().flatMap(node -> node.mountError(etcd, volume)).map(" "::concat).orElse("");
+        return new MemberHealth.Finding(
+                Cause.VOLUME_UNUSABLE,
+                etcd,
+                member,
+                volume.attachedTo().orElse(""),
+                id() + ": " + now.facts().health(volume).sentence() + "." + error);
+    }
+}

@@ -1,0 +1,179 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.util.List;
+
+/** recover, when volumes fail under their nodes. */
+@Tag("ci")
+class FailedVolumesTest extends ModelFixture {
+    private static final String TWO = "CURRENT FAILED FAILED";
+    private static final String B = RecoverFixture.main("b");
+
+    private void fail(String members, String failure) {
+        outage =
+                new ModelOutage(
+                        Combination.parse(
+                                members + " set=OLDER backup=OLDER damage=WAL failure=" + failure),
+                        home);
+    }
+
+    private void assertAllKeys() {
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+
+    private boolean isRetired(String id) {
+        World.Volume volume = outage.account.now().volume(id);
+        return volume.tags().keySet().stream().noneMatch(key -> key.startsWith("k8s.io/etcd/"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FAILED", TWO, "CURRENT CURRENT FAILED FAILED FAILED"})
+    void read_only_volumes_are_saved_and_then_remounted(String members) {
+        fail(members, "read_only");
+        outage.nodes
+                .on("release_failed")
+                .before(call -> assertTrue(outage.account.writes().contains("CreateSnapshot")));
+
+        assertRecovers(Combination.ALL);
+
+        assertTrue(outage.nodes.changes.toString().contains("release_failed"));
+        assertEquals(List.of(), outage.account.made());
+    }
+
+    @Test
+    void a_plain_yes_only_saves_the_volumes() {
+        fail(TWO, "read_only");
+
+        Harness.Ran ran = outage.recover("--yes").mustEnd("refused", 20);
+
+        assertEquals(List.of("VOLUME_UNUSABLE", "VOLUME_UNUSABLE"), ran.texts("causes", "code"));
+        assertTrue(outage.account.writes().stream().allMatch(w -> w.startsWith("CreateSnapshot")));
+        assertEquals(List.of(), outage.nodes.changes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"works", "needs_force", "hangs", "refused"})
+    void volumes_in_error_are_replaced_whatever_a_detachment_does(String detach) {
+        fail(TWO, "io_errors,status=error,detach=" + detach);
+
+        assertRecovers(Combination.ALL);
+
+        assertTrue(isRetired(B));
+        assertFalse(isRetired(RecoverFixture.main("a")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"refused", "fails", "hangs"})
+    void a_snapshot_that_does_not_complete_does_not_block_the_API(String snapshot)
+            throws Exception {
+        fail(TWO, "io_errors,permanent,snapshot=" + snapshot);
+
+        Harness.Ran last = new Session(outage::recover).follow().mustEnd("done", 0);
+
+        assertAllKeys();
+        assertTrue(last.warnings().contains("SNAPSHOT_NOT_COMPARED"), last.shown());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FAILED", "BEHIND FAILED FAILED"})
+    void the_snapshot_of_a_failed_volume_has_the_last_writes(String members) throws Exception {
+        fail(members, "io_errors,permanent");
+
+        new Session(outage::recover).follow().mustEnd("done", 0);
+
+        assertAllKeys();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"main, read_only", "main, ruined", "events, 'io_errors,status=error'"})
+    void the_API_stays_up_next_to_a_quorum(String etcd, String failure) throws Exception {
+        start("CURRENT CURRENT CURRENT", "OLDER", "OLDER");
+        outage.nodes.fail(Worlds.volumeId(Worlds.CLUSTER, etcd, "b"), failure);
+
+        new Session(outage::recover).follow().mustEnd("done", 0);
+
+        assertAllKeys();
+        assertEquals(0, outage.nodes.plane().apiOutages());
+        assertEquals(3, outage.readyApiServers());
+    }
+
+    @Test
+    void a_quorum_of_events_is_rebuilt() {
+        start("CURRENT CURRENT CURRENT", "OLDER", "OLDER");
+        outage.mayStopApi = true;
+        for (String member : List.of("a", "b")) {
+            outage.nodes.fail(
+                    Worlds.volumeId(Worlds.CLUSTER, "events", member), "io_errors,status=error");
+        }
+
+        assertRecovers(Combination.ALL);
+
+        assertTrue(
+                outage.nodes
+                        .quorum("events")
+                        .keys()
+                        .containsAll(Combination.keys(Combination.ALL)));
+    }
+
+    @Test
+    void the_printed_stop_of_the_nodes_ends_a_hang() {
+        fail(TWO, "hangs");
+
+        Harness.Ran refused = outage.recover().mustEnd("refused", 20);
+        String[] stops = Session.stopNodes(refused);
+        assertEquals(4, stops.length, refused.shown());
+        assertEquals(List.of(), outage.account.writes());
+
+        confirm(stops).mustEnd("done", 0);
+
+        assertAllKeys();
+        List<String> writes = outage.account.writes();
+        assertTrue(writes.indexOf("CreateSnapshot") < writes.indexOf("StopInstances"));
+    }
+
+    @Test
+    void the_command_that_enables_disabled_IO_comes_first() {
+        fail(TWO, "hangs,status=io_disabled");
+
+        List<String> next = outage.recover().next();
+
+        assertTrue(next.get(0).contains("aws ec2 enable-volume-io --volume-id " + B), "" + next);
+        assertTrue(next.toString().contains("--stop-node"), "" + next);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "read_only, release_failed",
+        "read_only, start_etcd",
+        "'io_errors,status=error', release_failed",
+        "'io_errors,status=error', force_detach"
+    })
+    void a_killed_repair_is_finished_by_the_next_run(String failure, String function)
+            throws Exception {
+        fail(TWO, failure);
+        outage.nodes
+                .on(call -> call.toString().contains(function))
+                .times(1)
+                .after(call -> outage.nodes.kill());
+        String[] confirmed = confirming();
+        assertTrue(outage.nodes.unlessKilled(() -> outage.recover(confirmed)).isEmpty());
+
+        assertEquals(0, new Session(outage::recover).follow().code());
+
+        assertAllKeys();
+    }
+}

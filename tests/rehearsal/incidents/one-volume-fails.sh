@@ -1,0 +1,7 @@
+#!/bin/sh
+# A starting state of runbooks/volume-failed.md. A snapshot set is taken, then one more key is written.
+# Then the volume of main/c returns I/O errors for good. EC2 reports nothing.
+set -eu
+. tests/rehearsal/incidents/.incident
+write_around_a_set
+fail_volumes io_errors,permanent main c
