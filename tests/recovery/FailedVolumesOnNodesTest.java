@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import support.Harness;
+import support.RestoreFixture;
 
 import java.util.List;
 
@@ -39,7 +40,9 @@ class FailedVolumesOnNodesTest extends OnNodesFixture {
         Harness.Ran refused = recover().mustEnd("refused", 20);
         assertEquals(
                 List.of("VOLUME_UNUSABLE", "VOLUME_UNUSABLE"), refused.texts("causes", "code"));
-        confirm(Session.stopNodes(refused)).mustEnd("done", 0);
+        String[] stops = Session.stopNodes(refused);
+        String plan = recover(stops).planId();
+        recover(RestoreFixture.with(stops, "--yes", "--plan", plan)).mustEnd("done", 0);
 
         assertRecovered(ALL_KEYS);
     }
