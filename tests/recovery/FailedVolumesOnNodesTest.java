@@ -18,6 +18,7 @@ class FailedVolumesOnNodesTest extends OnNodesFixture {
     @ParameterizedTest
     @CsvSource({
         "three-masters, ruined main b c",
+        "three-masters, 'io_errors,status=error main b c'",
         "three-masters, 'io_errors,permanent events c'",
         "single-master, 'io_errors,permanent main a'"
     })

@@ -139,8 +139,7 @@ class RunbookTest {
 
     /** The page shows volumes in the state error. The blocks from the stop on show the same. */
     static Stream<RunbookPage.Part> ruinedVolumes() {
-        return wantedParts()
-                .filter(part -> part.incident().endsWith("volumes-in-error.sh") && !isMain(part));
+        return wantedParts().filter(part -> part.incident().endsWith("volumes-in-error.sh"));
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
