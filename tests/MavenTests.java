@@ -1,14 +1,19 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION The project's own tests
 //JAVA 17+
+//SOURCES support/TestPart.java
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+
+import support.TestPart;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,16 +23,22 @@ import java.util.stream.Stream;
 public final class MavenTests {
     private static final int FAILED = 1;
     private static final int NONE_RAN = 2;
+    private static final String LAUNCHER =
+            System.getenv().getOrDefault("ETCD_OPS_LAUNCHER", "jbang");
 
     private static final String HELP =
             """
-            Usage: %s test [WORD... | --all | --rest | --ci]
+            Usage: %s test [WORD... | --part NAME | --all | --rest | --ci]
 
-              (nothing)  the everyday tests, which need only a JDK and Maven
-              WORD...    the tests whose Class.method contains one of the words
-              --all      every test
-              --rest     every test except the everyday tests
-              --ci       the tests that .ci/run adds to the everyday tests
+              (nothing)    the everyday tests, which need only a JDK and Maven
+              WORD...      the tests whose Class.method contains one of the words
+              --part NAME  one part of the tests; CONTRIBUTING.md describes them
+              --all        every part, one after the other
+              --rest       the same without the everyday tests
+              --ci         the tests that .ci/run adds to the everyday tests
+
+            Parts:
+            %s
 
             Exit codes: 0 all passed, 1 a test failed, 2 no test ran
             """;
@@ -37,93 +48,145 @@ public final class MavenTests {
             Pattern.compile(
                     "Tests run: (\\d+), Failures: (\\d+), Errors: (\\d+), Skipped: (\\d+)$");
 
-    private static final Stage BUILD = Stage.of("test-compile");
-    private static final Stage ALONE =
-            Stage.of("surefire:test", "-Dgroups=alone", "-DexcludedGroups=", "-DforkCount=1");
+    private static final List<String> BUILD = List.of("test-compile");
+    private static final List<String> TWO_CLASSES_AT_ONCE =
+            List.of(
+                    "-DforkCount=1",
+                    "-Djunit.jupiter.execution.parallel.mode.classes.default=concurrent");
+    private static final String EVERY_TEST = "none() | any()";
+    private static final String TAGGED = "any()";
 
-    /** The arguments of Maven calls that run at the same time. */
-    private record Stage(List<List<String>> calls) {
-        static Stage of(String... arguments) {
-            return new Stage(List.of(List.of(arguments)));
+    private record Totals(int passed, int failed, int skipped) {
+        static final Totals NONE = new Totals(0, 0, 0);
+
+        Totals plus(Totals other) {
+            return new Totals(
+                    passed + other.passed, failed + other.failed, skipped + other.skipped);
+        }
+
+        int exitCode() {
+            if (failed > 0) {
+                return FAILED;
+            }
+            return passed == 0 ? NONE_RAN : 0;
+        }
+
+        @Override
+        public String toString() {
+            String skips = skipped == 0 ? "" : ", " + skipped + " skipped";
+            return passed + " passed, " + failed + " failed" + skips;
         }
     }
 
     private final Path root;
-    private int passed;
-    private int failed;
-    private int skipped;
 
     private MavenTests(Path root) {
         this.root = root;
     }
 
-    public static void main(String[] args) throws InterruptedException {
-        String launcher = System.getenv().getOrDefault("ETCD_OPS_LAUNCHER", "jbang");
+    public static void main(String[] args) {
         if (List.of(args).contains("-h") || List.of(args).contains("--help")) {
-            System.out.print(HELP.formatted(launcher));
+            System.out.print(HELP.formatted(LAUNCHER, partNames()));
             return;
-        }
-        List<Stage> stages = stages(List.of(args));
-        if (stages.isEmpty()) {
-            exit("unknown arguments: " + String.join(" ", args), launcher + " test --help");
         }
         Optional<Path> root = checkout();
         if (root.isEmpty()) {
             exit("the tests need a checkout", "git clone, then run this command in the clone");
         }
-        MavenTests tests = new MavenTests(root.get());
         try {
-            // After a compile error, the next stages would test the classes of an earlier build.
-            tests.run(stages.get(0));
-            boolean isBuilt = tests.failed == 0;
-            for (int n = 1; isBuilt && n < stages.size(); n++) {
-                tests.run(stages.get(n));
-            }
+            Totals totals = new MavenTests(root.get()).run(List.of(args));
+            System.out.println(totals);
+            System.exit(totals.exitCode());
         } catch (IOException failure) {
             exit("running Maven: " + failure.getMessage(), "sudo apt-get install maven");
         }
-        System.exit(tests.printTotals());
     }
 
-    /** Empty if the arguments are invalid. */
-    private static List<Stage> stages(List<String> args) {
-        return switch (String.join(" ", args)) {
-            case "" -> List.of(Stage.of("test"));
-            case "--ci" -> List.of(BUILD, sideBySide("ci", "1.5C"));
-            case "--all" -> List.of(BUILD, sideBySide("none() | any()", "1C"), ALONE);
-            case "--rest" -> List.of(BUILD, sideBySide("any()", "1C"), ALONE);
-            default -> {
-                if (args.stream().anyMatch(word -> word.startsWith("-"))) {
-                    yield List.of();
-                }
-                String test =
-                        "-Dtest="
-                                + args.stream()
-                                        .map(MavenTests::patternFor)
-                                        .collect(Collectors.joining(","));
-                yield List.of(Stage.of("test", test, "-DforkCount=1"));
-            }
+    private Totals run(List<String> args) throws IOException {
+        String line = String.join(" ", args);
+        if (line.matches("--part([ =].*)?")) {
+            return runParts(List.of(part(line.replaceFirst("--part.?", ""))), EVERY_TEST);
+        }
+        return switch (line) {
+            case "" -> follow(startMaven(List.of("test")));
+            case "--ci" -> runCi();
+            case "--all" -> runParts(List.of(TestPart.values()), EVERY_TEST);
+            case "--rest" -> runParts(List.of(TestPart.values()), TAGGED);
+            default -> runMatching(args);
         };
     }
 
+    private static TestPart part(String name) {
+        Optional<TestPart> part = TestPart.named(name);
+        if (part.isEmpty()) {
+            exit(
+                    "no part is named '" + name + "'. The parts are:\n" + partNames(),
+                    LAUNCHER + " test --part " + TestPart.COMMANDS);
+        }
+        return part.get();
+    }
+
+    private static String partNames() {
+        return Stream.of(TestPart.values())
+                .map(part -> "  " + part)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private Totals runParts(List<TestPart> parts, String tags) throws IOException {
+        Totals all = follow(startMaven(BUILD));
+        if (all.failed() > 0) {
+            return all; // Surefire would test the classes of an earlier build.
+        }
+        for (TestPart part : parts) {
+            long start = System.nanoTime();
+            Totals totals = follow(startMaven(callFor(part, tags)));
+            Duration time = Duration.ofNanos(System.nanoTime() - start);
+            System.out.printf(
+                    "%s: %s in %d min %d s%n",
+                    part, totals, time.toMinutes(), time.toSecondsPart());
+            all = all.plus(totals);
+        }
+        return all;
+    }
+
+    private List<String> callFor(TestPart part, String tags) throws IOException {
+        List<String> call = new ArrayList<>(List.of("surefire:test", "-Dgroups=" + tags));
+        call.add("-Dtest=" + String.join(",", part.classes(root)));
+        call.addAll(
+                switch (part.pace()) {
+                    case PER_CORE -> List.of("-DforkCount=1C");
+                    case TWO_CLUSTERS -> TWO_CLASSES_AT_ONCE;
+                    case ALONE -> List.of("-DforkCount=1");
+                });
+        return call;
+    }
+
     /** Tests on nodes wait for minutes, so they start at once and run alongside the others. */
-    private static Stage sideBySide(String tags, String forks) {
-        List<String> onNodes =
-                List.of(
-                        "surefire:test",
-                        "-Dgroups=nodes & (" + tags + ")",
-                        "-DexcludedGroups=",
-                        "-DforkCount=1",
-                        "-DtempDir=surefire-nodes",
-                        "-Djunit.jupiter.execution.parallel.mode.classes.default=concurrent",
-                        "-Djunit.jupiter.execution.parallel.config.fixed.parallelism=2");
+    private Totals runCi() throws IOException {
+        Totals build = follow(startMaven(BUILD));
+        if (build.failed() > 0) {
+            return build;
+        }
+        List<String> onNodes = new ArrayList<>(List.of("surefire:test", "-Dgroups=nodes & ci"));
+        onNodes.addAll(List.of("-DexcludedGroups=", "-DtempDir=surefire-nodes"));
+        onNodes.addAll(TWO_CLASSES_AT_ONCE);
+        Process first = startMaven(onNodes);
+        CompletableFuture<Totals> ofNodes = CompletableFuture.supplyAsync(() -> follow(first));
         List<String> others =
                 List.of(
                         "surefire:test",
-                        "-Dgroups=" + tags,
+                        "-Dgroups=ci",
                         "-DexcludedGroups=nodes,alone",
-                        "-DforkCount=" + forks);
-        return new Stage(List.of(onNodes, others));
+                        "-DforkCount=1.5C");
+        return follow(startMaven(others)).plus(ofNodes.join());
+    }
+
+    private Totals runMatching(List<String> words) throws IOException {
+        if (words.stream().anyMatch(word -> word.startsWith("-"))) {
+            exit("unknown arguments: " + String.join(" ", words), LAUNCHER + " test --help");
+        }
+        String tests = words.stream().map(MavenTests::patternFor).collect(Collectors.joining(","));
+        return follow(startMaven(List.of("test", "-Dtest=" + tests, "-DforkCount=1")));
     }
 
     /** Surefire's pattern for the tests whose Class.method contains the word. */
@@ -141,18 +204,6 @@ public final class MavenTests {
                 .flatMap(start -> Stream.iterate(start, at -> at != null, Path::getParent))
                 .filter(folder -> Files.exists(folder.resolve("tests/MavenTests.java")))
                 .findFirst();
-    }
-
-    private void run(Stage stage) throws IOException, InterruptedException {
-        List<Thread> followers = new ArrayList<>();
-        for (List<String> arguments : stage.calls()) {
-            Process maven = startMaven(arguments);
-            followers.add(new Thread(() -> follow(maven)));
-        }
-        followers.forEach(Thread::start);
-        for (Thread follower : followers) {
-            follower.join();
-        }
     }
 
     private Process startMaven(List<String> arguments) throws IOException {
@@ -173,44 +224,29 @@ public final class MavenTests {
         return maven;
     }
 
-    private void follow(Process maven) {
-        int failures = maven.inputReader().lines().mapToInt(this::forward).sum();
+    /** Forwards Maven's output until it ends. */
+    private static Totals follow(Process maven) {
+        Totals totals =
+                maven.inputReader()
+                        .lines()
+                        .peek(System.err::println)
+                        .map(MavenTests::totalsIn)
+                        .reduce(Totals.NONE, Totals::plus);
         // A compile error or a crashed JVM is a failure that no total reports.
-        if (maven.onExit().join().exitValue() != 0 && failures == 0) {
-            count(0, 1, 0);
+        if (maven.onExit().join().exitValue() != 0 && totals.failed() == 0) {
+            return totals.plus(new Totals(0, 1, 0));
         }
+        return totals;
     }
 
-    /** Returns the number of failures that the line reports. */
-    private int forward(String line) {
-        System.err.println(line);
+    private static Totals totalsIn(String line) {
         Matcher totals = TOTALS.matcher(line);
         if (!totals.find()) {
-            return 0;
+            return Totals.NONE;
         }
-        int newlyFailed = Integer.parseInt(totals.group(2)) + Integer.parseInt(totals.group(3));
-        int newlySkipped = Integer.parseInt(totals.group(4));
-        count(
-                Integer.parseInt(totals.group(1)) - newlyFailed - newlySkipped,
-                newlyFailed,
-                newlySkipped);
-        return newlyFailed;
-    }
-
-    private synchronized void count(int newlyPassed, int newlyFailed, int newlySkipped) {
-        passed += newlyPassed;
-        failed += newlyFailed;
-        skipped += newlySkipped;
-    }
-
-    /** Returns the exit code. */
-    private int printTotals() {
-        String skips = skipped == 0 ? "" : ", " + skipped + " skipped";
-        System.out.println(passed + " passed, " + failed + " failed" + skips);
-        if (failed > 0) {
-            return FAILED;
-        }
-        return passed == 0 ? NONE_RAN : 0;
+        int failed = Integer.parseInt(totals.group(2)) + Integer.parseInt(totals.group(3));
+        int skipped = Integer.parseInt(totals.group(4));
+        return new Totals(Integer.parseInt(totals.group(1)) - failed - skipped, failed, skipped);
     }
 
     private static void exit(String error, String tryCommand) {

@@ -56,7 +56,7 @@ class WrittenDecisionsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("ci")
     void of_every_restore_that_was_interrupted() throws IOException {
         mustBeWritten("interrupted.txt", interrupted());
     }

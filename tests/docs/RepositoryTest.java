@@ -360,7 +360,7 @@ public class RepositoryTest {
     @Test
     void no_test_waits_for_a_time_or_measures_one() {
         Pattern clock = Pattern.compile("Thread\\.sleep|nanoTime|currentTimeMillis|@Timeout|TimeUnit\\.\\w+\\.sleep");
-        List<String> allowed = List.of("Await.java", "RepositoryTest.java");
+        List<String> allowed = List.of("Await.java", "MavenTests.java", "RepositoryTest.java");
         assertEquals(List.of(), javaFiles("tests").stream()
                 .filter(f -> !f.startsWith(ROOT.resolve(REHEARSAL)) && !f.startsWith(ROOT.resolve("tests/bench")))
                 .filter(f -> !allowed.contains(f.getFileName().toString()) && clock.matcher(read(f)).find()).toList());

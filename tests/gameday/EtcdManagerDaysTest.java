@@ -3,7 +3,6 @@ package gameday;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -21,10 +20,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import node.PracticeCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import practice.CommandRunner;
 import practice.Settings;
 import practice.World;
@@ -38,10 +38,11 @@ import support.EtcdManagers;
 import support.Harness;
 
 /**
- * Game days with the real etcd-manager. Its own waits make each day take minutes, so only those run that the environment
- * variable ETCD_MANAGER_DAYS names, separated by commas; {@code all} names all of them.
+ * Every game day with the newest real etcd-manager. ETCD_MANAGER_DAYS selects days by name, separated by commas, or {@code all}.
+ * These also run with the older etcd-manager.
  */
-@Tag("slow")
+@Tag("nodes")
+@Execution(ExecutionMode.CONCURRENT)
 class EtcdManagerDaysTest {
     private static final String WISHED = System.getenv().getOrDefault("ETCD_MANAGER_DAYS", "");
 
@@ -49,24 +50,30 @@ class EtcdManagerDaysTest {
     private static Path folder;
 
     private static boolean isWished(String name) {
-        return List.of(WISHED.split(",")).contains("all") || List.of(WISHED.split(",")).contains(name);
+        return WISHED.isEmpty() || List.of(WISHED.split(",")).contains("all") || List.of(WISHED.split(",")).contains(name);
+    }
+
+    private static Stream<String> versions() {
+        return WISHED.isEmpty() ? Stream.of(EtcdManagers.NEWEST) : Stream.of(EtcdManagers.NEWEST, EtcdManagers.OLDER);
+    }
+
+    static Stream<String> versionsForBackup() {
+        return isWished("backup") ? versions() : Stream.empty();
     }
 
     /** Both versions of etcd-manager; the older one does not replace an empty member by itself. */
     static Stream<Arguments> days() {
-        Stream<Arguments> days = Scenarios.all().stream().map(Scenario::name)
+        return Scenarios.all().stream().map(Scenario::name)
                 .filter(EtcdManagerDaysTest::isWished)
-                .flatMap(name -> Stream.of(EtcdManagers.NEWEST, EtcdManagers.OLDER)
+                .flatMap(name -> versions()
                         .filter(version -> version.equals(EtcdManagers.NEWEST)
                                 || !List.of("survivor", "blank-third", "one-member").contains(name))
                         .map(version -> Arguments.of(name, version)));
-        return WISHED.isEmpty() ? Stream.of(Arguments.of("", "")) : days;
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("days")
     void with_the_real_etcd_manager_each_scenario_comes_to_its_end(String scenario, String version) throws Exception {
-        assumeTrue(!scenario.isEmpty(), "ETCD_MANAGER_DAYS=all runs every scenario with the real etcd-manager, for an hour");
         Path manager = EtcdManagers.needs(version);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -83,10 +90,9 @@ class EtcdManagerDaysTest {
     }
 
     /** The command of restore-s3-backup.md, after two members got blank volumes. */
-    @ParameterizedTest
-    @ValueSource(strings = {EtcdManagers.NEWEST, EtcdManagers.OLDER})
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("versionsForBackup")
     void the_runbook_restores_a_backup_to_all_members(String version) throws Exception {
-        assumeTrue(isWished("backup"), "ETCD_MANAGER_DAYS=backup restores a backup of etcd-manager");
         Path manager = EtcdManagers.needs(version);
         Path ctl = EtcdManagers.ctl(version, folder);
         Matcher line = Pattern.compile("\n(restore_backup )\\S+\n").matcher(

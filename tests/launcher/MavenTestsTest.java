@@ -2,6 +2,7 @@ package launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
@@ -12,9 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import support.Checkout;
 import support.Processes;
+import support.TestPart;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -43,16 +46,43 @@ class MavenTestsTest {
     }
 
     @Test
-    void all_adds_up_the_tests_on_nodes_the_others_and_those_that_run_alone() throws Exception {
-        String totals = "Tests run: 2, Failures: 0, Errors: 0, Skipped: 0";
-        String stub = "echo \"$*\"; case $* in *surefire:test*) echo '" + totals + "' ;; esac";
+    void all_prints_the_result_of_each_part_and_goes_on_after_a_failure() throws Exception {
+        String stub =
+                """
+                case $* in
+                    *launcher.MacTest*) echo 'Tests run: 2, Failures: 1, Errors: 0, Skipped: 0'; exit 1 ;;
+                    *surefire:test*) echo 'Tests run: 2, Failures: 0, Errors: 0, Skipped: 0' ;;
+                esac""";
 
         Processes.Ended ended = runWith(stub, "--all");
 
-        assertEquals("6 passed, 0 failed\n", ended.out(), ended.err());
-        for (String tags :
-                List.of("-Dgroups=nodes ", "-DexcludedGroups=nodes,alone ", "-Dgroups=alone ")) {
-            assertTrue(ended.err().contains(tags), ended.err());
+        List<String> expected = new ArrayList<>();
+        for (TestPart part : TestPart.values()) {
+            String result = part == TestPart.LAUNCHER ? "1 passed, 1 failed" : "2 passed, 0 failed";
+            expected.add(part + ": " + result + " in \\d+ min \\d+ s");
+        }
+        expected.add((2 * TestPart.values().length - 1) + " passed, 1 failed");
+        assertLinesMatch(expected, ended.out().lines().toList(), ended.err());
+        assertEquals(1, ended.code());
+    }
+
+    @Test
+    void a_part_runs_only_its_own_classes() throws Exception {
+        Processes.Ended ended = runWith("printf '%s\\n' \"$@\"", "--part", "kubernetes");
+
+        assertEquals(
+                List.of("-Dtest=runbooks.KubernetesRecoveryTest,runbooks.RealNodeTest"),
+                ended.err().lines().filter(line -> line.startsWith("-Dtest=")).toList());
+    }
+
+    @Test
+    void an_unknown_part_is_refused_with_the_list_of_parts() throws Exception {
+        Processes.Ended ended = runWith("echo Maven has run", "--part", "recovery");
+
+        assertEquals(2, ended.code());
+        assertFalse(ended.err().contains("Maven has run"), ended.err());
+        for (TestPart part : TestPart.values()) {
+            assertTrue(ended.err().contains("\n  " + part + "\n"), ended.err());
         }
     }
 
@@ -64,10 +94,12 @@ class MavenTestsTest {
         assertFalse(ended.err().contains("surefire:test"), ended.err());
     }
 
-    private Processes.Ended runWith(String maven, String argument) throws Exception {
+    private Processes.Ended runWith(String maven, String... arguments) throws Exception {
         Path stub = Files.writeString(bin.resolve("mvn"), "#!/bin/sh\n" + maven + "\n");
         assertTrue(stub.toFile().setExecutable(true));
         Map<String, String> path = Map.of("PATH", bin + ":" + System.getenv("PATH"));
-        return Processes.run(Checkout.root(), path, "./jbang", "test", argument);
+        List<String> command = new ArrayList<>(List.of("./jbang", "test"));
+        command.addAll(List.of(arguments));
+        return Processes.run(Checkout.root(), path, command.toArray(String[]::new));
     }
 }

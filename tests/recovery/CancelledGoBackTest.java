@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 
 /** An interrupted restore does not discard data later on the strength of its old confirmation. */
-@Tag("slow")
+@Tag("ci")
 class CancelledGoBackTest extends RebuildFixture {
     private String[] interruptAfter(String function) {
         start(THREE);

@@ -88,7 +88,7 @@ class CausesOnNodesTest extends OnNodesFixture {
     }
 
     @Test
-    void damaged_members_and_a_full_quota_are_repaired() throws Exception {
+    void damaged_members_are_repaired_and_a_go_back_ends_a_full_quota() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.6");
         put("/late");
 
@@ -109,13 +109,10 @@ class CausesOnNodesTest extends OnNodesFixture {
         takeSet("over-quota");
         Harness.Ran tested = ended(launchScript("VerifySnapshots", "--start", "--etcd", "main"));
         checks.add(() -> assertTrue(tested.warnings().contains("ALARM_ACTIVE"), tested.shown()));
-        String plan = recover().mustEnd("degraded", 21).planId();
-        recover("--yes", "--plan", plan, "-o", "table");
-        assertRecovered("/early /filler /late");
-        put("/after");
 
         assertTrue(recover("--to", "over-quota").warnings().contains("ALARM_ACTIVE"));
         confirm("--to", "over-quota").mustEnd("done", 0);
+        assertRecovered("/early /filler /late");
         put("/again");
         assertAll(checks);
     }

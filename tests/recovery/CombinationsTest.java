@@ -79,7 +79,7 @@ class CombinationsTest {
     @Tag("slow")
     @ParameterizedTest
     @MethodSource("all")
-    void the_promise_holds_in_every_combination(Combination faults) throws Exception {
+    void the_promise_holds_in_the_selected_combinations(Combination faults) throws Exception {
         Operator.Result result = check(faults);
         System.err.println(faults + ": " + result);
         RESULTS.merge(faults.members().size() + " members, " + result, 1, Integer::sum);
@@ -105,7 +105,7 @@ class CombinationsTest {
     @ParameterizedTest
     @MethodSource("moreFailures")
     void the_promise_holds_with_failed_volumes(Combination faults) throws Exception {
-        the_promise_holds_in_every_combination(faults);
+        the_promise_holds_in_the_selected_combinations(faults);
     }
 
     /** No node shows that they are empty, so the steps on volumes would let them join in turn. */

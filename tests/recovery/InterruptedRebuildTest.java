@@ -67,6 +67,7 @@ class InterruptedRebuildTest extends RebuildFixture {
         assertWentBack("main");
     }
 
+    @Tag("ci")
     @Test
     void a_member_that_was_switched_next_to_a_serving_quorum_is_started_by_the_rerun() {
         start(HEALTHY);
@@ -78,6 +79,7 @@ class InterruptedRebuildTest extends RebuildFixture {
         assertWentBack("main");
     }
 
+    @Tag("ci")
     @Test
     void a_start_that_has_reached_only_a_quorum_is_finished_by_the_rerun() {
         start(HEALTHY);

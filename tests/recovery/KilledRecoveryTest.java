@@ -31,9 +31,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Kills every kind of recovery after every change, on the nodes or in EC2. A colleague with an
- * empty home directory then confirms whatever recover proposes. The simulated nodes check
- * throughout that only one cluster serves. {@link Kills} chooses among the changes.
+ * Kills every kind of recovery after a sample of its changes, on the nodes or in EC2; see {@link
+ * Kills}. A colleague with an empty home directory then confirms whatever recover proposes. The
+ * simulated nodes check throughout that only one cluster serves.
  */
 @Tag("slow")
 class KilledRecoveryTest extends RebuildFixture {
@@ -124,19 +124,19 @@ class KilledRecoveryTest extends RebuildFixture {
     @ParameterizedTest
     @EnumSource
     void an_outage_is_recovered(Outage outage) throws Exception {
-        recoverAfterEveryChange(outage, Meanwhile.NOTHING);
+        recoverAfterKills(outage, Meanwhile.NOTHING);
     }
 
     @ParameterizedTest
     @EnumSource(names = "ONLY_A_SNAPSHOT_SET")
     void an_outage_is_recovered_on_other_nodes(Outage outage) throws Exception {
-        recoverAfterEveryChange(outage, Meanwhile.NODES_ARE_REPLACED);
+        recoverAfterKills(outage, Meanwhile.NODES_ARE_REPLACED);
     }
 
-    private void recoverAfterEveryChange(Outage outage, Meanwhile meanwhile) throws Exception {
+    private void recoverAfterKills(Outage outage, Meanwhile meanwhile) throws Exception {
         String[] options =
                 outage == Outage.HUNG_NODE ? new String[] {"--stop-node", NODE_C} : new String[0];
-        afterEveryChange(
+        afterKills(
                 List.of(outage.sampled),
                 () -> cause(outage),
                 options,
@@ -158,7 +158,7 @@ class KilledRecoveryTest extends RebuildFixture {
     @ParameterizedTest
     @EnumSource
     void a_go_back_is_finished_once_a_member_is_switched(Meanwhile meanwhile) throws Exception {
-        afterEveryChange(
+        afterKills(
                 List.of(18, 27),
                 () -> start(HEALTHY),
                 new String[] {"--to", BACKUP},
@@ -175,7 +175,7 @@ class KilledRecoveryTest extends RebuildFixture {
     @ParameterizedTest
     @EnumSource
     void a_go_back_is_aborted_until_its_data_has_served(Meanwhile meanwhile) throws Exception {
-        afterEveryChange(
+        afterKills(
                 List.of(24, 33),
                 () -> start(HEALTHY),
                 new String[] {"--to", BACKUP},
@@ -200,7 +200,7 @@ class KilledRecoveryTest extends RebuildFixture {
 
     @Test
     void an_abort_is_finished() throws Exception {
-        afterEveryChange(
+        afterKills(
                 List.of(4, 10),
                 () -> {
                     start(HEALTHY);
@@ -222,7 +222,7 @@ class KilledRecoveryTest extends RebuildFixture {
         }
     }
 
-    private void afterEveryChange(
+    private void afterKills(
             List<Integer> sample, Runnable outage, String[] options, Runnable colleague)
             throws Exception {
         Path firstHome = home;

@@ -30,11 +30,16 @@ final class Kills {
             }
             return;
         }
+        atEveryPoint(Collections.max(sample), run);
+    }
+
+    /** Fails if the series has fewer points than the minimum. */
+    static void atEveryPoint(int minimum, Run run) throws Exception {
         int point = 1;
         while (run.isKilledAt(point)) {
             point++;
         }
-        assertTrue(point > Collections.max(sample), "it has ended before point " + point);
+        assertTrue(point > minimum, "it has ended before point " + point);
     }
 
     /** The last point, and those before it at this distance. */

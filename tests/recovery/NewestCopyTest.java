@@ -176,8 +176,8 @@ class NewestCopyTest extends ModelFixture {
             throws Exception {
         Combination faults =
                 Combination.parse(members + " set=MISSING backup=OLDER damage=DATABASE");
-        Kills.at(
-                List.of(5),
+        Kills.atEveryPoint(
+                5,
                 changes -> {
                     close();
                     outage = new ModelOutage(faults, Files.createTempDirectory(home, "operator"));

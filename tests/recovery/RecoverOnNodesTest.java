@@ -18,19 +18,6 @@ import java.util.concurrent.TimeUnit;
 /** Runs recover as a process against nodes with the real etcd-manager, and prints its output. */
 class RecoverOnNodesTest extends OnNodesFixture {
     @Test
-    void kops_update_has_replaced_two_lost_volumes_with_blank_ones() throws Exception {
-        start("three-masters");
-        cause(
-                """
-                lose b c && blank_volume b && blank_volume c
-                are_attached() { [ "$(attached_volumes $(nodes) | wc -l)" = 3 ]; }
-                wait_until 300 are_attached
-                """);
-        recover("--yes").mustEnd("done", 0);
-        assertRecovered(ALL_KEYS);
-    }
-
-    @Test
     void an_older_etcd_manager_gets_back_a_member_on_a_blank_volume_and_then_a_whole_node()
             throws Exception {
         start("three-masters", EtcdManagers.WITHOUT_REPLACEMENT);
@@ -59,10 +46,16 @@ class RecoverOnNodesTest extends OnNodesFixture {
         assertRecovered("/early");
     }
 
+    /** kops update has replaced the two lost volumes with blank ones. */
     @Test
     void it_continues_after_being_killed_at_each_step() throws Exception {
         start("three-masters");
-        cause("lose b c");
+        cause(
+                """
+                lose b c && blank_volume b && blank_volume c
+                are_attached() { [ "$(attached_volumes $(nodes) | wc -l)" = 3 ]; }
+                wait_until 300 are_attached
+                """);
         Set<String> begun = new HashSet<>();
         int kills = 0;
         Processes.Started run = launch("--yes");

@@ -413,7 +413,7 @@ class SalvageTest {
     }
 
     /** etcd would apply the WAL from its start, and mix old values into the newer data. */
-    @Tag("slow")
+    @Tag("ci")
     @Test
     void a_database_that_has_lost_its_raft_index_is_refused() throws Exception {
         writeHistory(new ArrayList<>(List.of(Map.of())), 5);

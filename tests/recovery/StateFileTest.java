@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** What etcd-manager's state file says about a member that serves. */
+@Tag("ci")
 class StateFileTest extends ModelFixture {
     private static final String URL = "https://etcd-b.internal:2380";
 
@@ -23,7 +24,6 @@ class StateFileTest extends ModelFixture {
         disk(member).stateFile = disk(member).state.map(state -> state.encode(members));
     }
 
-    @Tag("slow")
     @Test
     void a_listed_member_without_a_name_is_no_damage() {
         start("CURRENT CURRENT CURRENT", "OLDER", "OLDER");
@@ -31,7 +31,6 @@ class StateFileTest extends ModelFixture {
         outage.recover().mustEnd("healthy", 0);
     }
 
-    @Tag("ci")
     @Test
     void a_survivor_that_lists_such_a_member_keeps_its_data() {
         start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
@@ -41,7 +40,6 @@ class StateFileTest extends ModelFixture {
     }
 
     /** It serves until its etcd-manager restarts. */
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"", "/////w=="})
     void a_serving_member_whose_file_is_empty_or_garbled_is_replaced_once(String file) {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * kubelet and against the simulated one, which keeps the simulation honest.
  */
 abstract class NodeCommandsContract {
-    static final String NAME = NodeUnderTest.INSTANCE;
+    static final String NAME = TestedNode.INSTANCE;
     static final String STOPPED = NAME + " (member a): etcd main and the API server are stopped\n";
 
     /** The tests ask the node with other means than the commands under test. */
@@ -36,7 +36,7 @@ abstract class NodeCommandsContract {
     @TempDir static Path folder;
 
     /** Set by the subclass, unless its tests are skipped. */
-    static NodeUnderTest node;
+    static TestedNode node;
 
     @AfterAll
     static void power_off() throws IOException {

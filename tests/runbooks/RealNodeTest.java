@@ -31,7 +31,7 @@ class RealNodeTest extends NodeCommandsContract {
     static void boot() throws IOException {
         assumeTrue(RealServices.lacks().isEmpty(), RealServices.lacks());
         before = MachineState.now();
-        node = new NodeUnderTest(new RealServices(), folder);
+        node = new TestedNode(new RealServices(), folder);
     }
 
     @AfterAll

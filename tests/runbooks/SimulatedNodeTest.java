@@ -14,7 +14,7 @@ import java.io.IOException;
 class SimulatedNodeTest extends NodeCommandsContract {
     @BeforeAll
     static void boot() throws IOException {
-        node = new NodeUnderTest(new SimulatedServices(), folder);
+        node = new TestedNode(new SimulatedServices(), folder);
     }
 
     /** Docker ships a ctr, which answers and lists no pod. */

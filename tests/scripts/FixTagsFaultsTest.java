@@ -46,7 +46,7 @@ import support.RestoreProxy;
 import support.TruthTable;
 
 /** What fix-tags does when a call fails, a reply is lost, somebody changes the same tags, or Ctrl-C is pressed. */
-@Tag("slow")
+@Tag("ci")
 class FixTagsFaultsTest {
     private static final String MAIN_C = TruthTable.vol("main", "c");
     private static final String JAVA = System.getProperty("java.home") + "/bin/";

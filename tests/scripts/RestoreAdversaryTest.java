@@ -37,7 +37,7 @@ import support.RestoreProxy;
  *
  * <p>Each kind of change is tried at every seventh call. ETCD_OPS_ADVERSARY=all tries all calls.
  */
-@Tag("slow")
+@Tag("ci")
 class RestoreAdversaryTest {
     private static final String C = RestoreFixture.C;
     private static final int STEP = "all".equals(System.getenv("ETCD_OPS_ADVERSARY")) ? 1 : 7;

@@ -27,7 +27,7 @@ import support.TruthTable;
  * One fault at one call at a time. Either the command ends as it does without the fault, or it ends with 21 or 22 and a
  * report that is true. The same command again finishes.
  */
-@Tag("slow")
+@Tag("ci")
 class RestoreFaultsTest {
     private static final String C = RestoreFixture.C;
     private static final World LOST = RestoreFixture.quorumLost();

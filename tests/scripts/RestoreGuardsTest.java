@@ -419,13 +419,6 @@ public class RestoreGuardsTest {
                 .flatMap(rows -> rows);
     }
 
-    /** Without a command and without a call, so that every row is cheap. */
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("restore.RestoreDecisionsTest#refusals")
-    void the_decisions_refuse(Refused row) {
-        new RestoreDecisionsTest().the_guards_alone_refuse(row);
-    }
-
     /** One refusal of each kind, and those that only the command knows. */
     static Stream<Refused> refusalsOfTheCommand() {
         Set<String> decided = RestoreDecisionsTest.refusals().map(Refused::toString).collect(Collectors.toSet());

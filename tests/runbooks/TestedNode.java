@@ -29,7 +29,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** One control-plane node with real etcd for main and events. It does not need etcd-manager. */
-final class NodeUnderTest implements AutoCloseable {
+final class TestedNode implements AutoCloseable {
     static final String INSTANCE = Worlds.instanceId(Worlds.CLUSTER, "a");
 
     /**
@@ -64,7 +64,7 @@ final class NodeUnderTest implements AutoCloseable {
     private final PracticeCluster cluster;
     private final Map<String, String> environment;
 
-    NodeUnderTest(NodeServices services, Path folder) throws IOException {
+    TestedNode(NodeServices services, Path folder) throws IOException {
         assumeTrue(Programs.lacks().isEmpty(), Programs.lacks());
         assumeTrue(Tool.MKFS_XFS.isThere(), Tool.MKFS_XFS.missing());
         for (String program : new String[] {"etcd", "etcdctl", "curl", "pgrep"}) {
