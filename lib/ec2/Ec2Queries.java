@@ -261,7 +261,11 @@ public final class Ec2Queries implements ClusterSearch {
 
     /** Those of these instances whose system, instance or attached EBS status check fails. */
     public List<String> impairedInstances(List<String> ids) {
-        return instancesWith(ids, status -> isImpaired(status.systemStatus()) || isImpaired(status.instanceStatus()) || hasStalledVolume(status));
+        return instancesWith(ids, Ec2Queries::failsAnyCheck);
+    }
+
+    private static boolean failsAnyCheck(InstanceStatus status) {
+        return isImpaired(status.systemStatus()) || isImpaired(status.instanceStatus()) || hasStalledVolume(status);
     }
 
     /** Those of these instances on which some volume cannot complete I/O. EC2 does not say which. */

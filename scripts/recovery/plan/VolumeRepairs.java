@@ -67,9 +67,13 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
             steps.addAll(savingAndStopping());
         }
         boolean hasStopped = !now.toStop().isEmpty() || history.has(Action.STOP_NODES);
-        // The node would mount the volume again, and need another stop.
-        retiring().filter(any -> hasStopped && !isBlocked).ifPresent(steps::add);
-        remounting().filter(any -> !isBlocked).ifPresent(steps::add);
+        if (hasStopped && !isBlocked) {
+            // The node would mount the volume again, and need another stop.
+            retiring().ifPresent(steps::add);
+        }
+        if (!isBlocked) {
+            remounting().ifPresent(steps::add);
+        }
         PlannedStep launch = PlannedStep.launching(now.etcdNames(), now);
         if (hasStopped && !launch.zones().isEmpty()) {
             steps.add(launch);
