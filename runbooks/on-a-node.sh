@@ -174,9 +174,20 @@ key_checksums() ( # revision, first key
     done
 )
 
+# Prints a line of JSON fields for each key, without its value, and then the revision. An empty first key means all.
+list_keys() ( # first key
+    revision=$(etcdctl get --write-out json -- / | sed -n 's/.*"revision":\([0-9]*\).*/\1/p') from=$1
+    while [ -n "$revision" ] && page=$(read_page "$revision" "$from" 2001 --keys-only); do
+        printf '%s\n' "$page" | head -n 2000
+        from=$(printf '%s\n' "$page" | sed -n '2001s/^"key":"\([^"]*\)".*/\1/p' | base64 -d)
+        [ -n "$from" ] || { echo "revision=$revision" && exit; }
+    done
+    exit 1
+)
+
 # Prints a line of JSON fields for each key, as this member has it. An empty first key means all.
-read_page() ( # revision, first key, count
-    answer=$(etcdctl get --from-key --consistency=s --rev "$1" --limit "$3" --write-out json -- "$2") || exit
+read_page() ( # revision, first key, count, [option]
+    answer=$(etcdctl get --from-key --consistency=s --rev "$1" --limit "$3" ${4:-} --write-out json -- "$2") || exit
     printf '%s\n' "$answer" | tr '{}' '\n\n' | sed -n '/^"key":/p'
 )
 
@@ -630,6 +641,7 @@ describe_volume() ( # mount point
     for file in etcd-ops/state-before-*; do
         [ ! -e "$file" ] || echo "$volume.${file#*/}=$(timeout 10 base64 -w 0 "$file")"
     done
+    [ ! -e etcd-ops/accepted ] || echo "$volume.accepted=$(timeout 10 xargs <etcd-ops/accepted)"
     [ ! -e "etcd-ops/recovery-$volume" ] || echo "$volume.record=$(timeout 10 base64 -w 0 "etcd-ops/recovery-$volume")"
     describe_trashcan "$volume"
     describe_certificates "$volume" pki/*/peers/me.crt pki/*/clients/server.crt
@@ -758,9 +770,9 @@ describe_process() ( # process of etcd
     echo "$ETCD.raft_snapshot=$(timeout 10 ls "$data/member/snap" 2>/dev/null | grep -m 1 '\.snap$')"
 )
 
-# The namespace kube-system identifies the Kubernetes cluster.
+# The namespace kube-system identifies the Kubernetes cluster. kube-public shows whether etcd-manager has restored it.
 describe_identity() {
-    [ "$ETCD" != main ] || echo "main.kube_system=$(etcdctl get /registry/namespaces/kube-system --write-out json 2>/dev/null)"
+    [ "$ETCD" != main ] || echo "main.kube_system=$(etcdctl get /registry/namespaces/kube-public /registry/namespaces/kube-system- --write-out json 2>/dev/null)"
 }
 
 # Succeeds if the member serves.
@@ -1200,9 +1212,11 @@ set_files_aside() ( # volume, file...
 set_trashcan_aside() (
     check_identity || exit
     for folder in $(mount_points 'vol-[^ /]*'); do
+        # The keys alone show an unfinished restore, so moving the trashcan does not accept one.
+        (umask 077 && cd "$folder" && mkdir -p etcd-ops && { ls data 2>/dev/null || true; } >etcd-ops/accepted && sync -f .) || exit
         [ -e "$folder/data-trashcan" ] || continue
         kept=$folder/etcd-ops/trashcan-$(date -u +%Y%m%d-%H%M%S)
-        (umask 077 && mkdir -p "$folder/etcd-ops") && mv -T "$folder/data-trashcan" "$kept" && sync -f "$folder" || exit
+        mv -T "$folder/data-trashcan" "$kept" && sync -f "$folder" || exit
         echo "$INSTANCE: the old data is kept in $kept"
     done
 )

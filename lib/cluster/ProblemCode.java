@@ -220,7 +220,7 @@ public enum ProblemCode implements ReportCode {
     MEMBER_DIFFERS("the member serves other data than a majority of the members", "recover replaces it, and keeps its old data"),
     MEMBERS_DISAGREE("the serving members have different data, and no majority of independent copies agrees; recover adds no member",
             "choose a member: recover --to VOLUME. See runbooks/restore-troubleshooting.md, Members disagree"),
-    CLUSTER_RESET("etcd-manager has replaced main with an empty etcd cluster, and has moved the old data to data-trashcan",
+    CLUSTER_RESET("etcd-manager has replaced main with an empty etcd cluster or a part of a backup, and has moved the old data to data-trashcan",
             "restore the old data with recover, or keep the new cluster. See runbooks/cluster-reset.md"),
     COPY_UNREAD("this machine, the network or a node failed while a copy was read; it may have the newest data, so no older copy is used",
             "remove the cause and run recover again, or accept an older copy with --to"),

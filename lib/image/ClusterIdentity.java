@@ -1,5 +1,6 @@
 package image;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -14,6 +15,9 @@ public record ClusterIdentity(Optional<KubeSystem> namespace, boolean isKnown, b
     /** The other etcd clusters hold nothing that matters for long. */
     public static final String ETCD = "main";
 
+    /** Data that has been in use for this long is the cluster's own, whatever it replaced. */
+    public static final Duration KEPT_AFTER = Duration.ofDays(7);
+
     public static final ClusterIdentity UNKNOWN =
             new ClusterIdentity(Optional.empty(), false, false);
     public static final ClusterIdentity BLANK = new ClusterIdentity(Optional.empty(), true, true);
@@ -25,6 +29,15 @@ public record ClusterIdentity(Optional<KubeSystem> namespace, boolean isKnown, b
     /** Whether the cluster existed at this time, so that it is not the result of a later reset. */
     public boolean predates(Instant time) {
         return namespace.filter(each -> each.isOlderThan(time)).isPresent();
+    }
+
+    /** Whether API servers have used this data for long since it replaced other data. */
+    public boolean isKept(Instant replacedAt, Instant usedUntil) {
+        Instant latest = usedUntil.minus(KEPT_AFTER);
+        return replacedAt.isBefore(latest)
+                && namespace
+                        .filter(each -> each.createdAt().orElse(replacedAt).isBefore(latest))
+                        .isPresent();
     }
 
     /** Whether this is the same cluster as earlier data, which it does not predate. */

@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Reads and checks every stored revision of a database file. The values include every Secret. */
@@ -14,8 +15,19 @@ public final class Revisions {
     /** Eight bytes, an underscore and eight bytes. A deletion has one more. */
     private static final int NAME_LENGTH = 17;
 
-    /** A write to one key (etcd 3.5.35, api/mvccpb/kv.proto). */
-    public record Revision(long number, String key, byte[] value, boolean isDeletion) {}
+    /**
+     * A write to one key (etcd 3.5.35, api/mvccpb/kv.proto).
+     *
+     * @param createdAt the revision that created the key
+     * @param version how often the key was written since, including then
+     */
+    public record Revision(
+            long number,
+            String key,
+            long createdAt,
+            long version,
+            byte[] value,
+            boolean isDeletion) {}
 
     private final Consumer<Revision> listener;
     private byte[] previous = new byte[0];
@@ -44,6 +56,12 @@ public final class Revisions {
         }
     }
 
+    /** Stands for a key where the names would not fit into memory. */
+    public static long hash(String key) {
+        return UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.ISO_8859_1))
+                .getLeastSignificantBits();
+    }
+
     private void take(byte[] name, byte[] stored) {
         boolean isDeletion = name.length == NAME_LENGTH + 1 && name[NAME_LENGTH] == 't';
         boolean isWellFormed =
@@ -61,7 +79,9 @@ public final class Revisions {
         if (key.isEmpty() || !isDeletion && pair.number(3) != number) {
             throw Flaw.damaged("the database has an invalid record at revision " + number);
         }
-        listener.accept(new Revision(number, key, pair.bytes(5), isDeletion));
+        listener.accept(
+                new Revision(
+                        number, key, pair.number(2), pair.number(4), pair.bytes(5), isDeletion));
     }
 
     /**

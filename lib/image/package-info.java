@@ -16,6 +16,7 @@
 //SOURCES InspectionReport.java
 //SOURCES Journal.java
 //SOURCES Judged.java
+//SOURCES KeyCopy.java
 //SOURCES KubeSystem.java
 //SOURCES Log.java
 //SOURCES LogRecords.java

@@ -12,6 +12,7 @@ import etcd.PrivateFolder;
 import image.EtcdVersion;
 import image.Flaw;
 import image.PackedDatabase;
+import image.Revisions.Revision;
 
 import report.CommandWords;
 
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Downloads S3 backups into a private folder, and checks them. */
 final class BackupReader {
@@ -61,9 +63,13 @@ final class BackupReader {
      * @param starts whether a real etcd must serve it too
      */
     Reading read(BackupFiles backup, boolean starts) {
+        return read(backup, starts, revision -> {});
+    }
+
+    Reading read(BackupFiles backup, boolean starts, Consumer<Revision> listener) {
         workplace.say().accept("Reading " + backup.url());
         try (PrivateFolder folder = PrivateFolder.in(workplace.folder())) {
-            return read(backup, folder.path(), starts);
+            return read(backup, folder.path(), starts, listener);
         } catch (AwsFailure failure) {
             return ofAws(failure);
         } catch (Flaw damaged) {
@@ -73,7 +79,9 @@ final class BackupReader {
         }
     }
 
-    private Reading read(BackupFiles backup, Path folder, boolean starts) throws IOException {
+    private Reading read(
+            BackupFiles backup, Path folder, boolean starts, Consumer<Revision> listener)
+            throws IOException {
         for (String file : List.of(BackupFiles.META, BackupFiles.DATA)) {
             BackupStores.download(connection, backup.url() + "/" + file, folder.resolve(file));
         }
@@ -83,7 +91,7 @@ final class BackupReader {
         Files.createDirectories(database.getParent());
         PackedDatabase.unpack(folder.resolve(BackupFiles.DATA), database);
         Files.delete(folder.resolve(BackupFiles.DATA));
-        DatabaseSummary contents = DatabaseSummary.of(database);
+        DatabaseSummary contents = DatabaseSummary.of(database, listener);
         return new Intact(contents, starts ? start(folder, version, contents) : Optional.empty());
     }
 

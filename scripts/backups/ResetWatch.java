@@ -7,6 +7,7 @@ import cluster.ProblemCode;
 import command.CommandLines;
 
 import image.Inspection;
+import image.Revisions.Revision;
 
 import inventory.Freshness;
 
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Gives the recovery points of each cluster to {@link ResetCheck}, and reports a reset. */
 public final class ResetWatch {
@@ -84,7 +86,7 @@ public final class ResetWatch {
                                         set.set(),
                                         true,
                                         set.oldestStartAt().orElseThrow(),
-                                        () -> sets.read(set)))
+                                        listener -> sets.read(set, listener)))
                 .toList();
     }
 
@@ -108,16 +110,16 @@ public final class ResetWatch {
             BackupFiles files = store.files().get(name);
             Instant at = BackupStore.time(name).orElseThrow();
             if (read.filter(each -> each.name().equals(name)).isPresent()) {
-                points.add(new Point(name, false, at, read.get()::contents));
+                points.add(new Point(name, false, at, listener -> read.get().contents()));
             } else if (files.isComplete() && !files.isArchived()) {
-                points.add(new Point(name, false, at, () -> read(files)));
+                points.add(new Point(name, false, at, listener -> read(files, listener)));
             }
         }
         return points;
     }
 
-    private Optional<DatabaseSummary> read(BackupFiles files) {
-        if (backups.reader().read(files, false) instanceof BackupReader.Intact intact) {
+    private Optional<DatabaseSummary> read(BackupFiles files, Consumer<Revision> listener) {
+        if (backups.reader().read(files, false, listener) instanceof BackupReader.Intact intact) {
             return Optional.of(intact.contents());
         }
         report.add(
@@ -130,11 +132,16 @@ public final class ResetWatch {
     }
 
     private void report(String cluster, Reset reset, List<Point> points) {
+        String relation =
+                reset.isPartial()
+                        ? "is from an unfinished restore, and lacks keys of"
+                        : "is not of the same Kubernetes cluster as";
         String summary =
-                "The %s (%s) is not of the same Kubernetes cluster as the %s (%s). Do not restore it."
+                "The %s (%s) %s the %s (%s). Do not restore it."
                         .formatted(
                                 reset.newest().label(),
                                 Plural.of(reset.keys(), "key"),
+                                relation,
                                 reset.before().label(),
                                 Plural.of(reset.keysBefore(), "key"));
         Optional<Point> lastGood =

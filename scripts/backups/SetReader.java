@@ -12,6 +12,7 @@ import image.Flaw;
 import image.Inspected;
 import image.Inspection;
 import image.Judged;
+import image.Revisions.Revision;
 
 import scripts.proof.MemberFiles;
 import scripts.proof.Workplace;
@@ -38,7 +39,7 @@ final class SetReader {
     }
 
     /** Empty if it cannot be read. */
-    Optional<DatabaseSummary> read(SnapshotSet set) {
+    Optional<DatabaseSummary> read(SnapshotSet set, Consumer<Revision> listener) {
         try (PrivateFolder folder = PrivateFolder.in(workplace.folder())) {
             Inspected member =
                     newestMember(set).orElseThrow(() -> Flaw.damaged("no member can start"));
@@ -46,7 +47,7 @@ final class SetReader {
                     member.activeCopy().orElseThrow(() -> Flaw.damaged("it has no data directory"));
             Path database = folder.path().resolve("db");
             MemberFiles.extractDatabase(workplace.volumes(), member, copy, database);
-            return Optional.of(DatabaseSummary.of(database));
+            return Optional.of(DatabaseSummary.of(database, listener));
         } catch (AwsFailure | Flaw | IOException | UncheckedIOException e) {
             String summary =
                     "The snapshot set was not checked for a reset: " + e.getMessage() + ".";

@@ -1,10 +1,12 @@
 package nodes;
 
+import image.KeyCopy;
+import image.KubeSystem;
+
 import practice.StateStore;
 import practice.Worlds;
 
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -99,6 +101,7 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         }
         disk.statesBefore.forEach(
                 (token, old) -> out.accept("state-before-" + token + "=" + old.encode(List.of())));
+        out.accept("accepted=" + disk.accepted);
         for (Disk.Trash trash : disk.trashcan) {
             long seconds = trash.movedAt().getEpochSecond();
             out.accept("trashed." + trash.data().token() + "=" + seconds + " " + seconds);
@@ -145,11 +148,12 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         }
         if (quorum.serves(member.node())) {
             String pairs =
-                    data.namespace()
-                            .map(Base64.getEncoder()::encodeToString)
-                            .map(value -> ",\"kvs\":[{\"value\":\"" + value + "\"}]")
-                            .orElse("");
-            List.of("serves=yes", "kube_system={\"header\":{}" + pairs + "}").forEach(out);
+                    data.listed(KeyCopy.KUBE_PUBLIC).entrySet().stream()
+                            .filter(pair -> pair.getKey().compareTo(KubeSystem.KEY) <= 0)
+                            .map(pair -> "{" + pair.getValue() + "}")
+                            .collect(Collectors.joining(","));
+            out.accept("serves=yes");
+            out.accept("kube_system={\"header\":{},\"kvs\":[" + pairs + "]}");
         }
     }
 }

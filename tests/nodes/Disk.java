@@ -36,6 +36,9 @@ public final class Disk {
     /** etcd-manager writes pki/TOKEN before it starts etcd. */
     public final Set<String> started = new TreeSet<>();
 
+    /** The token for which set_trashcan_aside has run. */
+    public String accepted = "";
+
     /** Oldest first. */
     public final List<Trash> trashcan = new ArrayList<>();
 

@@ -29,11 +29,11 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -76,14 +76,29 @@ public record EtcdData(
         return NAMESPACE + uid + " " + createdAt.getEpochSecond();
     }
 
-    /** As an API server stores it. */
-    Optional<byte[]> namespace() {
-        return keys.stream()
-                .filter(key -> key.startsWith(NAMESPACE))
-                .findFirst()
-                .map(key -> valueOf(key).toByteArray());
+    /** By key, from this one on, the JSON fields that etcdctl prints. */
+    Map<String, String> listed(String first) {
+        NavigableMap<String, String> fields = new TreeMap<>();
+        Base64.Encoder base64 = Base64.getEncoder();
+        for (int n = 0; n < keys.size(); n++) {
+            String name = nameOf(keys.get(n));
+            fields.put(
+                    name,
+                    "\"key\":\"%s\",\"create_revision\":%d,\"mod_revision\":%<d,\"value\":\"%s\""
+                            .formatted(
+                                    base64.encodeToString(text(name).toByteArray()),
+                                    n + 2,
+                                    base64.encodeToString(valueOf(keys.get(n)).toByteArray())));
+        }
+        return fields.tailMap(first);
     }
 
+    /** The key in etcd. */
+    public static String nameOf(String key) {
+        return key.startsWith(NAMESPACE) ? KubeSystem.KEY : key;
+    }
+
+    /** As an API server stores it. */
     private static ByteString valueOf(String key) {
         if (!key.startsWith(NAMESPACE)) {
             return text("v");
@@ -270,12 +285,7 @@ public record EtcdData(
             long revision = revisions.size() + 2;
             revisions.put(
                     number(revision).concat(text("_")).concat(number(0)),
-                    message(
-                            text(key.startsWith(NAMESPACE) ? KubeSystem.KEY : key),
-                            revision,
-                            revision,
-                            1,
-                            valueOf(key)));
+                    message(text(nameOf(key)), revision, revision, 1, valueOf(key)));
         }
         revisions.putAll(laterRecords);
         Map<ByteString, ByteString> peers = new LinkedHashMap<>();

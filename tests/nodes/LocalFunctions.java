@@ -61,6 +61,7 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
                     "set_files_aside",
                     "has_ended_at",
                     "keep_replay_programs",
+                    "list_keys",
                     "page_checksums",
                     "key_checksums" ->
                     onVolume(call.function() + " \"$@\"");

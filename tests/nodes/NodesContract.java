@@ -17,6 +17,7 @@ import practice.Worlds;
 
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.nodes.NodeCommands.Exit;
+import scripts.recovery.state.ListedKeys;
 import scripts.recovery.state.ManagerState;
 import scripts.recovery.state.MemberUrls;
 
@@ -181,6 +182,9 @@ abstract class NodesContract {
         assertEquals(
                 run("on_node", A, "key_checksums", revision, "/"),
                 run("on_node", B, "key_checksums", revision, "/"));
+        ListedKeys listed = ListedKeys.parse(run("on_node", A, "list_keys", "''")).orElseThrow();
+        assertEquals(revision, listed.revision());
+        assertEquals("/compared", listed.writes().get(listed.writes().size() - 1).key());
         String known = run(onVolume("a", "known_members"), state.token(), 2380).toString();
         urls().forEach(member -> assertTrue(known.contains('"' + member.peer() + '"'), known));
         assertEquals(List.of("bump"), run("on_node", A, "restore_support", state.version()));

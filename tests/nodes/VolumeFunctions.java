@@ -33,6 +33,7 @@ record VolumeFunctions(
                     "set_aside",
                     "has_ended_at",
                     "known_members",
+                    "list_keys",
                     "page_checksums",
                     "key_checksums");
 
@@ -90,6 +91,11 @@ record VolumeFunctions(
                 return member.runs()
                         ? call.succeed(knownMembers())
                         : waits.part(call, 300, "curl: (7) Failed to connect");
+            }
+            case "list_keys" -> {
+                EtcdData data = disk.data.get(disk.token());
+                data.listed(call.argument(0).replace("'", "")).values().forEach(call.output());
+                call.succeed("revision=" + data.revision());
             }
             case "page_checksums", "key_checksums" -> call.succeed(checksum());
             default -> throw new IllegalArgumentException(call.function());

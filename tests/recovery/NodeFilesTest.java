@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import etcd.EtcdProgram;
 
+import image.Revisions.Revision;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import scripts.recovery.state.ListedKeys;
 import scripts.recovery.state.ManagerState;
 
 import support.Checkout;
@@ -217,6 +220,31 @@ class NodeFilesTest {
                 shell(
                         "set_trashcan_aside >&2 && describe_volume $HERE/master-vol-1 | sed -n /trashed/p"));
         shell("ls master-vol-1/etcd-ops/trashcan-*/token-used/member/snap/db");
+    }
+
+    @Test
+    void the_present_data_is_accepted_also_without_a_trashcan() throws Exception {
+        shell("write_first_state vol-1 $OLD && start && set_trashcan_aside");
+        assertEquals(
+                "vol-1.accepted=token-old",
+                shell("describe_volume $HERE/master-vol-1 | grep accepted"));
+    }
+
+    @Test
+    void every_key_is_listed_once_and_without_its_value() throws Exception {
+        String script =
+                """
+                write_first_state vol-1 $OLD >&2 && start && for n in $(seq 10 34); do
+                    { echo; for m in $(seq 100 199); do echo put /key-$n$m secret; done; printf '\\n\\n'; } | ask txn >&2
+                done && ask put /key-10100 changed >&2 && list_keys ''
+                """;
+        String output = shell(script);
+
+        ListedKeys listed = ListedKeys.parse(output.lines().toList()).orElseThrow();
+        assertEquals(2500, listed.writes().size());
+        assertEquals(2500, listed.writes().stream().map(Revision::key).distinct().count());
+        assertEquals(2, listed.versionOf("/key-10100"));
+        assertFalse(output.contains("value"));
     }
 
     @Test

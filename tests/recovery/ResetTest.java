@@ -262,6 +262,50 @@ class ResetTest extends ModelFixture {
         assertNothingIsPlanned();
     }
 
+    /** The trashcan of an old reset, and a cluster that API servers have used since. */
+    private String keepAfterOldReset() {
+        int twoYearsAgo = -2 * 365 * 24;
+        String old = EtcdData.kubeSystem("old", ModelOutage.timeOf(twoYearsAgo - 1));
+        String kept = EtcdData.kubeSystem("kept", ModelOutage.timeOf(twoYearsAgo + 1));
+        outage.nodes.isReset = data -> false;
+        replace("old", List.of(old, "/k/old", "/k/older"), twoYearsAgo - 1, ALL);
+        emptyTrashcans();
+        replace("kept", List.of(kept, "/k/kept", "/k/newer"), twoYearsAgo, ALL);
+        backUp(outage.main().leader().orElseThrow(), ModelOutage.timeOf(7));
+        return kept;
+    }
+
+    @Test
+    void an_old_reset_does_not_keep_the_API_off_and_its_trashcan_is_offered() {
+        String kept = keepAfterOldReset();
+        outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
+        String name = RecoverFixture.main("a") + ":old";
+
+        Harness.Ran ran = confirm().mustEnd("done", 0);
+
+        assertEquals(List.of(kept, "/k/kept", "/k/newer"), outage.keys());
+        assertEquals(3, outage.readyApiServers());
+        assertTrue(ran.warnings().contains("CLUSTER_RESET"), ran.shown());
+        assertTrue(ran.texts("problems", "hint").toString().contains("--to " + name), ran.shown());
+    }
+
+    @Test
+    void the_trashcan_of_an_old_reset_can_be_restored() {
+        keepAfterOldReset();
+        confirm("--to", RecoverFixture.main("a") + ":old").mustEnd("done", 0);
+        assertTrue(outage.keys().contains("/k/older"), outage.keys().toString());
+    }
+
+    @Test
+    void a_second_reset_restores_the_kept_data_and_not_the_oldest() {
+        String kept = keepAfterOldReset();
+        reset(NEW);
+
+        outage.recover("--yes", "--plan", outage.recover().planId()).mustEnd("done", 0);
+
+        assertEquals(List.of(kept, "/k/kept", "/k/newer"), outage.keys());
+    }
+
     @Test
     void without_a_creation_time_the_UID_decides() {
         String timeless = EtcdData.kubeSystem("own", Instant.EPOCH);

@@ -99,13 +99,12 @@ class ServingOnNodesTest extends OnNodesFixture {
         shell(
                 """
             on_any_node etcdctl put /registry/late v
-            store=$KOPS_STATE_STORE/$KOPS_CLUSTER_NAME/backups/etcd/main && command=$store/control/now/_command.json
-            aws s3 cp $store/control/etcd-cluster-spec - | jq '{timestamp: "1", restoreBackup: {clusterSpec: ., backup: "missing"}}' | aws s3 cp - $command
+            store=$KOPS_STATE_STORE/$KOPS_CLUSTER_NAME/backups/etcd/main name=missing
             runs_blank() { on_nodes '[ $(ls -d /mnt/*/data-trashcan/* | wc -l) -gt 1 ] && [ -n "$(etcd_process)" ]' $(nodes); }
             signal_managers() { on_nodes "kill -$1 \\$(manager_processes)" $(nodes); }
             # Each attempt leaves the members without any cluster for a moment, so the managers are frozen outside it.
             freeze() { runs_blank && signal_managers STOP && { runs_blank || { signal_managers CONT && false; }; }; }
-            reload_managers $(nodes) && wait_until 400 freeze &&
+            request_restore && wait_until 400 freeze &&
                 stop_etcd $(nodes) && aws s3 rm $command
             """);
 
@@ -115,5 +114,27 @@ class ServingOnNodesTest extends OnNodesFixture {
 
         recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertKeys("/early /registry/late", "/early");
+    }
+
+    @Test
+    void a_restore_that_is_cancelled_midway_is_undone() throws Exception {
+        startWithoutSnapshots("single-master", EtcdManagers.NEWEST, "3.5");
+        shell(
+                """
+                for key in namespaces/kube-system namespaces/kube-public secrets/key; do on_any_node etcdctl put /registry/$key v; done
+                write_pods 300 && store_backup a && on_any_node etcdctl put /late v && request_restore &&
+                    on_volume a 'within 300 sh -c "ls data-trashcan/* && grep -qa /registry/pods/ data/*/member/wal/*.wal" 2>/dev/null' &&
+                    stop_etcd $(nodes) && aws s3 rm $command
+                """);
+
+        Harness.Ran first = recover("--yes", "--plan", recover().planId());
+        assertTrue(first.code() == 21 && first.out().contains("part of a backup"), first.shown());
+        assertEquals("", shell("on_nodes 'pod_processes kube-apiserver' $(nodes)"));
+        recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
+
+        String keys = "on_any_node etcdctl get --prefix --keys-only /";
+        assertEquals("30000", shell(keys + " | grep -c /pods/"));
+        assertEquals(
+                "/late /registry/secrets/key", shell(keys + " | grep -e late -e secrets | xargs"));
     }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import image.KeyCopy;
+
 import nodes.EtcdData;
 
 import org.junit.jupiter.api.Tag;
@@ -24,6 +26,9 @@ import java.util.List;
 @Tag("ci")
 class EmptiedClusterTest extends BackupFixture {
     private static final String NEW = EtcdData.kubeSystem("new", ago("PT50M"));
+    private static final String PUBLIC = KeyCopy.KUBE_PUBLIC;
+    private static final String POD = "/registry/pods/shop/web";
+    private static final String SERVICE = "/registry/services/specs/default/kubernetes";
 
     private Harness.Ran assertReset(String newest, String before) {
         Harness.Ran ran = verify("--inspect").mustEnd("fresh", 0);
@@ -86,6 +91,41 @@ class EmptiedClusterTest extends BackupFixture {
         assertEquals(List.of(), ran.warnings());
         assertEquals(
                 1, ran.errLines().stream().filter(line -> line.startsWith("Reading s3:")).count());
+    }
+
+    private void backUpBeforeRestore() {
+        takeSet("before", "PT9H", "own", OWN, PUBLIC, SERVICE, POD, "/last");
+        backUp("PT8H", "own", OWN, PUBLIC, SERVICE, POD);
+    }
+
+    @Test
+    void the_backups_of_unfinished_restores_are_reported_without_reading_them_all() {
+        backUpBeforeRestore();
+        backUp("PT7H", "first-attempt", PUBLIC, OWN);
+        for (int minutes = 10; minutes < 400; minutes += 15) {
+            backUp("PT" + minutes + "M", "second-attempt", PUBLIC, OWN, POD);
+        }
+
+        Harness.Ran ran = verify(RestoreFixture.with(REQUIRED, "--inspect")).mustEnd("stale", 20);
+
+        String summary = ran.texts("problems", "summary").toString();
+        assertTrue(summary.contains("lacks keys of the S3 backup " + ago("PT8H")), summary);
+        assertTrue(ran.err().split("Reading s3:").length < 12, ran.err());
+    }
+
+    @Test
+    void a_finished_restore_is_no_reset() {
+        backUpBeforeRestore();
+        backUp("PT10M", "restored", PUBLIC, OWN, POD, SERVICE);
+        assertNoReset();
+    }
+
+    @Test
+    void restoring_a_backup_of_the_new_cluster_does_not_hide_the_reset() {
+        backUpBeforeRestore();
+        backUp("PT40M", "empty", NEW, PUBLIC, SERVICE);
+        backUp("PT10M", "restored", PUBLIC, NEW, SERVICE);
+        assertReset("S3 backup", "S3 backup " + ago("PT8H"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import aws.Connection;
 
 import cluster.EtcdCluster;
 import cluster.Instance;
+import cluster.ProblemCode;
 import cluster.Volume;
 
 import ec2.Ec2Queries;
@@ -14,6 +15,8 @@ import report.CommandWords;
 
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.FileCheck;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.ListedKeys;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
@@ -285,6 +288,19 @@ public final class NodeQueries {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** The keys of main from this one on. Only their names and revisions leave the node. */
+    public ListedKeys keys(String node, String first) throws Halt {
+        NodeCommands.Output answer =
+                ask("main", List.of("on_node", node, "list_keys", CommandWords.quoted(first)));
+        String why = answer.failure().orElse("The list is incomplete.");
+        return ListedKeys.parse(answer.lines())
+                .orElseThrow(
+                        () ->
+                                new Halt(
+                                        ProblemCode.COPY_UNREAD,
+                                        "The keys of main were not listed. " + why));
     }
 
     /** The Node objects. Empty if no API server lists them. */

@@ -8,6 +8,7 @@ import cluster.Snapshot;
 
 import image.Inspected;
 import image.Inspection;
+import image.KeyCopy;
 import image.KubeSystem;
 import image.Log;
 
@@ -16,6 +17,7 @@ import scripts.recovery.plan.Readings;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.UnusableCopy;
@@ -36,6 +38,7 @@ import java.util.Optional;
 public final class CachedReadings implements Readings {
     private final Inspection inspection = Inspection.always();
     private final Map<String, List<Problem>> dangers = new HashMap<>();
+    private final Map<String, Optional<KeyCopy>> served = new HashMap<>();
     private final Connection connection;
     private final NodeQueries nodes;
     private final Databases databases;
@@ -87,6 +90,28 @@ public final class CachedReadings implements Readings {
     @Override
     public Optional<KubeSystem> kubeSystem(LocalCopy copy) throws Halt, UnusableCopy {
         return databases.kubeSystem(copy);
+    }
+
+    @Override
+    public KeyCopy keyCopy(LocalCopy copy) throws Halt, UnusableCopy {
+        return databases.keyCopy(copy);
+    }
+
+    @Override
+    public Optional<KeyCopy> keyCopy(Node node, String token) throws Halt {
+        if (!served.containsKey(token)) {
+            String marker = KeyCopy.COMPACTION_KEY;
+            boolean isKept = KeyCopy.isKept(nodes.keys(node.id(), marker).versionOf(marker));
+            served.put(
+                    token,
+                    isKept ? Optional.empty() : Optional.of(nodes.keys(node.id(), "").toCopy()));
+        }
+        return served.get(token);
+    }
+
+    @Override
+    public boolean lacksKeys(KeyCopy restored, LocalCopy replaced) throws Halt, UnusableCopy {
+        return databases.lacksKeys(restored, replaced);
     }
 
     @Override

@@ -9,8 +9,11 @@ import image.Copy;
 import image.DatabaseFile;
 import image.Flaw;
 import image.Inspected;
+import image.KeyCopy;
 import image.KubeSystem;
 import image.PackedDatabase;
+import image.Revisions;
+import image.Revisions.Revision;
 import image.SnapshotReader;
 
 import report.Console;
@@ -29,8 +32,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -43,10 +49,16 @@ public final class Databases implements AutoCloseable {
         LocalCopy into(Path folder) throws IOException;
     }
 
+    private interface Query<T> {
+        T on(Path database) throws IOException;
+    }
+
     private final Connection connection;
     private final Console console;
     private final Once<LocalCopy> copies = new Once<>();
     private final Once<Optional<KubeSystem>> namespaces = new Once<>();
+    private final Once<KeyCopy> keyCopies = new Once<>();
+    private final Map<KeyCopy, Once<Boolean>> gaps = new HashMap<>();
     private Optional<PrivateFolder> folder = Optional.empty();
 
     public Databases(Connection connection, Console console) {
@@ -101,27 +113,51 @@ public final class Databases implements AutoCloseable {
 
     /** Empty if the database does not have the namespace. */
     Optional<KubeSystem> kubeSystem(LocalCopy copy) throws Halt, UnusableCopy {
-        return namespaces.get(
+        return namespaces.get(copy.path().toString(), () -> read(copy, KubeSystem::in));
+    }
+
+    KeyCopy keyCopy(LocalCopy copy) throws Halt, UnusableCopy {
+        return keyCopies.get(
                 copy.path().toString(),
-                () -> {
-                    try {
-                        return readKubeSystem(copy.path());
-                    } catch (Flaw damaged) {
-                        throw new UnusableCopy(damaged.getMessage() + ".");
-                    } catch (IOException | UncheckedIOException e) {
-                        throw ReadFailures.ofThisMachine(copy.path().toString(), e);
-                    }
+                () -> replay(copy, new KeyCopy()).endingAt(copy.contents().revision()));
+    }
+
+    boolean lacksKeys(KeyCopy restored, LocalCopy replaced) throws Halt, UnusableCopy {
+        return gaps.computeIfAbsent(restored, any -> new Once<>())
+                .get(
+                        replaced.path().toString(),
+                        () ->
+                                replay(replaced, restored.comparison())
+                                        .showsMissingKeys(keyCopy(replaced)));
+    }
+
+    private static <T extends Consumer<Revision>> T replay(LocalCopy copy, T listener)
+            throws Halt, UnusableCopy {
+        return read(
+                copy,
+                database -> {
+                    Revisions.read(database, listener);
+                    return listener;
                 });
     }
 
-    private static Optional<KubeSystem> readKubeSystem(Path copy) throws IOException {
-        if (Files.isDirectory(copy)) {
-            return KubeSystem.in(MemberFiles.database(copy));
+    private static <T> T read(LocalCopy copy, Query<T> query) throws Halt, UnusableCopy {
+        try {
+            return Files.isDirectory(copy.path())
+                    ? query.on(MemberFiles.database(copy.path()))
+                    : readPacked(copy.path(), query);
+        } catch (Flaw damaged) {
+            throw new UnusableCopy(damaged.getMessage() + ".");
+        } catch (IOException | UncheckedIOException e) {
+            throw ReadFailures.ofThisMachine(copy.path().toString(), e);
         }
+    }
+
+    private static <T> T readPacked(Path copy, Query<T> query) throws IOException {
         Path database = Path.of(copy + ".db");
         try {
             PackedDatabase.unpack(copy, database);
-            return KubeSystem.in(database);
+            return query.on(database);
         } finally {
             Files.deleteIfExists(database);
         }

@@ -4,6 +4,8 @@ import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
 
+import image.KeyCopy;
+
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
@@ -30,22 +32,26 @@ record DataDoubts(RebuildSources sources, Observation now) {
      */
     Optional<Choice> choice(String etcd, boolean canRebuild, boolean hasTarget) throws Halt {
         Optional<Reset> reset = reset(etcd);
+        Optional<Doubt> open = disagreement(etcd);
         if (reset.isPresent() && canRebuild) {
-            return Optional.of(reset.get().own().choice());
+            Optional<FormerCluster> own = reset.get().trashcans().own();
+            if (own.isPresent()) {
+                return Optional.of(own.get().choice());
+            }
+            open = Optional.of(describe(reset.get()));
         }
         Choice asItIs = Choice.onNodes(etcd);
-        return disagreement(etcd).map(doubt -> hasTarget ? asItIs : asItIs.refused(doubt.toHalt()));
+        return open.map(doubt -> hasTarget ? asItIs : asItIs.refused(doubt.toHalt()));
     }
 
     /** If no member, snapshot or backup of the present etcd cluster can be read. */
     Optional<Choice> lastResort(String etcd) throws Halt {
-        List<Trashed> trashed = etcd.equals(Reset.ETCD) ? Trashed.of(etcd, now) : List.of();
-        Optional<Reset> reset = Reset.afterLastOwn(trashed, sources, now);
-        if (reset.isEmpty()) {
+        Optional<FormerCluster> own =
+                etcd.equals(Reset.ETCD) ? Trashcans.of(sources, now).own() : Optional.empty();
+        if (own.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(reset.get().own().choice())
-                .filter(choice -> choice.rebuild().isPresent());
+        return Optional.of(own.get().choice()).filter(choice -> choice.rebuild().isPresent());
     }
 
     List<Doubt> all() {
@@ -79,9 +85,9 @@ record DataDoubts(RebuildSources sources, Observation now) {
     }
 
     private Doubt describe(Reset reset) throws Halt {
-        Trashed trashed = reset.own().trashed();
+        Optional<Trashed> trashed = reset.trashcans().own().map(FormerCluster::trashed);
         List<Problem> notes = new ArrayList<>();
-        for (FormerCluster later : reset.later()) {
+        for (FormerCluster later : reset.trashcans().later()) {
             later.ranking().best().ifPresent(copy -> notes.add(alsoReset(later.trashed(), copy)));
         }
         now.store(Reset.ETCD)
@@ -89,20 +95,30 @@ record DataDoubts(RebuildSources sources, Observation now) {
                         store ->
                                 notes.addAll(
                                         sources.readings().lifecycleDangers(store, now.time())));
-        String evidence =
-                "It moved the cluster's own data to data-trashcan at %s. %s"
-                        .formatted(trashed.timeOfMove(now.time()), laterWrites());
+        List<String> evidence = new ArrayList<>();
+        reset.partial()
+                .ifPresent(copy -> evidence.add("It copied no key after " + copy.lastKey() + "."));
+        if (trashed.isPresent()) {
+            evidence.add(
+                    "It moved the cluster's own data to data-trashcan at %s. %s"
+                            .formatted(trashed.get().timeOfMove(now.time()), laterWrites(reset)));
+        } else {
+            evidence.add("No trashcan has the earlier data. Choose a recovery point with --to.");
+        }
         return new Doubt(
                 ProblemCode.CLUSTER_RESET,
                 Reset.ETCD,
-                "etcd-manager has replaced main with an empty cluster",
-                evidence,
-                Optional.of(trashed.movedAt()),
+                reset.partial().isPresent()
+                        ? "etcd-manager has restored only a part of a backup to main"
+                        : "etcd-manager has replaced main with an empty cluster",
+                String.join(" ", evidence),
+                trashed.map(Trashed::movedAt),
                 notes);
     }
 
-    private String laterWrites() {
-        long writes = now.revision(Reset.ETCD).orElse(1) - 1;
+    private String laterWrites(Reset reset) {
+        long began = reset.partial().map(KeyCopy::lastRevision).orElse(1L);
+        long writes = now.revision(Reset.ETCD).orElse(began) - began;
         if (writes == 0) {
             return "Nothing was written since.";
         }

@@ -29,6 +29,9 @@ record Notes(RebuildSources sources, Observation now) {
                             launch.zone(),
                             "Member " + disk.member() + " is left out. " + launch.sentences()));
         }
+        if (choice.etcd().equals(Reset.ETCD) && choice.rebuild().isEmpty()) {
+            notes.addAll(Reset.ofKeptData(now));
+        }
         if (choice.lacksCopy()) {
             notes.add(
                     Problem.warning(

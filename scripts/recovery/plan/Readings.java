@@ -4,12 +4,14 @@ import cluster.Problem;
 import cluster.Snapshot;
 
 import image.Inspected;
+import image.KeyCopy;
 import image.KubeSystem;
 import image.Log;
 
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Position;
 import scripts.recovery.state.RestoreSupport;
@@ -47,6 +49,15 @@ public interface Readings {
 
     /** Empty if the copy does not have the namespace. */
     Optional<KubeSystem> kubeSystem(LocalCopy copy) throws Halt, UnusableCopy;
+
+    /** How far a restore by etcd-manager got in this copy. */
+    KeyCopy keyCopy(LocalCopy copy) throws Halt, UnusableCopy;
+
+    /** The same for the data that this node serves. Empty if it has been in use for long. */
+    Optional<KeyCopy> keyCopy(Node node, String token) throws Halt;
+
+    /** Whether the restore has left out keys of the data that it replaced. */
+    boolean lacksKeys(KeyCopy restored, LocalCopy replaced) throws Halt, UnusableCopy;
 
     /** The lifecycle rules that will delete etcd-manager's files. */
     List<Problem> lifecycleDangers(BackupStore store, Instant now);

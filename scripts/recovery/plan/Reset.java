@@ -1,75 +1,119 @@
 package scripts.recovery.plan;
 
+import cluster.Problem;
 import cluster.ProblemCode;
 
 import image.ClusterIdentity;
+import image.KeyCopy;
 import image.KubeSystem;
+import image.Revisions.Revision;
 
-import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
-import scripts.recovery.state.LocalCopy;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
-import scripts.recovery.state.Salvage;
 import scripts.recovery.state.Trashed;
-import scripts.recovery.state.UnusableCopy;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether etcd-manager has replaced the data of main with an empty etcd cluster. A trashcan
- * alone does not show that, because a restore and some upgrades leave one too. {@link
- * ClusterIdentity} decides.
+ * Decides whether etcd-manager has replaced the data of main with an empty etcd cluster, or with a
+ * part of a backup. A trashcan alone does not show that, because a finished restore and some
+ * upgrades leave one too. {@link ClusterIdentity} and {@link KeyCopy} decide.
  *
- * @param own the last etcd cluster that had the cluster's own data
- * @param later the etcd clusters after it, which were reset in turn
+ * @param partial what an unfinished restore has copied; empty after a reset
  */
-record Reset(FormerCluster own, List<FormerCluster> later) {
+record Reset(Trashcans trashcans, Optional<KeyCopy> partial) {
     static final String ETCD = ClusterIdentity.ETCD;
 
     /** Empty also while the members have data and do not serve it, because only they can tell. */
     static Optional<Reset> find(RebuildSources sources, Observation now) throws Halt {
-        List<Trashed> trashed = Trashed.of(ETCD, now);
-        boolean isRestoring =
-                now.store(ETCD).filter(store -> !store.waiting().isEmpty()).isPresent();
-        Optional<ClusterIdentity> current =
-                trashed.isEmpty() || isRestoring ? Optional.empty() : current(now);
-        if (current.isEmpty()
-                || trashed.stream().allMatch(data -> current.get().predates(data.writtenAt()))) {
+        if (now.store(ETCD).filter(store -> !store.waiting().isEmpty()).isPresent()) {
             return Optional.empty();
         }
-        Optional<Reset> reset = afterLastOwn(trashed, sources, now);
-        return reset.isEmpty() || continues(current.get(), reset.get().own)
-                ? Optional.empty()
-                : reset;
+        Optional<KeyCopy> restored = unconfirmedRestore(sources.readings(), now);
+        Optional<ClusterIdentity> replacing = identityInDoubt(now);
+        if (restored.isEmpty() && replacing.isEmpty()) {
+            return Optional.empty();
+        }
+        Trashcans trashcans = Trashcans.of(sources, now);
+        if (restored.isPresent() && trashcans.isPartial(restored.get())) {
+            return Optional.of(new Reset(trashcans, restored));
+        }
+        if (replacing.isPresent() && !trashcans.areContinuedBy(replacing.get(), now.time())) {
+            return Optional.of(new Reset(trashcans, Optional.empty()));
+        }
+        return Optional.empty();
     }
 
-    /**
-     * Follows the deliberate restores from the oldest trashcan on. Empty if none was written to.
-     */
-    static Optional<Reset> afterLastOwn(
-            List<Trashed> trashed, RebuildSources sources, Observation now) throws Halt {
-        Optional<FormerCluster> own = Optional.empty();
-        List<FormerCluster> later = new ArrayList<>();
-        for (Trashed data : trashed) {
-            FormerCluster next = new FormerCluster(sources, now, ETCD, data);
-            ClusterIdentity contents = contents(next);
-            if (contents.isBlank()) {
-                continue;
-            }
-            if (own.isEmpty()
-                    || own.get().ranking().best().isEmpty()
-                    || continues(contents, own.get())) {
-                own = Optional.of(next);
-                later.clear();
-            } else {
-                later.add(next);
+    /** Whether data needs no comparison with an earlier trashcan to count as the cluster's own. */
+    static boolean needsNoComparison(ClusterIdentity next, Instant usedUntil, Trashed earlier) {
+        return next.predates(earlier.writtenAt()) || next.isKept(earlier.movedAt(), usedUntil);
+    }
+
+    /** Offers each trashcan that was given up only because the new data has long been in use. */
+    static List<Problem> ofKeptData(Observation now) {
+        ClusterIdentity served =
+                answering(now).map(node -> identity(node, now)).orElse(ClusterIdentity.UNKNOWN);
+        List<Problem> warnings = new ArrayList<>();
+        for (Trashed data : Trashed.of(ETCD, now)) {
+            if (served.isKept(data.movedAt(), now.time()) && !served.predates(data.writtenAt())) {
+                warnings.add(offer(data, now));
             }
         }
-        return own.map(last -> new Reset(last, later));
+        return warnings;
+    }
+
+    private static Problem offer(Trashed data, Observation now) {
+        String name =
+                data.nameOn(now.disks(ETCD).stream().filter(data::isOn).findFirst().orElseThrow());
+        return Problem.warning(
+                ProblemCode.CLUSTER_RESET,
+                name,
+                "etcd-manager moved earlier data of main to data-trashcan at "
+                        + data.timeOfMove(now.time())
+                        + ". The data that has been in use since is kept.",
+                "To restore the earlier data instead, add --to " + name);
+    }
+
+    /** The keys are listed only if the namespaces do not rule out a restore. */
+    private static Optional<KeyCopy> unconfirmedRestore(Readings readings, Observation now)
+            throws Halt {
+        Optional<Node> node = answering(now);
+        Optional<Revision> system = node.flatMap(each -> each.namespace(KubeSystem.KEY));
+        if (system.isEmpty() || now.disks(ETCD).stream().anyMatch(MemberDisk::isAccepted)) {
+            return Optional.empty();
+        }
+        Optional<Revision> other = node.get().namespace(KeyCopy.KUBE_PUBLIC);
+        boolean mayBeRestored =
+                other.isPresent()
+                        ? other.get().createdAt() < system.get().createdAt()
+                        : !Trashed.of(ETCD, now).isEmpty();
+        if (!mayBeRestored) {
+            return Optional.empty();
+        }
+        return readings.keyCopy(node.get(), now.quorumToken(ETCD).orElse(""))
+                .filter(KeyCopy::isUnconfirmed);
+    }
+
+    /** That of the present data, unless it is the cluster's own whatever the trashcans hold. */
+    private static Optional<ClusterIdentity> identityInDoubt(Observation now) throws Halt {
+        List<Trashed> trashed = Trashed.of(ETCD, now);
+        if (trashed.isEmpty()) {
+            return Optional.empty();
+        }
+        return current(now)
+                .filter(
+                        present ->
+                                !trashed.stream()
+                                        .allMatch(
+                                                data ->
+                                                        needsNoComparison(
+                                                                present, now.time(), data)));
     }
 
     private static Optional<ClusterIdentity> current(Observation now) throws Halt {
@@ -79,51 +123,20 @@ record Reset(FormerCluster own, List<FormerCluster> later) {
                             .allMatch(disk -> disk.is(Kind.MISSING, Kind.EMPTY, Kind.LEFTOVERS));
             return hasNoData ? Optional.of(ClusterIdentity.BLANK) : Optional.empty();
         }
-        Node node =
-                now.nodes().stream()
-                        .filter(Node::hasLookedUpKubeSystem)
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new Halt(
-                                                ProblemCode.COPY_UNREAD,
-                                                "main has a trashcan, and no member answered the read of "
-                                                        + KubeSystem.KEY
-                                                        + "."));
-        return Optional.of(ClusterIdentity.of(node.kubeSystem(), now.revision(ETCD).orElse(0)));
+        String unread =
+                "main has a trashcan, and no member answered the read of " + KubeSystem.KEY + ".";
+        Node node = answering(now).orElseThrow(() -> new Halt(ProblemCode.COPY_UNREAD, unread));
+        return Optional.of(identity(node, now));
     }
 
-    private static boolean continues(ClusterIdentity next, FormerCluster earlier) throws Halt {
-        return next.predates(earlier.trashed().writtenAt()) || next.continues(contents(earlier));
+    private static Optional<Node> answering(Observation now) {
+        boolean serves = now.etcdNames().contains(ETCD) && now.serves(ETCD);
+        return serves
+                ? now.nodes().stream().filter(Node::hasLookedUpKubeSystem).findFirst()
+                : Optional.empty();
     }
 
-    private static ClusterIdentity contents(FormerCluster former) throws Halt {
-        Ranking ranking = former.ranking();
-        Optional<DataCopy> best = ranking.best();
-        if (best.isEmpty()) {
-            return ClusterIdentity.UNKNOWN;
-        }
-        try {
-            LocalCopy files = former.sources().fetch(former.restoring(best.get()), former.now());
-            Optional<KubeSystem> namespace = former.sources().readings().kubeSystem(files);
-            Salvage salvage = best.get().data().salvage();
-            // An older backup can be from before the first API server.
-            boolean isFinal =
-                    salvage == null
-                            ? includesTrashcan(best.get(), ranking)
-                            : salvage.usesOwnDatabase();
-            boolean hasWrites =
-                    files.contents().revision() > 1 || salvage != null && salvage.writes() > 0;
-            return new ClusterIdentity(
-                    namespace, namespace.isPresent() || isFinal, isFinal && !hasWrites);
-        } catch (UnusableCopy damaged) {
-            return ClusterIdentity.UNKNOWN;
-        }
-    }
-
-    private static boolean includesTrashcan(DataCopy stored, Ranking ranking) {
-        return ranking.copies().stream()
-                .filter(copy -> copy.is(DataCopy.Kind.TRASHCAN) && copy.isRead())
-                .anyMatch(stored::includes);
+    private static ClusterIdentity identity(Node node, Observation now) {
+        return ClusterIdentity.of(node.kubeSystem(), now.revision(ETCD).orElse(0));
     }
 }

@@ -37,6 +37,7 @@
 //SOURCES Strategy.java
 //SOURCES Survivors.java
 //SOURCES SwitchSteps.java
+//SOURCES Trashcans.java
 //SOURCES UndoSteps.java
 //SOURCES VolumeRepairs.java
 

@@ -146,6 +146,12 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return node.filter(holder -> holder.tokens(volume.get()).contains(token)).isPresent();
     }
 
+    /** Whether the operator has chosen to keep its data as it is. */
+    public boolean isAccepted() {
+        return !token().isEmpty()
+                && node.filter(holder -> holder.hasAccepted(volume.get(), token())).isPresent();
+    }
+
     public List<Trashed> trashed() {
         return node.map(holder -> holder.trashed(volume.get())).orElse(List.of());
     }

@@ -9,11 +9,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import image.KubeSystem;
+import image.Revisions.Revision;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -328,6 +328,12 @@ public record Node(
         return all;
     }
 
+    /** Whether set_trashcan_aside has accepted the data under this token. */
+    boolean hasAccepted(Volume volume, String token) {
+        return List.of(values.getOrDefault(volume.id() + ".accepted", "").split(" "))
+                .contains(token);
+    }
+
     /** Whether the member of main has answered the read of the namespace kube-system. */
     public boolean hasLookedUpKubeSystem() {
         return json("main.kube_system").has("header");
@@ -335,9 +341,20 @@ public record Node(
 
     /** Empty if main does not have the namespace. */
     public Optional<KubeSystem> kubeSystem() {
-        return Optional.ofNullable(json("main.kube_system").at("/kvs/0/value").textValue())
-                .map(Base64.getDecoder()::decode)
-                .map(KubeSystem::parse);
+        return namespace(KubeSystem.KEY).map(write -> KubeSystem.parse(write.value()));
+    }
+
+    /**
+     * @param key of kube-system or kube-public
+     */
+    public Optional<Revision> namespace(String key) {
+        for (JsonNode pair : json("main.kube_system").path("kvs")) {
+            Revision write = ListedKeys.parse(pair);
+            if (write.key().equals(key)) {
+                return Optional.of(write);
+            }
+        }
+        return Optional.empty();
     }
 
     /** When the running member's data directory was created. Empty if the node cannot tell. */

@@ -15,6 +15,7 @@
 //SOURCES FileCheck.java
 //SOURCES Halt.java
 //SOURCES Identity.java
+//SOURCES ListedKeys.java
 //SOURCES LocalCopy.java
 //SOURCES LockHolder.java
 //SOURCES ManagerState.java

@@ -19,6 +19,7 @@ import report.Outcome;
 import report.Report;
 
 import scripts.recovery.nodes.NodeCommands;
+import scripts.recovery.plan.Doubt;
 import scripts.recovery.plan.Selection;
 import scripts.recovery.plan.Strategy;
 import scripts.recovery.run.Preflight;
@@ -238,7 +239,7 @@ public record Advice(
             case VOLUME_UNUSABLE -> suggestStop();
             case HISTORIES_DIFFER -> suggestCopies();
             case MEMBERS_DISAGREE -> suggestMembers();
-            case CLUSTER_RESET -> report.next(read(DoubtView.RESET_RUNBOOK, "Procedure"));
+            case CLUSTER_RESET -> suggestAfterReset();
             case COPY_UNREAD -> {
                 report.next(commands.same(List.of()));
                 report.next(read("restore-troubleshooting.md", "A copy was not read"));
@@ -259,6 +260,16 @@ public record Advice(
     }
 
     /** Each command only shows its plan. */
+    private void suggestAfterReset() {
+        List<Doubt> doubts = run.plan().strategy().doubts();
+        if (doubts.stream().anyMatch(doubt -> doubt.resetAt().isPresent())) {
+            report.next(read(DoubtView.RESET_RUNBOOK, "Procedure"));
+        } else {
+            report.next(listing());
+            report.next(read(DoubtView.RESET_RUNBOOK, "Without a trashcan"));
+        }
+    }
+
     private void suggestCopies() {
         report.next(read("restore-troubleshooting.md", "Copies of several etcd clusters"));
         for (Selection selection : run.plan().strategy().selections()) {

@@ -1,0 +1,117 @@
+package scripts.recovery.plan;
+
+import image.ClusterIdentity;
+import image.KeyCopy;
+import image.KubeSystem;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.LocalCopy;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Salvage;
+import scripts.recovery.state.Trashed;
+import scripts.recovery.state.UnusableCopy;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Which of the etcd clusters in the trashcans of main had the cluster's own data last.
+ *
+ * @param own empty if none was written to, other than by an unfinished restore
+ * @param later the etcd clusters after it, which a reset or an unfinished restore had left
+ */
+record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
+    /** Follows the finished restores from the oldest trashcan on. */
+    static Trashcans of(RebuildSources sources, Observation now) throws Halt {
+        Trashcans found = new Trashcans(Optional.empty(), List.of());
+        for (Trashed data : Trashed.of(Reset.ETCD, now)) {
+            found = found.followedBy(new FormerCluster(sources, now, Reset.ETCD, data));
+        }
+        return found;
+    }
+
+    private Trashcans followedBy(FormerCluster next) throws Halt {
+        ClusterIdentity contents = contents(next);
+        if (contents.isBlank()) {
+            return this;
+        }
+        boolean isOwnReadable = own.isPresent() && own.get().ranking().best().isPresent();
+        boolean isReset = isOwnReadable && !areContinuedBy(contents, next.trashed().writtenAt());
+        if (!isReset && !isPartial(next)) {
+            return new Trashcans(Optional.of(next), List.of());
+        }
+        List<FormerCluster> all = new ArrayList<>(later);
+        all.add(next);
+        return new Trashcans(own, all);
+    }
+
+    /** Whether this is the same Kubernetes cluster, or one that the operator has kept. */
+    boolean areContinuedBy(ClusterIdentity next, Instant usedUntil) throws Halt {
+        return own.isEmpty()
+                || Reset.needsNoComparison(next, usedUntil, own.get().trashed())
+                || next.continues(contents(own.get()));
+    }
+
+    private boolean isPartial(FormerCluster next) throws Halt {
+        try {
+            return isPartial(next.sources().readings().keyCopy(files(next)));
+        } catch (UnusableCopy unreadable) {
+            return false;
+        }
+    }
+
+    /** Whether a restore that came after these trashcans has left out keys. */
+    boolean isPartial(KeyCopy restored) throws Halt {
+        if (own.isEmpty() || !restored.isUnconfirmed()) {
+            return restored.lacksApiService();
+        }
+        try {
+            Readings readings = own.get().sources().readings();
+            LocalCopy replaced = files(own.get());
+            return readings.kubeSystem(replaced).isPresent()
+                    ? readings.lacksKeys(restored, replaced)
+                    : restored.lacksApiService();
+        } catch (UnusableCopy unreadable) {
+            return restored.lacksApiService();
+        }
+    }
+
+    private static LocalCopy files(FormerCluster former) throws Halt, UnusableCopy {
+        DataCopy best =
+                former.ranking().best().orElseThrow(() -> new UnusableCopy("No copy is readable."));
+        return former.sources().fetch(former.restoring(best), former.now());
+    }
+
+    private static ClusterIdentity contents(FormerCluster former) throws Halt {
+        Ranking ranking = former.ranking();
+        Optional<DataCopy> best = ranking.best();
+        if (best.isEmpty()) {
+            return ClusterIdentity.UNKNOWN;
+        }
+        try {
+            LocalCopy files = files(former);
+            Optional<KubeSystem> namespace = former.sources().readings().kubeSystem(files);
+            Salvage salvage = best.get().data().salvage();
+            // An older backup can be from before the first API server.
+            boolean isFinal =
+                    salvage == null
+                            ? includesTrashcan(best.get(), ranking)
+                            : salvage.usesOwnDatabase();
+            boolean hasWrites =
+                    files.contents().revision() > 1 || salvage != null && salvage.writes() > 0;
+            return new ClusterIdentity(
+                    namespace, namespace.isPresent() || isFinal, isFinal && !hasWrites);
+        } catch (UnusableCopy damaged) {
+            return ClusterIdentity.UNKNOWN;
+        }
+    }
+
+    private static boolean includesTrashcan(DataCopy stored, Ranking ranking) {
+        return ranking.copies().stream()
+                .filter(copy -> copy.is(DataCopy.Kind.TRASHCAN) && copy.isRead())
+                .anyMatch(stored::includes);
+    }
+}
