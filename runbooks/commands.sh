@@ -191,7 +191,7 @@ log_in() ( # host, user of a temporary key or '', ssh option...
     esac
     close_socket "$link.socket"
     # The connection outlives this function, so it must not inherit a pipe that somebody reads to its end.
-    node_script "$node" echo logged-in | ssh "$host" "$@" -oConnectTimeout=$seconds -oServerAliveInterval=10 -oServerAliveCountMax=3 \
+    (is_login=yes && node_script "$node" echo logged-in) | ssh "$host" "$@" -oConnectTimeout=$seconds -oServerAliveInterval=10 -oServerAliveCountMax=3 \
         -oUpdateHostKeys=no -oControlMaster=auto -oControlPersist=10m -oControlPath="$link.socket" sudo sh >"$link.log" 2>&1
     code=$?
     if [ $code = 0 ] && grep -q logged-in "$link.log"; then
@@ -213,22 +213,38 @@ one_line() { # text
     printf %s "$1" | tr -s '\r\n' '  ' | sed 's/^ //; s/ $//'
 }
 
+# A login leaves the functions in the node's /run, and prints their path. Later commands on that connection only name it.
 node_script() ( # instance, command...
     case $1 in i-*) echo "EXPECTED_INSTANCE=$1" ;; esac
     echo "INSTANCE=$1 KEEP_OTHER_ETCDS=${keep_other_etcds:-} RUN=${ETCD_OPS_RUN:-}" && shift
-    cat runbooks/on-a-node.sh && echo 'refuse_other_instance && refuse_other_run || exit 254' && printf '%s\n' "ETCD=${ETCD:-main}; $*"
+    stored=/run/etcd-ops/functions-$(cksum <runbooks/on-a-node.sh | cut -d ' ' -f 1)
+    if [ -z "${is_login:-}" ] && [ -S "$link.socket" ] && grep -qsx "$stored" "$link.log"; then
+        echo ". $stored"
+    else
+        cat runbooks/on-a-node.sh || exit
+    fi
+    echo 'refuse_other_instance && refuse_other_run || exit 254'
+    if [ -n "${is_login:-}" ]; then
+        echo "(umask 077 && mkdir -p ${stored%/*} && cat >$stored.\$\$ && mv $stored.\$\$ $stored && echo $stored) 2>/dev/null <<'FUNCTIONS'"
+        cat runbooks/on-a-node.sh && echo FUNCTIONS
+    fi
+    printf '%s\n' "ETCD=${ETCD:-main}; $*"
 )
 
 # Runs a command of on-a-node.sh, or any other command, as root on a node.
 on_node() ( # node, command...
-    connect "$1" && select_link "$1" && read -r host user <"$link.route" || exit
+    connect "$1" && on_connected_node "$@"
+)
+
+on_connected_node() ( # node, command...
+    select_link "$1" && read -r host user <"$link.route" || exit
     node_script "$@" | ssh "$host" -oControlMaster=no -oControlPath="$link.socket" -oBatchMode=yes -oConnectTimeout=30 sudo sh
 )
 
 # Like on_node, but repeats the command if the connection drops. Only for commands that are safe to run twice.
 repeatably_on_node() ( # node, command...
-    connect "$1" || exit
-    on_node "$@"
+    select_link "$1" && { [ -S "$link.socket" ] && [ -s "$link.route" ] || connect "$1"; } || exit
+    on_connected_node "$@"
     code=$?
     [ $code = 255 ] || exit $code
     echo "$1: the connection dropped. Reconnecting" >&2 && sleep 2 && on_node "$@"
@@ -1039,24 +1055,23 @@ statuses_at() { # address...
 }
 
 # Succeeds when etcd on all these nodes is one cluster with one leader and the same data. Each member hashes its data up to
-# the lowest of their revisions. Hashes of members that have compacted up to different revisions cannot be compared.
+# the lowest of their revisions.
 same_data() { # node...
     are_named "$@" || return
     members=$(statuses "$@") && revision=$(printf '%s\n' "$members" | jq 'map(.header.revision) | min // 0') || return
     hashes=
     # A member that does not report its status would keep hash_data waiting for minutes.
     if [ "$(printf '%s\n' "$members" | jq length)" -ge $# ]; then
-        hashes=$(on_nodes "hash_data $revision" "$@") || :
+        hashes=$(data_hashes "$revision" "$@") || :
     fi
-    printf '%s\n' "$hashes" | jq -rs --argjson status "$members" \
-        --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'map(.[]?.HashKV | select(.hash))
+    printf '%s\n' "$hashes" | jq -rRs --argjson status "$members" \
+        --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'split("\n") | map(split(" ")[1] // empty)
         | def different(f): map(f) | unique | length > 1; def fail: "\($etcd): \(.)\n" | halt_error;
         if ($status | length) < $members then "only \($status | length)/\($members) members responded" | fail
         elif length < $members then "only \(length)/\($members) members returned a hash of their data" | fail
         elif $status | different(.header.cluster_id) then "the members belong to different clusters" | fail
         elif $status | different(.leader) or any(.[]; (.leader // 0) == 0) then "the members do not agree on a leader" | fail
-        elif different(.compact_revision) then "a compaction is in progress" | fail
-        elif different(.hash) then "the members have DIFFERENT DATA at revision \($revision)" | fail
+        elif different(.) then "the members have DIFFERENT DATA at revision \($revision)" | fail
         elif length == 1 then "\($etcd): the member has a leader and is at revision \($revision)"
         else "\($etcd): \(length) members have the same data at revision \($revision)" end' || return
     printf '%s\n' "$members" | jq -r --arg etcd "${ETCD:-main}" '[.[].errors[]? | capture("alarm:(?<name>[A-Z]+)").name] | unique[]
@@ -1064,11 +1079,18 @@ same_data() { # node...
     on_nodes node_name "$@" | sed 's/^/  /'
 }
 
-# Prints each node, the hash of its member's data at this revision, and the revision of its last compaction.
+# Prints each node, the hash of its member's data at this revision, and the revision of its last compaction. A member applies no
+# write while it hashes, so they take turns. Hashes after different compactions cannot be compared. The keys themselves can.
 data_hashes() ( # revision, node...
     revision=$1 && shift
-    on_nodes "hash=\$(hash_data $revision) && echo \"\$INSTANCE \$hash\"" "$@" |
-        jq -rR 'capture("(?<node>[^ ]+) (?<json>.*)") | (.json | fromjson[0].HashKV) as $kv | "\(.node) \($kv.hash) \($kv.compact_revision)"'
+    hashes=$(for node; do
+        repeatably_on_node "$node" hash_data "$revision" </dev/null |
+            jq -r --arg node "$node" '.[]?.HashKV | select(.hash) | "\($node) \(.hash) \(.compact_revision)"'
+    done)
+    if [ "$(printf '%s\n' "$hashes" | cut -d ' ' -f 3 | sort -u | wc -l)" -gt 1 ]; then
+        hashes=$(on_nodes "sum=\$(hash_pages $revision) && echo \"\$INSTANCE \$sum 0\"" "$@")
+    fi
+    [ -z "$hashes" ] || printf '%s\n' "$hashes"
 )
 
 # Runs a command on nodes. A zone stands for its nodes, which may not have been there when the line was printed.

@@ -119,6 +119,12 @@ answers_read() {
     etcdctl get --prefix --keys-only --limit 1 / >/dev/null && node_name
 }
 
+# Succeeds if a request is committed and applied, which a read does not show. The list of alarms goes through Raft, and changes
+# neither a key nor the revision (etcd 3.5.35, server/etcdserver/v3_server.go, Alarm).
+commits() { # timeout
+    etcdctl --command-timeout "$1" alarm list >/dev/null
+}
+
 # Prints everything that this member holds. Needs no leader, but a member that was started without one answers nobody. etcdctl
 # would wait for it for ever, so it is asked for its status first.
 save_data() ( # [filter, such as gzip]
@@ -164,6 +170,11 @@ page_checksums() ( # revision
         [ -n "$from" ] || exit 0
     done
     exit 1
+)
+
+# Prints a checksum of all keys and values. Unlike hash_data, it does not depend on the history.
+hash_pages() ( # revision
+    pages=$(page_checksums "$1") && sum=$(printf %s "$pages" | sha256sum) && echo "${sum%% *}"
 )
 
 # Prints each key of one such page, in Base64, and a checksum of its value.
@@ -766,9 +777,21 @@ describe_process() ( # process of etcd
     echo "$ETCD.quota=$(variable_of "$1" ETCD_QUOTA_BACKEND_BYTES)"
     data=/proc/$1/root$(variable_of "$1" ETCD_DATA_DIR)
     ! is_on_failed_volume "$data" || exit 0
+    echo "$ETCD.members=$(listed_members "$1" 2>/dev/null)"
     echo "$ETCD.created=$(timeout 10 stat -c %W "$data" 2>/dev/null)"
     echo "$ETCD.raft_snapshot=$(timeout 10 ls "$data/member/snap" 2>/dev/null | grep -m 1 '\.snap$')"
 )
+
+# Prints the member list of a running etcd, as JSON. Its peer port answers even if there is no quorum.
+listed_members() ( # process of etcd
+    url=$(variable_of "$1" ETCD_LISTEN_PEER_URLS) && key=$(variable_of "$1" ETCD_PEER_KEY_FILE) || exit
+    [ -z "$key" ] || cd "/proc/$1/root${key%/*}" || exit
+    ask_peer_port "${url%%:*}://127.0.0.1:${url##*:}"
+)
+
+ask_peer_port() { # URL; uses the keys in the current folder
+    curl --silent --show-error --fail --http1.1 --max-time 5 --noproxy '*' --cacert ca.crt --cert me.crt --key me.key "$1/members"
+}
 
 # The namespace kube-system identifies the Kubernetes cluster. kube-public shows whether etcd-manager has restored it.
 describe_identity() {
@@ -780,7 +803,10 @@ describe_service() (
     reported=$(etcdctl endpoint status --write-out json 2>/dev/null)
     echo "$ETCD.status=$reported"
     case $waits:$reported in no:*'"etcdserver: no leader"'*) echo "$ETCD.read_skipped=yes" && exit 1 ;; esac
-    error=$(answers_read 2>&1) && echo "$ETCD.serves=yes" && describe_identity && exit
+    if error=$(answers_read 2>&1); then
+        describe_commits && echo "$ETCD.serves=yes" && describe_identity && exit
+        echo "$ETCD.serves=" && exit 1
+    fi
     echo "$ETCD.serves="
     # If etcd has started or exited in the meantime, that explains the error.
     if [ -n "$process" ] && find_etcd 2>/dev/null && [ "$(etcd_process)" = "$process" ]; then
@@ -788,6 +814,24 @@ describe_service() (
     fi
     exit 1
 )
+
+# Succeeds if a member that answers reads also commits. etcd skips every request up to the Raft index of its database, so a member
+# whose WAL was cut drops them. Otherwise the second attempt outlasts an election or a slow write.
+describe_commits() (
+    commits 2s 2>/dev/null && exit
+    applied=$(check_database "$(database_file)" 2>/dev/null | sed -n 's/^applied=//p')
+    logged=$(etcdctl endpoint status --write-out json 2>/dev/null | sed -n 's/.*"raftIndex":\([0-9]*\).*/\1/p')
+    if [ -n "$logged" ] && [ "${applied:-0}" -gt "$logged" ]; then
+        echo "$ETCD.database_ahead=$applied"
+    elif commits 10s 2>/dev/null; then
+        exit 0
+    fi
+    echo "$ETCD.only_reads=yes" && exit 1
+)
+
+database_file() {
+    find_etcd && echo "/proc/$PID/root$(variable_of "$PID" ETCD_DATA_DIR)/member/snap/db"
+}
 
 # Prints a line if etcd is not serving yet and has read at least 1 MiB from disk within ten seconds.
 report_loading() (
@@ -993,7 +1037,7 @@ file_times() { # folder
     find "$1" -type f '(' -name db -o -name '*.wal' ')' -printf '%p %s %T@\n'
 }
 
-# Prints the Raft index up to which the database has the log. Exits 65 if the file cannot be a database of bbolt (v1.4.3,
+# Prints the Raft index and term up to which the database has the log. Exits 65 if the file cannot be a database of bbolt (v1.4.3,
 # internal/common/meta.go). Each of its first two pages has a magic number, the page size, the root, the page count and a counter.
 check_database() ( # file
     file=$1 newest=
@@ -1007,8 +1051,11 @@ check_database() ( # file
     page=$(number_at $((newest + 24)) 4) root=$(number_at $((newest + 32)) 4) pages=$(number_at $((newest + 56)) 4)
     size=$(stat -c %s "$file") || exit
     [ -n "$pages" ] && [ "$size" -ge $((pages * page)) ] || { echo "the database is truncated to $size bytes" && exit 65; }
-    at=$(dd if="$file" bs="$page" skip="$root" count=1 2>/dev/null | grep -abo consistent_index | sed -n '1s/:.*//p')
-    [ -z "$at" ] || echo "applied=$(number_at $((root * page + at + 16)) 8 big)"
+    for key in $(dd if="$file" bs="$page" skip="$root" count=1 2>/dev/null | LC_ALL=C grep -aboE 'consistent_index|term' |
+        sed -n '/index/,/term/p'); do
+        name=${key#*:} && value=$(number_at $((root * page + ${key%:*} + ${#name})) 8 big)
+        case $name in term) echo "term=$value" ;; *) echo "applied=$value" ;; esac
+    done
 )
 
 # The etcd-manager of this etcd cluster may be off, and that of another one has the same programs.
@@ -1025,8 +1072,8 @@ try_copy() ( # folder member, [locked]
     # The database can grow by what the WAL holds, and etcd allocates two WAL files.
     needed=$((2 * size + (128 + 256) * 1024))
     [ "$free" -ge $needed ] || fail "a trial needs $((needed / 1024)) MiB on the volume, and $((free / 1024)) MiB are free" || exit
-    # Intact files need far less than this, but a damaged page can make etcd allocate without end.
-    memory=$((4 * size + 512 * 1024)) has_ample_memory=yes
+    # Intact files need about half of this, but a damaged page can make etcd allocate without end.
+    memory=$((size * 3 / 2 + 512 * 1024)) has_ample_memory=yes
     spare=$(($(available_memory) / 2))
     [ $spare -ge $memory ] || memory=$spare has_ample_memory=
     [ $memory -ge $((256 * 1024)) ] || fail "a trial needs 512 MiB of available memory, and the node has $((spare / 512)) MiB" || exit
@@ -1155,9 +1202,94 @@ write_state() { # state in Base64
 # WAL shows which writes it has.
 wal_file() ( # volume, token, 1 for the newest file
     enter_volume "$1" && files=$(data_files "$2") || exit
-    file=$(printf '%s\n' "$files" | grep '/wal/[^/]*\.wal$' | LC_ALL=C sort -r | sed -n "$3p")
+    file=$(newest_wals_first "$files" | sed -n "$3p")
     gzip -1 <"${file:-/dev/null}"
 )
+
+newest_wals_first() { # output of data_files
+    printf '%s\n' "$1" | grep '/wal/[^/]*\.wal$' | LC_ALL=C sort -r
+}
+
+# Prints the last entries that a stopped member holds, as "committed" or "logged", the index, the term, and a checksum: that of its
+# database, which has no checksum, then the last committed request in its WAL, and the last one. No data leaves the node.
+last_entries() ( # volume, token
+    enter_volume "$1" && files=$(data_files "$2") || exit
+    check_database "$(data_folder "$2")/member/snap/db" 2>/dev/null |
+        awk -F = '{ of[$1] = $2 } END { if (of["applied"] > 0) print "committed", of["applied"], of["term"] == "" ? 0 : of["term"] }'
+    for file in $(newest_wals_first "$files" | head -n 2); do
+        last=$(scan_wal "$file" | awk '
+            $1 == "commit" { commit = $2 + 0 }
+            $1 == "entry" { while (n && at[n] >= $2 + 0) n--; if ($6) { at[++n] = $2 + 0; line[n] = $2 " " $3 " " $4 " " $5 } }
+            END {
+                if (n && at[n] > commit) print "logged", line[n]
+                while (n && at[n] > commit) n--
+                if (n) print "committed", line[n]
+            }') && printf %s "$last" | with_checksums "$file" || exit
+        case $last in *committed*) break ;; esac
+    done
+)
+
+# Prints the entries with these indexes as "found", the index, the term and a checksum, or as "missing" and the index if the WAL ends
+# before it. It prints nothing for an entry that is older than the WAL.
+find_entries() ( # volume, token, index...
+    enter_volume "$1" && files=$(data_files "$2") && shift 2 || exit
+    is_newest=1
+    for file in $(newest_wals_first "$files"); do
+        first=${file##*-} && first=$((0x${first%.wal})) wanted=$* && set --
+        here=$(for index in $wanted; do [ "$index" -lt $first ] || echo "$index"; done | xargs)
+        for index in $wanted; do [ "$index" -ge $first ] || set -- "$@" "$index"; done
+        [ -z "$here" ] || scan_wal "$file" | awk -v wanted=" $here " -v is_newest=$is_newest '
+            $1 == "entry" { last = $2 + 0; if (index(wanted, " " $2 " ")) line[$2] = $2 " " $3 " " $4 " " $5 }
+            END {
+                for (n = split(wanted, all, " "); n > 0; n--)
+                    if (is_newest && all[n] + 0 > last) print "missing", all[n]; else if (all[n] in line) print "found", line[all[n]]
+            }' | with_checksums "$file" || exit
+        is_newest=0
+    done
+)
+
+# Replaces the offset and the size in each line with a checksum of those bytes.
+with_checksums() ( # WAL file
+    while read -r label index term offset size || [ -n "$label" ]; do
+        sum=$([ -z "$size" ] || tail -c "+$((offset + 1))" "$1" | head -c "$size" | sha256sum)
+        echo "$label $index${term:+ $term ${sum%% *}}"
+    done
+)
+
+# Prints "commit INDEX" and "entry INDEX TERM OFFSET SIZE IS_REQUEST" for the records of a WAL file, up to the first damage. A record
+# has a length of 8 bytes, and a padded protobuf message (etcd 3.5.35, server/wal/encoder.go and walpb/record.proto). Without
+# checking its CRC, a record counts as whole if it does not end in zeros, and the next one or the end follows.
+scan_wal() { # file
+    od -An -v -w8 -t x8 --endian=little "$1" | awk '
+        function byte(at, word) {
+            word = head[int(at / 8) + 1]; at = 15 - at % 8 * 2
+            return digit[substr(word, at, 1)] * 16 + digit[substr(word, at + 1, 1)]
+        }
+        function field(tag, value, factor) {
+            if (byte(cursor) != tag) return -1
+            for (factor = 1; byte(++cursor) >= 128; factor *= 128) value += (byte(cursor) - 128) * factor
+            return value + byte(cursor++) * factor
+        }
+        function decode(type, size, start, kind, term, number) {
+            cursor = 0; type = field(8); field(16); size = field(26); start = cursor
+            if (type < 1 || type > 5 || $1 "" == zero && type == 2) exit
+            if (type != 2 && type != 3) return
+            kind = field(8); term = field(16); number = field(24)
+            if (number < 0) exit
+            if (type == 3) held = sprintf("commit %.0f", number)
+            else held = sprintf("entry %.0f %.0f %d %d %d", number, term, begin + start, size, kind <= 0 && field(34) > 0)
+        }
+        BEGIN { zero = "0000000000000000"; for (n = 0; n < 16; n++) digit[sprintf("%x", n)] = n }
+        left > 0 { if (words < 6) head[++words] = $1; if (--left == 0) decode(); next }
+        $1 !~ /^[08][0-7]000000/ { held = ""; exit }
+        {
+            if (held != "") print held
+            held = ""; head[1] = $1; words = 0; begin = NR * 8
+            left = int((byte(0) + 256 * (byte(1) + 256 * (byte(2) + 256 * byte(3))) + 7) / 8)
+            if (left == 0) exit
+        }
+        END { if (held != "") print held }'
+}
 
 data_folder() { # token
     if [ -d "data-trashcan/$1" ]; then echo "data-trashcan/$1"; else echo "data/$1"; fi
@@ -1180,9 +1312,7 @@ member_files() ( # volume, token
 
 # Prints the members that the local etcd knows, as JSON. The peer port answers even if there is no quorum.
 known_members() ( # volume, token, peer port
-    enter_volume "$1" && cd "pki/$2/peers" &&
-        curl --silent --show-error --fail --http1.1 --max-time 5 --noproxy '*' --cacert ca.crt --cert me.crt --key me.key \
-            "https://127.0.0.1:$3/members"
+    enter_volume "$1" && cd "pki/$2/peers" && ask_peer_port "https://127.0.0.1:$3"
 )
 
 # Moves a member's data to where etcd-manager does not look. The state file goes last: without it, etcd-manager reports no error.

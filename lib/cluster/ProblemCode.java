@@ -217,6 +217,8 @@ public enum ProblemCode implements ReportCode {
             "recover replaces it, and keeps its old data"),
     MEMBER_FOREIGN("the member's data belongs to another etcd cluster than the serving quorum",
             "recover replaces it, and keeps its old data"),
+    MEMBER_UNKNOWN("etcd lists a member that kops does not know, and counts it for the quorum",
+            "remove it; without a quorum, recover plans a switch. See runbooks/restore-troubleshooting.md, An unknown member"),
     MEMBER_DIFFERS("the member serves other data than a majority of the members", "recover replaces it, and keeps its old data"),
     MEMBERS_DISAGREE("the serving members have different data, and no majority of independent copies agrees; recover adds no member",
             "choose a member: recover --to VOLUME. See runbooks/restore-troubleshooting.md, Members disagree"),

@@ -137,6 +137,7 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         out.accept("process=" + (1000 + member.pod().starts));
         out.accept("created=" + (disk.isFilledLater ? 2000 : 1000));
         out.accept("raft_snapshot=1.snap");
+        out.accept("members=" + quorum.listedBy(member));
         if (member.pod().hasServed) {
             String alarms =
                     quorum.alarms.stream()

@@ -6,6 +6,8 @@ import etcd.EtcdProgram;
 
 import image.Flaw;
 
+import node.EtcdClient;
+
 import practice.World;
 import practice.Worlds;
 
@@ -36,6 +38,10 @@ public final class LocalEtcd implements AutoCloseable {
 
     public final String name;
     public final List<LocalMember> members = new ArrayList<>();
+
+    /** Whether an operator has changed the member list, so that each member must be asked. */
+    public boolean hasOtherMembers;
+
     final EtcdProgram program;
 
     private final Path folder;
@@ -70,8 +76,16 @@ public final class LocalEtcd implements AutoCloseable {
         return new EtcdProgram(file, program.version());
     }
 
-    String initialCluster() {
+    /** A joining etcd must name exactly the members that its peers list. */
+    String initialCluster(LocalMember joining) {
+        Optional<String> listed =
+                members.stream()
+                        .filter(member -> hasOtherMembers && member.runs())
+                        .flatMap(member -> member.knownMembers().stream())
+                        .filter(list -> list.contains(joining.urls.peer()))
+                        .findFirst();
         return members.stream()
+                .filter(member -> listed.isEmpty() || listed.get().contains(member.urls.peer()))
                 .map(member -> member.urls.name() + "=" + LocalMember.local(member.urls.peer()))
                 .collect(Collectors.joining(","));
     }
@@ -134,26 +148,22 @@ public final class LocalEtcd implements AutoCloseable {
         }
     }
 
-    boolean mayHaveQuorum() {
-        return members.stream().filter(LocalMember::runs).count() > members.size() / 2;
-    }
-
     private boolean isDecided() {
-        return !mayHaveQuorum()
-                || members.stream().filter(LocalMember::runs).allMatch(LocalMember::serves);
+        return members.stream()
+                .filter(member -> member.runs() && member.mayHaveQuorum())
+                .allMatch(LocalMember::serves);
     }
 
     /** An empty member is added once the lost one was removed. */
     private boolean add(LocalMember member) throws IOException {
-        if (member.manager().isEmpty()
-                || !member.isEmpty()
-                || serving().size() < members.size() - 1
-                || members.size() == 1) {
+        if (member.manager().isEmpty() || !member.isEmpty() || serving().isEmpty()) {
             return false;
         }
         LocalMember other = serving().get(0);
         String url = LocalMember.local(member.urls.peer());
-        if (other.client.members().stream().anyMatch(each -> each.peerUrl().equals(url))) {
+        List<EtcdClient.Member> listed = other.client.members();
+        if (serving().size() < listed.size()
+                || listed.stream().anyMatch(each -> each.peerUrl().equals(url))) {
             return false;
         }
         other.client.addMember(url);

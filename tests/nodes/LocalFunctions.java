@@ -1,5 +1,7 @@
 package nodes;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import node.EtcdClient;
 
 import scripts.recovery.nodes.NodeCommands.Exit;
@@ -7,7 +9,6 @@ import scripts.recovery.nodes.NodeCommands.Exit;
 import support.Await;
 import support.Processes;
 
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
             case "wait_for_members", "same_data" -> await(600, this::haveSameData);
             case "known_members" -> knownMembers();
             case "data_hashes" -> hashes();
+            case "defragment" -> defragment();
             case "remove_member" -> remove();
             case "fetch_wal" ->
                     onVolume("for n in 1 2; do wal_file $2 $3 $n >\"$1/$n.gz\" || exit; done");
@@ -61,6 +63,10 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
                     "set_files_aside",
                     "has_ended_at",
                     "keep_replay_programs",
+                    "last_entries",
+                    "find_entries",
+                    "compact_here",
+                    "disarm_here",
                     "list_keys",
                     "page_checksums",
                     "key_checksums" ->
@@ -90,24 +96,28 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
                 : waits.part(call, limit, "the members do not serve the same data");
     }
 
-    private boolean haveSameData() throws IOException {
-        Set<Long> hashes = new HashSet<>();
+    private boolean haveSameData() throws Exception {
+        Set<String> hashes = new HashSet<>();
         for (LocalMember member : members()) {
             if (!member.serves()) {
                 return false;
             }
-            hashes.add(member.client.hash(0));
+            hashes.add(member.shell("hash_pages 0").out());
         }
         return hashes.size() == 1;
     }
 
-    private Exit hashes() throws IOException {
+    private Exit hashes() throws Exception {
         for (LocalMember member : members().stream().filter(LocalMember::serves).toList()) {
-            call.succeed(
-                    member.node
-                            + " "
-                            + member.client.hash(Long.parseLong(call.argument(0)))
-                            + " 0");
+            String hash = member.shell("hash_pages " + call.argument(0)).out().strip();
+            call.succeed(member.node + " " + hash + " 0");
+        }
+        return Exit.SUCCESS;
+    }
+
+    private Exit defragment() throws Exception {
+        for (LocalMember member : members()) {
+            assertEquals(0, member.shell("defragment_here").code());
         }
         return Exit.SUCCESS;
     }

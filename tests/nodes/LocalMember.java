@@ -1,5 +1,7 @@
 package nodes;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import etcd.RunningEtcd;
 
 import node.EtcdClient;
@@ -9,6 +11,7 @@ import practice.Worlds;
 
 import scripts.recovery.state.MemberUrls;
 
+import support.Await;
 import support.Checkout;
 import support.Processes;
 
@@ -24,6 +27,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +49,7 @@ public final class LocalMember {
             etcd_program() { echo "${SERVER%/*}/$1${SERVER##*/etcd}"; }
             restore_support() { case $("$(restore_program "$1")" snapshot restore --help) in *--bump-revision*) echo bump ;; *) echo restore ;; esac; }
             etcdctl() { "$(etcd_program etcdctl)" --endpoints "$URL" "$@"; }
+            database_file() { echo "$VOLUME"/data/*/member/snap/db; }
             sync() { :; }
             """;
 
@@ -95,6 +101,26 @@ public final class LocalMember {
         hasManager = false;
     }
 
+    /** It stays off until it is resumed. */
+    public void stop() throws IOException {
+        isStopped = true;
+        kill();
+    }
+
+    public void resume() {
+        isStopped = false;
+    }
+
+    /** Runs its etcd once with --force-new-cluster, if it has data. */
+    public void forceNewCluster() throws Exception {
+        kill();
+        if (Files.isDirectory(volume.resolve("data/" + LocalEtcd.FIRST_TOKEN + "/member"))) {
+            startEtcd(LocalEtcd.FIRST_TOKEN, "--force-new-cluster");
+            Await.until("a cluster of one", () -> !runs() || serves());
+            kill();
+        }
+    }
+
     boolean runs() {
         return etcd.filter(each -> each.process().isAlive()).isPresent();
     }
@@ -124,11 +150,12 @@ public final class LocalMember {
             log("error parsing state file");
         } else if (token.isPresent()) {
             log("I0101 00:00:00 1 etcdserver.go:619] starting etcd with state " + token.get());
-            startEtcd(token.get(), isNewCluster);
+            startEtcd(
+                    token.get(), "--initial-cluster-state=" + (isNewCluster ? "new" : "existing"));
         }
     }
 
-    private void startEtcd(String token, boolean isNewCluster) throws IOException {
+    private void startEtcd(String token, String mode) throws IOException {
         for (String pair : List.of("peers/me", "clients/server")) {
             if (!KeyPairs.complete(volume.resolve("pki/" + token + "/" + pair))) {
                 log("W0101 00:00:00 1 etcdserver.go:128] error running etcd: unusable key pair");
@@ -147,9 +174,9 @@ public final class LocalMember {
                         "--advertise-client-urls=" + url,
                         "--listen-peer-urls=" + local(urls.peer()),
                         "--initial-advertise-peer-urls=" + local(urls.peer()),
-                        "--initial-cluster=" + cluster.initialCluster(),
+                        "--initial-cluster=" + cluster.initialCluster(this),
                         "--initial-cluster-token=" + token,
-                        "--initial-cluster-state=" + (isNewCluster ? "new" : "existing"),
+                        mode,
                         "--strict-reconfig-check=false",
                         "--snapshot-count=50",
                         "--heartbeat-interval=30",
@@ -191,6 +218,9 @@ public final class LocalMember {
     Optional<String> knownMembers() {
         Path socket = volume.resolveSibling(urls.peer().replace("https://", ""));
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            // A starting etcd can accept a connection, and never answer it.
+            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS)
+                    .execute(() -> assertDoesNotThrow(channel::close));
             channel.write(StandardCharsets.US_ASCII.encode("GET /members HTTP/1.0\r\n\r\n"));
             String answer =
                     new String(
@@ -205,11 +235,24 @@ public final class LocalMember {
         }
     }
 
+    boolean mayHaveQuorum() {
+        if (!cluster.hasOtherMembers) {
+            long running = cluster.members.stream().filter(LocalMember::runs).count();
+            return running > cluster.members.size() / 2;
+        }
+        String list = knownMembers().orElse("");
+        long running =
+                cluster.members.stream()
+                        .filter(member -> member.runs() && list.contains(member.urls.peer()))
+                        .count();
+        return running > (list.split("peerURLs").length - 1) / 2;
+    }
+
     /** Empty unless it answers a linearizable read. */
     Optional<EtcdClient.Status> serving() {
         try {
             // A member that has never had a quorum accepts connections, and answers none.
-            if (!runs() || !cluster.mayHaveQuorum()) {
+            if (!runs() || !mayHaveQuorum()) {
                 return Optional.empty();
             }
             EtcdClient impatient = new EtcdClient(url, Duration.ofSeconds(5));

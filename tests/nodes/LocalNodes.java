@@ -1,7 +1,5 @@
 package nodes;
 
-import node.EtcdClient;
-
 import practice.Cloud;
 import practice.World;
 
@@ -70,6 +68,11 @@ public final class LocalNodes implements NodeCommands, RecoveryRules.Witness {
         }
     }
 
+    /** After a change that did not go through these nodes. */
+    public synchronized void forget() {
+        described.clear();
+    }
+
     private List<LocalMember> membersOn(String node) {
         return real.values().stream()
                 .flatMap(etcd -> etcd.members.stream())
@@ -113,26 +116,16 @@ public final class LocalNodes implements NodeCommands, RecoveryRules.Witness {
     }
 
     private static List<String> describe(String etcd, LocalMember member) throws Exception {
-        Optional<EtcdClient.Status> status = member.serving();
+        boolean reads = member.serves();
         member.noticeExit();
-        String script = "describe_volume \"$VOLUME\"; echo \"$ETCD.manager=$MANAGER\"; ";
-        if (status.isEmpty()) {
-            script += "describe_failure";
-        }
+        // Without a quorum, describe_service would only wait for its time limits.
+        String script =
+                "describe_volume \"$VOLUME\"; echo \"$ETCD.manager=$MANAGER\"; "
+                        + (reads ? "describe_service || " : "")
+                        + "describe_failure";
         List<String> lines = new ArrayList<>(member.shell(script).out().lines().toList());
         lines.add(etcd + ".process=" + (member.runs() ? member.manager() : ""));
-        status.ifPresent(
-                each -> {
-                    lines.add(etcd + ".serves=yes");
-                    lines.add(
-                            etcd
-                                    + ".status=[{\"Status\":{\"header\":{\"revision\":%d,\"member_id\":%s},\"leader\":%s,\"raftIndex\":%d}}]"
-                                            .formatted(
-                                                    each.revision(),
-                                                    each.id(),
-                                                    each.leader(),
-                                                    each.appliedIndex()));
-                });
+        member.knownMembers().ifPresent(list -> lines.add(etcd + ".members=" + list));
         return lines;
     }
 

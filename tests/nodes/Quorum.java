@@ -105,6 +105,15 @@ public final class Quorum {
         }
     }
 
+    /** As the peer port prints it. */
+    String listedBy(Member asked) {
+        return asked.names().stream()
+                .filter(name -> !removed.contains(List.of(asked.disk().token(), name)))
+                .map(name -> "{\"peerURLs\":[\"" + asked.peerUrl(name) + "\"]}")
+                .toList()
+                .toString();
+    }
+
     /** Starts the members that can start, and lets a quorum of them catch up with its leader. */
     void elect() {
         Map<String, List<Member>> byToken = new HashMap<>();

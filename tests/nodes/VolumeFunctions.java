@@ -33,6 +33,8 @@ record VolumeFunctions(
                     "set_aside",
                     "has_ended_at",
                     "known_members",
+                    "last_entries",
+                    "find_entries",
                     "list_keys",
                     "page_checksums",
                     "key_checksums");
@@ -89,9 +91,12 @@ record VolumeFunctions(
             }
             case "known_members" -> {
                 return member.runs()
-                        ? call.succeed(knownMembers())
+                        ? call.succeed(quorum.listedBy(member))
                         : waits.part(call, 300, "curl: (7) Failed to connect");
             }
+            case "last_entries" -> disk.files(call.argument(1)).ifPresent(this::printLastEntries);
+            case "find_entries" ->
+                    call.arguments().stream().skip(2).map(Integer::valueOf).forEach(this::find);
             case "list_keys" -> {
                 EtcdData data = disk.data.get(disk.token());
                 data.listed(call.argument(0).replace("'", "")).values().forEach(call.output());
@@ -113,6 +118,33 @@ record VolumeFunctions(
                                 ? "the data has no WAL"
                                 : "etcd does not start from the copy: " + member.pod().damageLog);
         return Exit.COPY_UNUSABLE;
+    }
+
+    /** As in its files, the commit and the database lack the last write. */
+    private void printLastEntries(EtcdData data) {
+        List<String> keys = member.disk().data.getOrDefault(data.token(), data).keys();
+        int last = keys.size();
+        if (last > 1 && !data.damaged().contains(EtcdData.Part.DATABASE)) {
+            call.succeed("committed " + (last - 1) + " " + termOf(keys.get(last - 2)));
+        }
+        if (last > 1 && !data.damaged().contains(EtcdData.Part.WAL)) {
+            call.succeed("logged " + entry(keys, last), "committed " + entry(keys, last - 1));
+        }
+    }
+
+    private void find(int index) {
+        List<String> keys = member.disk().keys();
+        call.succeed(index > keys.size() ? "missing " + index : "found " + entry(keys, index));
+    }
+
+    private static String entry(List<String> keys, int index) {
+        String key = keys.get(index - 1);
+        return "%d %d %064x".formatted(index, termOf(key), key.hashCode());
+    }
+
+    /** The client writes only after an outage, and so in a later term. */
+    private static int termOf(String key) {
+        return key.startsWith("/write-") ? 3 : 2;
     }
 
     /** The real function refuses too, but recover must not rely on that. */
@@ -165,13 +197,6 @@ record VolumeFunctions(
                                 ? data
                                 : data.bumpedTo(Math.max(revision, data.revision() + 1)));
         quorum.restored(token, member.names());
-    }
-
-    private String knownMembers() {
-        return member.names().stream()
-                .map(name -> "{\"peerURLs\":[\"" + member.peerUrl(name) + "\"]}")
-                .toList()
-                .toString();
     }
 
     /** Only the wrong value is listed, as a page and as a key. */

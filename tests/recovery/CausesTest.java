@@ -50,6 +50,8 @@ class CausesTest extends RecoverFixture {
         for (String line : recording(name)) {
             if (line.startsWith("# ")) {
                 node = line.substring(2);
+                // The member ids of the model do not fit a recorded status.
+                nodes.host(node).reported.addAll(List.of("main.members=", "events.members="));
             } else if (!line.matches("[^=]*(\\.state|\\.tokens|-urls)=.*")) {
                 nodes.host(node).reported.add(line);
             }

@@ -1,11 +1,9 @@
 package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import nodes.Disk;
-import nodes.Hook;
 import nodes.Member;
 
 import org.junit.jupiter.api.Tag;
@@ -16,7 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import support.Harness;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The leader of main has a wrong value. */
 @Tag("ci")
@@ -26,42 +23,15 @@ class DisagreementTest extends ModelFixture {
         start("CURRENT CURRENT DAMAGED", "MISSING", "OLDER");
         List.of("a", "b").forEach(member -> change(member, data -> data.with(Combination.keys(2))));
         change("c", data -> data.damaged(Combination.Damage.WAL.parts()));
-        Hook status =
-                outage.nodes
-                        .on("describe_node")
-                        .after(
-                                call ->
-                                        call.output()
-                                                .accept(
-                                                        "main.status=[{\"Status\":{\"raftIndex\":2}}]"));
-        outage.nodes.on("check_files").after(call -> call.output().accept("applied=6"));
-
         Harness.Ran asked = outage.recover().mustEnd("degraded", 21);
         assertTrue(asked.errors().contains("MEMBERS_DISAGREE"), asked.shown());
         assertTrue(
                 asked.next().toString().contains("--to " + RecoverFixture.main("c")),
                 asked.shown());
 
-        status.remove();
         outage.mayStopApi = true;
         confirm("--to", RecoverFixture.main("c")).mustEnd("done", 0);
         assertEquals(Combination.keys(6), outage.keys());
-    }
-
-    @Test
-    void a_member_that_catches_up_while_its_files_are_checked_is_not_ahead() {
-        start("CURRENT CURRENT DAMAGED", "MISSING", "OLDER");
-        AtomicInteger committed = new AtomicInteger(2);
-        String status = "main.status=[{\"Status\":{\"raftIndex\":%d}}]";
-        outage.nodes
-                .on("describe_node")
-                .after(call -> call.output().accept(status.formatted(committed.get())));
-        outage.nodes.on("check_files").before(call -> committed.set(6));
-        outage.nodes.on("check_files").after(call -> call.output().accept("applied=6"));
-
-        Harness.Ran ran = outage.recover();
-        assertEquals(List.of("MEMBER_DAMAGED"), ran.texts("causes", "code"));
-        assertFalse(ran.errors().contains("MEMBERS_DISAGREE"), ran.shown());
     }
 
     private static final String A = RecoverFixture.main("a");

@@ -1,5 +1,11 @@
 package recovery;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import nodes.LocalMember;
+
+import support.Processes;
+
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -81,6 +87,12 @@ record Mishap(
 
     boolean hitsWal() {
         return WAL.equals(path) || WAL.startsWith(path + "/");
+    }
+
+    void hit(LocalMember target) throws Exception {
+        target.kill();
+        Processes.Ended ended = Processes.run(target.volume, "sh", "-c", script());
+        assertEquals(0, ended.code(), ended.err());
     }
 
     /** Runs in the volume's folder. Of several files, it takes the last, or all if where is 0. */

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,15 +47,27 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
      */
     boolean mayStopApi;
 
+    /** Whether the volumes were detached, so that only a start shows their damage. */
+    boolean mayStartInVain;
+
     private final Combination faults;
 
     private final World healthy;
+    private final List<String> base;
 
     ModelOutage(Combination faults, Path home) {
         this(faults, home, world -> world);
     }
 
     ModelOutage(Combination faults, Path home, UnaryOperator<World> edit) {
+        this(faults, home, edit, List.of());
+    }
+
+    /**
+     * @param base the keys that every copy of main has before the numbered ones
+     */
+    ModelOutage(Combination faults, Path home, UnaryOperator<World> edit, List<String> base) {
+        this.base = base;
         assumeTrue(PracticeFixture.isInstalled("mkfs.ext4"), "mkfs.ext4 is not installed");
         this.faults = faults;
         variables.putAll(
@@ -82,12 +95,10 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
     }
 
     EtcdData data(String token, String member, int keys) {
+        List<String> all = new ArrayList<>(token.equals("main") ? base : List.of());
+        all.addAll(Combination.keys(keys));
         return new EtcdData(
-                token.equals("events") ? token : "main",
-                token,
-                member,
-                faults.names(),
-                Combination.keys(keys));
+                token.equals("events") ? token : "main", token, member, faults.names(), all);
     }
 
     /** One key is written per hour. */
@@ -178,7 +189,9 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
         assertTrue(
                 main().keys().containsAll(nodes.plane().latestWrites()),
                 "the writes since the API came back are kept");
-        return main().keys().stream().filter(key -> !main().writes().contains(key)).toList();
+        return main().keys().stream()
+                .filter(key -> !main().writes().contains(key) && !base.contains(key))
+                .toList();
     }
 
     /** Only the start of an empty member may end before it is up. The next step replaces it. */
@@ -186,7 +199,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
         assertEquals(
                 List.of(),
                 nodes.waits.unfulfilled().stream()
-                        .filter(function -> !function.equals("start_all"))
+                        .filter(function -> !function.equals("start_all") && !mayStartInVain)
                         .toList(),
                 faults + " has waited in vain");
         assertTrue(

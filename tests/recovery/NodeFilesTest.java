@@ -190,7 +190,8 @@ class NodeFilesTest {
                 """
     . runbooks/commands.sh
     statuses() { echo '[{"leader": 1, "errors": ["memberID:1 alarm:NOSPACE "]}]'; }
-    on_nodes() { echo '[{"HashKV": {"hash": 1}}]'; }
+    repeatably_on_node() { echo '[{"HashKV": {"hash": 1}}]'; }
+    connect() { return 255; }
     same_data i-1
     """;
         Processes.Ended ended =

@@ -49,10 +49,17 @@ final class Operator {
     private final Cluster cluster;
     private final StringBuilder transcript = new StringBuilder();
     private boolean wasAsked;
+    private boolean hasActed;
 
     Operator(Combination faults, Cluster cluster) {
         this.faults = faults;
         this.cluster = cluster;
+    }
+
+    /** A stopped member shows its data only once it is mounted, so a second plan may follow. */
+    Operator afterActions() {
+        hasActed = true;
+        return this;
     }
 
     Result recoverAndJudge() throws Exception {
@@ -142,7 +149,9 @@ final class Operator {
                     ran.code() == 21 && !ran.next().toString().contains("--yes")
                             ? Session.stopNodes(ran)
                             : new String[0];
+            boolean hasFoundMore = hasActed && ran.errors().contains("STEP_FAILED");
             if (stops.length == 0
+                    && !hasFoundMore
                     && Collections.disjoint(
                             ran.errors(),
                             List.of("PLAN_DIFFERS", "LOSS_NOT_CONFIRMED", "HISTORIES_DIFFER"))) {
@@ -150,6 +159,7 @@ final class Operator {
             }
             assertTrue(
                     faults.count(Condition.NO_NODE, Condition.LATE_NODE) > 0
+                            || hasActed
                             || mayNeedAnotherPlan(),
                     "one confirmation is enough");
         }

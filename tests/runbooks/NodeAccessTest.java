@@ -3,6 +3,7 @@ package runbooks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,16 @@ class NodeAccessTest extends LoopbackSshd {
         assertTrue(read("aws-calls").contains(call), read("aws-calls"));
         assertFalse(ended.err().contains("private address"), ended.err());
         assertTrue(read("known_hosts").contains("i-2"), read("known_hosts"));
+    }
+
+    @Test
+    void only_the_login_carries_the_functions() throws Exception {
+        assumeTrue(USER.equals("root"), "only root can write to /run");
+        configure("A bastion", "id_ed25519");
+        Processes.Ended ended = shell("check_access i-1 && on_node i-1 etcd_ports");
+        assertEquals("i-1: ssh and sudo work\n4001 3994\n", ended.out(), ended.err());
+        String afterLogin = read("sudo-input").split("echo logged-in", 2)[1];
+        assertTrue(afterLogin.length() < 1000, afterLogin);
     }
 
     /** The block may be meant for other instances, while the nodes are reached through a VPN. */

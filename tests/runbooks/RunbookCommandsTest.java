@@ -319,7 +319,8 @@ class RunbookCommandsTest {
     @CsvSource({
         "7 h 3 1, 9 h 3 1, 3 members have the same data at revision 7, 0",
         "7 h 3 1, 9 x 3 1, the members have DIFFERENT DATA at revision 7, 5",
-        "7 h 3 1, 9 x 5 1, a compaction is in progress, 5",
+        "7 h 3 1, 9 x 5 1, the members have DIFFERENT DATA at revision 7, 5",
+        "7 h 3 1 keys, 9 x 5 1 keys, 3 members have the same data at revision 7, 0",
         "7 h 3 1, 9 h 3 2, the members do not agree on a leader, 5",
         "7 h 3 0, 9 h 3 0, the members do not agree on a leader, 5",
         "7 h 3 1, '', only 2/3 members responded, 5"})
@@ -331,6 +332,7 @@ class RunbookCommandsTest {
                 case $typed in
                     *status*) printf '[{"Status":{"header":{"cluster_id":1,"revision":%s},"leader":%s}}]' $1 $4 ;;
                     *'hash_data 7') printf '[{"HashKV":{"hash":"%s","compact_revision":%s}}]' $2 $3 ;;
+                    *'hash_pages 7'*) echo "node ${5:-$2} 0" ;;
                 esac""".replace("THIRD", third).replace("TWO", two));
         Processes.Ended ended = bash("same_data i-1 i-2 i-3");
         assertEquals("main: " + said, (ended.out() + ended.err()).lines().findFirst().orElseThrow());

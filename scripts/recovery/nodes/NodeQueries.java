@@ -17,6 +17,7 @@ import scripts.recovery.state.Causes;
 import scripts.recovery.state.FileCheck;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.ListedKeys;
+import scripts.recovery.state.LogEntry;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
@@ -181,6 +182,36 @@ public final class NodeQueries {
                 };
         String reason = answer.failure().orElse("").replace(member.nodeId() + ": ", "");
         return new FileCheck(result, reason, applied);
+    }
+
+    /** The last entries in the database and the WAL of a member that does not serve. */
+    public List<LogEntry> lastEntries(String etcd, MemberDisk member) throws Halt {
+        return entries(etcd, member, "last_entries", List.of());
+    }
+
+    /** What a serving member has at the indexes of these entries. */
+    public List<LogEntry> findEntries(String etcd, MemberDisk member, List<LogEntry> wanted)
+            throws Halt {
+        List<String> indexes =
+                wanted.stream().map(entry -> Long.toString(entry.index())).distinct().toList();
+        return entries(etcd, member, "find_entries", indexes);
+    }
+
+    private List<LogEntry> entries(
+            String etcd, MemberDisk member, String function, List<String> indexes) throws Halt {
+        String token = CommandWords.quoted(member.token());
+        NodeCommands.Output answer =
+                ask(
+                        etcd,
+                        call(
+                                indexes,
+                                "repeatably_on_node",
+                                member.nodeId(),
+                                function,
+                                member.volumeId(),
+                                token));
+        answer.haltIfFailed();
+        return answer.lines().stream().flatMap(line -> LogEntry.parse(line).stream()).toList();
     }
 
     /** The end of a member's log. */

@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
  */
 final class FileChecks {
     /** The data of one member, until it is moved or created again. */
-    private record Data(String volume, String token, String directories) {
+    record Data(String volume, String token, String directories) {
         static Data of(MemberDisk disk) {
             return new Data(
                     disk.volumeId(),
-                    disk.state().token(),
+                    disk.token(),
                     disk.node().orElseThrow().directories(disk.volume().orElseThrow()));
         }
     }

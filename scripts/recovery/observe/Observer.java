@@ -57,6 +57,7 @@ public final class Observer {
     private final List<String> stopNodes;
     private final Comparisons comparisons;
     private final FileChecks fileChecks;
+    private final WalComparisons walComparisons;
     private final Terminations terminations;
     private Optional<String> stateStore;
 
@@ -74,6 +75,7 @@ public final class Observer {
         this.stopNodes = stopNodes;
         this.comparisons = new Comparisons(queries);
         this.fileChecks = new FileChecks(queries, console);
+        this.walComparisons = new WalComparisons(queries);
         this.terminations = new Terminations(loader.session().connection());
         this.cluster = loader.scope().cluster().orElseThrow();
         this.template = loader;
@@ -100,12 +102,8 @@ public final class Observer {
     public Observation observe(RecoveryRecord record, List<Problem> damagedRecords) {
         Set<String> unreadable = fileChecks.unreadableVolumes();
         Observation now = look(record, damagedRecords);
-        // Files are checked after the statuses were read, so a member that has just started can be
-        // ahead of those. The next look keeps the checks, and has later statuses.
-        boolean seemsAhead =
-                now.etcdNames().stream().anyMatch(etcd -> !now.aheadOfQuorum(etcd).isEmpty());
         boolean hasMetIoError = !unreadable.containsAll(fileChecks.unreadableVolumes());
-        return seemsAhead || hasMetIoError ? look(record, damagedRecords) : now;
+        return walComparisons.addTo(hasMetIoError ? look(record, damagedRecords) : now);
     }
 
     private Observation look(RecoveryRecord record, List<Problem> damagedRecords) {
@@ -181,6 +179,7 @@ public final class Observer {
                         nodes,
                         apiNodes,
                         compared,
+                        Map.of(),
                         stateStore,
                         backups,
                         findings.problems(),

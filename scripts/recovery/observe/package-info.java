@@ -14,6 +14,7 @@
 //SOURCES StoredRecords.java
 //SOURCES Terminations.java
 //SOURCES VolumeSigns.java
+//SOURCES WalComparisons.java
 //SOURCES WalReader.java
 //SOURCES Workers.java
 //DEPS software.amazon.awssdk:autoscaling:2.59.7@fatjar

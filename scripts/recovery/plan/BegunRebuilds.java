@@ -74,7 +74,7 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
         // A member that returns can give the old data a quorum again.
         List<String> absent = switchover.map(staged -> staged.data().absent()).orElse(List.of());
         List<MemberDisk> present = new ArrayList<>(now.placement(etcd).present());
-        present.removeIf(disk -> disk.isStopped(etcd));
+        present.removeIf(disk -> disk.isStopped(etcd) || disk.is(Kind.MISSING));
         boolean hasReturned = !Collections.disjoint(absent, MemberDisk.names(present));
         boolean hasSource = restore.salvage().isEmpty() || restore.sourceDisk(now).isPresent();
         boolean isStillBest = hasSource && !hasServed && !hasReturned;
@@ -117,7 +117,7 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
                 !now.placement(repair.etcd()).leftOut().isEmpty()
                         || !repair.discarded()
                                 .containsAll(MemberDisk.names(now.unfit(repair.etcd())));
-        return now.serving(etcd).size() >= etcd.quorum()
+        return now.commits(repair.etcd()).isQuorumSeen()
                 && MemberDisk.doubt(etcd).isEmpty()
                 && !hasOtherFault;
     }

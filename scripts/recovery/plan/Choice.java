@@ -2,6 +2,7 @@ package scripts.recovery.plan;
 
 import cluster.ProblemCode;
 
+import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Rebuild;
 
@@ -36,6 +37,20 @@ public record Choice(
 
     Choice after(Selection compared) {
         return new Choice(etcd, isOnNodes, rebuild, Optional.of(compared), refusal);
+    }
+
+    /** The members keep their own data, whatever else the ranking has. */
+    Choice keepingMembers(Ranking ranking) {
+        Optional<DataCopy> newest = ranking.newestSurvivor();
+        return newest.isEmpty() ? this : after(new Selection(ranking, newest));
+    }
+
+    Choice toNodes() {
+        return new Choice(etcd, true, rebuild, selection, refusal);
+    }
+
+    Choice with(Rebuild other) {
+        return new Choice(etcd, isOnNodes, Optional.of(other), selection, refusal);
     }
 
     Choice refused(ProblemCode code, String why) {

@@ -2,6 +2,7 @@ package scripts.recovery.plan;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Identity;
+import scripts.recovery.state.Node;
 import scripts.recovery.state.Rebuild;
 
 import sets.RecoveryPoint;
@@ -23,18 +24,21 @@ public final class ConfirmedData {
 
     private final Map<String, Kept> byEtcd = new HashMap<>();
     private final boolean isReviewed;
+    private final boolean keepsApiUp;
 
-    private ConfirmedData(boolean isReviewed) {
+    private ConfirmedData(boolean isReviewed, boolean keepsApiUp) {
         this.isReviewed = isReviewed;
+        this.keepsApiUp = keepsApiUp;
     }
 
     /** For a run that only continues a recorded confirmation, or has a plain --yes. */
     public static ConfirmedData none() {
-        return new ConfirmedData(false);
+        return new ConfirmedData(false, false);
     }
 
     public static ConfirmedData of(RecoveryPlan reviewed) {
-        ConfirmedData data = new ConfirmedData(!reviewed.isAbort());
+        ConfirmedData data =
+                new ConfirmedData(!reviewed.isAbort(), isApiUp(reviewed) && !reviewed.stopsApi());
         for (RecoveryPoint point : reviewed.recoveryPoints()) {
             reviewed.strategy()
                     .selection(point.etcd())
@@ -46,6 +50,15 @@ public final class ConfirmedData {
 
     public boolean isReviewed() {
         return isReviewed;
+    }
+
+    /** Whether the plan stops an API that was to stay up. */
+    public boolean stopsApiUnasked(RecoveryPlan plan) {
+        return keepsApiUp && isApiUp(plan) && plan.stopsApi();
+    }
+
+    private static boolean isApiUp(RecoveryPlan plan) {
+        return plan.now().allNodes().stream().anyMatch(Node::isApiServerReady);
     }
 
     /** The keys of the plan's rebuilds and repairs that need no further confirmation. */

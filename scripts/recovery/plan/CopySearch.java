@@ -64,8 +64,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         for (MemberDisk disk : now.disks(etcd)) {
             if (disk.is(MemberDisk.Kind.DAMAGED)
                     || candidates.contains(disk) && !survivors.contains(disk)) {
-                damaged.put(
-                        disk, fromWal(disk, Kind.DAMAGED_MEMBER).withFlaw("Its data is damaged."));
+                damaged.put(disk, ofDamaged(disk));
             }
         }
         others.addAll(damaged.values());
@@ -78,8 +77,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         for (MemberDisk disk : damaged.keySet()) {
             DataCopy wal = damaged.get(disk);
             try {
-                if (lacksEntries(disk, wal)
-                        || all.stream().noneMatch(copy -> makesSalvageNeedless(copy, wal))) {
+                if (all.stream().noneMatch(copy -> makesSalvageNeedless(copy, wal))) {
                     all.add(new Salvages(sources, now, etcd).best(disk, stored));
                 }
             } catch (UnusableCopy impossible) {
@@ -99,6 +97,16 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         }
         DataCopy wal = fromWal(disk, Kind.MEMBER);
         return wal.position().isEmpty() || lacksEntries(disk, wal);
+    }
+
+    /** After a cut, etcd goes on in a new term. Those entries hold no write that it has applied. */
+    private DataCopy ofDamaged(MemberDisk disk) throws Halt {
+        DataCopy wal = fromWal(disk, Kind.DAMAGED_MEMBER).withFlaw("Its data is damaged.");
+        if (!lacksEntries(disk, wal)) {
+            return wal;
+        }
+        long applied = disk.applied(etcd);
+        return wal.at(new Position(RaftPosition.withUnknownTerm(applied), applied, revision(disk)));
     }
 
     /** Whether the member's database is ahead of its WAL. */
@@ -252,12 +260,32 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
      * Its status can show that a member has all writes. Only its WAL can show that it lacks some.
      */
     private DataCopy survivor(MemberDisk disk, List<DataCopy> others) throws Halt {
+        Optional<DataCopy> saved = atRest(disk);
+        if (saved.isPresent()) {
+            return saved.get();
+        }
         DataCopy atLeast = withoutWal(disk);
         boolean isEnough =
                 atLeast.position().isPresent()
                         && others.stream().allMatch(other -> covers(atLeast, other));
         DataCopy exact = isEnough ? atLeast : fromWal(disk, Kind.MEMBER);
         return exact.position().isPresent() ? exact : atLeast;
+    }
+
+    /** A volume that no node has used since its snapshot is read through that. */
+    private Optional<DataCopy> atRest(MemberDisk disk) throws Halt {
+        Volume volume = disk.volume().orElseThrow();
+        Optional<Snapshot> latest =
+                RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), Instant.MAX, now)
+                        .stream()
+                        .findFirst()
+                        .filter(each -> SnapshotRecord.isOfVolumeAtRest(each, volume))
+                        .filter(each -> each.startAt().plus(Content.HOLDS).isAfter(now.time()));
+        if (latest.isEmpty() || now.holderOf(volume).isPresent()) {
+            return Optional.empty();
+        }
+        DataCopy read = snapshot(Kind.MEMBER, disk, latest.get());
+        return Optional.of(read.withData(dataOf(disk))).filter(DataCopy::isRead);
     }
 
     private DataCopy withoutWal(MemberDisk disk) {

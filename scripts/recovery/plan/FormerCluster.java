@@ -118,7 +118,7 @@ record FormerCluster(RebuildSources sources, Observation now, String etcd, Trash
         while (true) {
             Ranking ranking = ranking(refused);
             if (ranking.best().isEmpty()) {
-                return QuorumChoice.withoutCopy(ranking);
+                return Methods.withoutCopy(ranking);
             }
             Rebuild restore = restoring(ranking.best().get());
             try {

@@ -117,7 +117,7 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
                 return name.contains(":")
                         ? fromTrashcan(etcd, member.get(), name)
                         : Optional.of(
-                                QuorumChoice.restoring(
+                                Methods.restoring(
                                         etcd,
                                         filesOf(etcd, member.get()),
                                         used,
@@ -139,7 +139,7 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
         Origin origin = snapshot.isPresent() ? Origin.SNAPSHOT_SET : Origin.S3_BACKUP;
         return snapshot.or(
                         () -> now.store(etcd).flatMap(store -> RebuildSources.backup(store, name)))
-                .map(data -> QuorumChoice.restoring(etcd, origin, data, used));
+                .map(data -> Methods.restoring(etcd, origin, data, used));
     }
 
     private DataCopy filesOf(String etcd, MemberDisk member) throws Halt, UnusableCopy {

@@ -45,7 +45,6 @@ record Notes(RebuildSources sources, Observation now) {
             return notes;
         }
         Rebuild rebuild = choice.rebuild().get();
-        choice.selection().map(Selection::notes).ifPresent(notes::addAll);
         now.record()
                 .of(choice.etcd())
                 .failedRejoin()

@@ -204,7 +204,7 @@ public record Planner(Request request, Readings readings) {
         BegunRebuilds begun = new BegunRebuilds(now, history, request.target());
         GoBacks goBacks = new GoBacks(sources, now, request, history);
         List<Choice> choices =
-                new RebuildChoice(sources, now, planning(now), usual, begun).choose(goBacks);
+                new Decision(sources, now, planning(now), usual, begun, goBacks).choices();
         Set<String> others = new TreeSet<>();
         choices.stream()
                 .filter(choice -> !choice.isOnNodes() && choice.refusal().isEmpty())
@@ -213,16 +213,18 @@ public record Planner(Request request, Readings readings) {
         if (others.size() < choices.size()) {
             rest =
                     others.isEmpty()
-                            ? Strategy.of(usual.onVolumes().withoutSteps(), List.of())
+                            ? Strategy.of(usual.onVolumes().withoutSteps())
                             : onVolumes(now, history, others);
         }
         List<Problem> risks = new ArrayList<>();
         List<Problem> notes = new ArrayList<>();
+        Gate gate = new Gate(now, usual);
         for (Choice choice : choices) {
-            risks.addAll(new Risks(now).of(choice));
+            risks.addAll(gate.risks(choice));
+            notes.addAll(gate.notes(choice));
             notes.addAll(new Notes(sources, now).of(choice));
         }
-        risks.addAll(rest.risks());
+        risks.addAll(gate.risks(rest.volumeSteps()));
         notes.addAll(
                 begun.notes(
                         choices.stream().flatMap(choice -> choice.rebuild().stream()).toList()));
@@ -245,11 +247,9 @@ public record Planner(Request request, Readings readings) {
         List<PlannedChange> changes =
                 new ArrayList<>(Retag.unread(now.record().retags(), now.facts(), now.nodes()));
         changes.addAll(history.lastChanges());
-        Recovery steps =
+        return Strategy.of(
                 RecoveryPlanner.plan(
-                        planning(now).selecting(etcds), changes, RecoveryPlanner.MAX_STEPS);
-        List<Problem> risks = new Risks(now).of(steps.steps());
-        return Strategy.of(steps, risks);
+                        planning(now).selecting(etcds), changes, RecoveryPlanner.MAX_STEPS));
     }
 
     /** The input of both the steps on volumes and the choices on nodes. */

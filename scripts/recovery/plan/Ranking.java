@@ -103,6 +103,10 @@ public final class Ranking {
         return current.stream().filter(copy -> copy.is(Kind.MEMBER)).toList();
     }
 
+    Optional<DataCopy> newestSurvivor() {
+        return newestFirst(survivors()).stream().findFirst();
+    }
+
     /** The copies of the current history that may have writes which this one lacks. */
     List<DataCopy> notIncludedIn(DataCopy used) {
         return current.stream()

@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.state.Commits;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
@@ -51,9 +52,15 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
                         withoutQuorum().stream().filter(this::electsByItself).toList(),
                         "wait for a leader of %s")
                 .ifPresent(steps::add);
-        etcds(all, r -> r.origin() == Origin.COMPACTION)
+        etcds(all, r -> r.origin() == Origin.COMPACTION || keepsQuotaAlarm(r))
                 .forEach(etcd -> steps.addAll(compacting(etcd)));
         return steps;
+    }
+
+    /** The next plan has the compaction. This one shows it, so that the operator knows. */
+    private boolean keepsQuotaAlarm(Rebuild rebuild) {
+        Commits commits = now.commits(rebuild.etcd());
+        return rebuild.rejoins() && commits.isOverQuota();
     }
 
     /** The etcd clusters whose quorum these steps form. */

@@ -145,6 +145,7 @@ public record RecoveryPlan(
                         && Set.of(Action.RESUME_API, Action.AWAIT_LEADER)
                                 .contains(steps.get(0).action());
         return isHarmless
+                && new Consent(this).unacceptedRisk().isEmpty()
                 && rebuilds().stream()
                         .allMatch(rebuild -> rebuild.origin() == Rebuild.Origin.QUORUM);
     }
@@ -158,7 +159,8 @@ public record RecoveryPlan(
     private boolean stopsQuorum(PlannedStep step, EtcdCluster etcd) {
         List<String> left = new ArrayList<>(now.serving(etcd));
         return step.action().has(Action.Effect.STOPS)
-                || left.removeAll(step.stops(etcd.etcd())) && left.size() < etcd.quorum();
+                || left.removeAll(step.stops(etcd.etcd()))
+                        && left.size() < now.commits(etcd.etcd()).quorum();
     }
 
     /** Whether it gives up writes that an earlier plan kept. */
@@ -240,11 +242,11 @@ public record RecoveryPlan(
                 : store.newestUntil(reset.get()).flatMap(BackupStore::time);
     }
 
-    /** The S3 backup that is ahead of the survivors of a rebuild. */
+    /** The S3 backup that is known to be ahead of the survivors. */
     public Optional<String> backupAhead() {
         return strategy.risks().stream()
                 .filter(risk -> risk.is(ProblemCode.BACKUP_NEWER))
-                .filter(risk -> strategy.rebuild(risk.resource()).isPresent())
+                .filter(risk -> strategy.comparesCopies(risk.resource()))
                 .findFirst()
                 .flatMap(risk -> now.store(risk.resource()).flatMap(BackupStore::newest));
     }

@@ -26,6 +26,7 @@ record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
             boolean isInDoubt = record(etcd).backupLead() == BackupLead.UNKNOWN;
             boolean goesBack =
                     record(etcd).bump() == Bump.OWED
+                            || strategy.leavesBackupBehind(etcd)
                             || point(etcd)
                                     .filter(p -> p.revisionGoesBack() || isInDoubt)
                                     .isPresent();

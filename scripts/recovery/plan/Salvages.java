@@ -52,8 +52,11 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
         for (Rebuild.Data base : bases.keySet()) {
             try {
                 DataCopy copy = join(disk, base);
-                best = best.filter(earlier -> !copy.isAfter(earlier)).or(() -> Optional.of(copy));
-                if (copy.data().salvage().isWhole() || base.equals(Rebuild.Data.CURRENT)) {
+                best =
+                        best.filter(earlier -> indexOf(earlier) >= indexOf(copy))
+                                .or(() -> Optional.of(copy));
+                boolean hasAll = copy.data().salvage().isWhole() && !isBehindDatabase(copy, disk);
+                if (hasAll || base.equals(Rebuild.Data.CURRENT)) {
                     break;
                 }
             } catch (UnusableCopy unfit) {
@@ -61,6 +64,15 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
             }
         }
         return best.orElseThrow(() -> new UnusableCopy(String.join(" ", reasons)));
+    }
+
+    /** A WAL that was cut can still be read to its end. */
+    private boolean isBehindDatabase(DataCopy copy, MemberDisk disk) {
+        return trashed.isEmpty() && indexOf(copy) < disk.applied(etcd);
+    }
+
+    private static long indexOf(DataCopy copy) {
+        return copy.data().salvage().index();
     }
 
     /** For a member that is not known to be damaged. Its own database needs no proof. */

@@ -7,7 +7,6 @@ import cluster.RaftPosition;
 import scripts.recovery.plan.Ranking.Standing;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;
-import scripts.recovery.state.Rebuild;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,35 +43,12 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
         return leftBehind().stream().anyMatch(copy -> copy.is(Kind.ABSENT_MEMBER));
     }
 
-    /** The writes that are known to be left behind. */
-    List<Problem> risks() {
-        List<Problem> risks = new ArrayList<>();
-        for (DataCopy copy : leftBehind()) {
-            if (!isAhead(copy)) {
-                continue;
-            }
-            String why =
-                    copy.isRead()
-                            ? "It may be from a history that a restore has replaced."
-                            : copy.flaw();
-            String summary =
-                    "The " + copy.description() + " has writes that the plan does not keep. " + why;
-            if (copy.origin() == Rebuild.Origin.MEMBER_FILES) {
-                risks.add(Problem.warning(ProblemCode.WRITES_NOT_SAVED, copy.name(), summary));
-            } else {
-                String resource = copy.is(Kind.S3_BACKUP) ? ranking.etcd() : copy.name();
-                risks.add(
-                        Problem.warning(
-                                codeOfNewer(copy),
-                                resource,
-                                summary,
-                                "To restore it instead, add --to " + copy.name()));
-            }
-        }
-        return risks;
+    /** The copies that are known to have writes which the used one lacks. */
+    List<DataCopy> ahead() {
+        return leftBehind().stream().filter(this::isAhead).toList();
     }
 
-    private static ProblemCode codeOfNewer(DataCopy copy) {
+    static ProblemCode codeOfNewer(DataCopy copy) {
         return copy.is(Kind.S3_BACKUP) ? ProblemCode.BACKUP_NEWER : ProblemCode.NEWEST_SET;
     }
 
@@ -140,7 +116,7 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
      * A damaged member whose intact WAL shows that the used snapshot or backup has all its writes.
      */
     public Optional<String> memberWithoutLaterWrites() {
-        Optional<DataCopy> stored = used.filter(copy -> !copy.isOfMember() && risks().isEmpty());
+        Optional<DataCopy> stored = used.filter(copy -> !copy.isOfMember() && ahead().isEmpty());
         return ranking.copies().stream()
                 .filter(
                         copy ->

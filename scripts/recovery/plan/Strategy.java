@@ -7,6 +7,7 @@ import cluster.RaftPosition;
 import cluster.Snapshot;
 
 import scripts.recovery.state.EtcdRecord.BackupLead;
+import scripts.recovery.state.ExpectedData;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -42,8 +43,8 @@ public record Strategy(
         List<Problem> risks,
         List<Problem> notes,
         List<Doubt> doubts) {
-    static Strategy of(Recovery onVolumes, List<Problem> risks) {
-        return new Strategy(List.of(), onVolumes, risks, List.of(), List.of());
+    static Strategy of(Recovery onVolumes) {
+        return new Strategy(List.of(), onVolumes, List.of(), List.of(), List.of());
     }
 
     Strategy with(List<Doubt> found) {
@@ -92,6 +93,24 @@ public record Strategy(
     /** Where the WALs of the members ended when the copies were ranked. Empty if they were not. */
     public Optional<Map<String, RaftPosition>> walEnds(String etcd) {
         return selection(etcd).map(Selection::walEnds);
+    }
+
+    /** What the quorum must have that this plan forms. */
+    public Optional<ExpectedData> expected(String etcd) {
+        return selection(etcd).flatMap(Gate::expected);
+    }
+
+    /** Whether the gate has found a copy that is ahead, or may be. */
+    public boolean mayLeaveWrites() {
+        return risks.stream()
+                .anyMatch(risk -> risk.is(ProblemCode.BACKUP_NEWER, ProblemCode.WRITES_NOT_SAVED));
+    }
+
+    /** Whether the quorum lacks writes of the S3 backup, so that its revision goes back. */
+    public boolean leavesBackupBehind(String etcd) {
+        return risks.stream()
+                .anyMatch(
+                        risk -> risk.is(ProblemCode.BACKUP_NEWER) && risk.resource().equals(etcd));
     }
 
     Optional<Selection> selection(String etcd) {

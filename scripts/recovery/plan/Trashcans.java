@@ -65,17 +65,20 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
 
     /** Whether a restore that came after these trashcans has left out keys. */
     boolean isPartial(KeyCopy restored) throws Halt {
-        if (own.isEmpty() || !restored.isUnconfirmed()) {
-            return restored.lacksApiService();
+        return restored.lacksApiService() || restored.isUnconfirmed() && lacksOwnKeys(restored);
+    }
+
+    private boolean lacksOwnKeys(KeyCopy restored) throws Halt {
+        if (own.isEmpty()) {
+            return false;
         }
         try {
             Readings readings = own.get().sources().readings();
             LocalCopy replaced = files(own.get());
             return readings.kubeSystem(replaced).isPresent()
-                    ? readings.lacksKeys(restored, replaced)
-                    : restored.lacksApiService();
+                    && readings.lacksKeys(restored, replaced);
         } catch (UnusableCopy unreadable) {
-            return restored.lacksApiService();
+            return false;
         }
     }
 

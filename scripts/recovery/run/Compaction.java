@@ -40,7 +40,8 @@ record Compaction(Watch seen, NodeActions nodes, Rebuild rebuild) {
 
     /** If the live data does not fit, the next write would raise the alarm again. */
     void disarm() throws Halt {
-        for (Node node : seen.now().nodes()) {
+        for (String id : serving()) {
+            Node node = seen.now().node(id).orElseThrow();
             long size = node.databaseBytes(rebuild.etcd());
             long quota = node.quotaBytes(rebuild.etcd());
             if (size >= quota) {

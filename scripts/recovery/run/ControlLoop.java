@@ -127,6 +127,11 @@ record ControlLoop(
         if (missing.isPresent() && !plan.onlyLacksApi()) {
             throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Review the plan.");
         }
+        if (confirmed.stopsApiUnasked(plan)) {
+            throw new Halt(
+                    ProblemCode.LOSS_NOT_CONFIRMED,
+                    "The next steps stop the Kubernetes API for a time. Review the plan.");
+        }
         checkProgress(plan.steps().get(0), previous);
     }
 
@@ -159,6 +164,7 @@ record ControlLoop(
     private void take(RecoveryPlan plan, PlannedStep step) throws Halt {
         if (!plan.isAbort() && plan.failedVolumes().isEmpty()) {
             plan.now().etcdNames().forEach(etcd -> recordRebuild(etcd, plan, step));
+            plan.now().etcdNames().forEach(etcd -> recordGate(etcd, plan));
             plan.strategy().notes().stream()
                     .filter(note -> note.is(ProblemCode.GO_BACK_CANCELLED))
                     .forEach(seen.record()::followUp);
@@ -195,6 +201,20 @@ record ControlLoop(
         }
     }
 
+    /** The next plan may see a quorum, and then no longer reads the copies. */
+    private void recordGate(String etcd, RecoveryPlan plan) {
+        EtcdRecord record = seen.record().of(etcd);
+        boolean isGoBack = plan.strategy().rebuild(etcd).filter(Rebuild::isGoBack).isPresent();
+        if (plan.now().serves(etcd) || isGoBack) {
+            record.expect(Optional.empty());
+        } else if (plan.strategy().comparesCopies(etcd)) {
+            record.expect(plan.strategy().expected(etcd));
+        }
+        if (plan.strategy().leavesBackupBehind(etcd) && plan.bumps().contains(etcd)) {
+            record.bump(EtcdRecord.Bump.OWED);
+        }
+    }
+
     private void afterFailure(RecoveryPlan failed) {
         try {
             if (!progress.isInterrupted() && !hasOtherRecord()) {
@@ -209,7 +229,7 @@ record ControlLoop(
     private void end() throws Halt {
         boolean isAbort = seen.plan().isAbort();
         Observation now = seen.now();
-        if (!isAbort && (!now.hasLeaders() || now.hasAlarm())) {
+        if (!isAbort && !now.acceptsWrites()) {
             journal.save();
             throw new Halt(
                     ProblemCode.ETCD_SILENT,

@@ -32,7 +32,7 @@ record LateWrites(Watch seen, Rebuild rebuild) {
             }
             Optional<Log> wal = walOf(disk);
             if (wal.isEmpty()
-                    || !planned.get(disk.member()).isSameAs(wal.get().end())
+                    || wal.get().end().isAfter(planned.get(disk.member()))
                             && !isKeptElsewhere(wal.get())) {
                 seen.record().abandon(rebuild);
                 throw new Halt(

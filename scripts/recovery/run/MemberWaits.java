@@ -105,7 +105,7 @@ final class MemberWaits {
                 members.stream().filter(node -> !isGivenUp(etcd, node, seen.now())).toList();
         return await(
                 etcd,
-                awaited.size() < seen.now().etcd(etcd).quorum() ? members : awaited,
+                awaited.size() < seen.now().commits(etcd).quorum() ? members : awaited,
                 nodes::awaitMembers,
                 enough);
     }
@@ -134,7 +134,7 @@ final class MemberWaits {
             if (serving.equals(awaited)) {
                 seen.forgetComparison(etcd);
             }
-            if (isQuorumEnough && serving.size() >= now.etcd(etcd).quorum()) {
+            if (isQuorumEnough && serving.size() >= now.commits(etcd).quorum()) {
                 awaited = serving;
             }
             waited = afterPart(waited, begun, progress.clock());
@@ -179,7 +179,7 @@ final class MemberWaits {
             }
         }
         left.removeIf(node -> !awaited.contains(node) && isGivenUp(etcd, node, now));
-        if (!reasons.isEmpty() && left.size() < now.etcd(etcd).quorum()) {
+        if (!reasons.isEmpty() && left.size() < now.commits(etcd).quorum()) {
             throw new Halt(
                     ProblemCode.STEP_FAILED,
                     "Too few members of " + etcd + " can start. " + String.join(" ", reasons));

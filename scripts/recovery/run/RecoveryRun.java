@@ -136,8 +136,7 @@ public final class RecoveryRun {
     /** The recovery was finished by hand, or was interrupted when only its snapshots were left. */
     private boolean closeIfUp(ClusterLock lock) throws Halt, IOException {
         boolean isUp =
-                now().silent().isEmpty()
-                        && !now().hasAlarm()
+                now().acceptsWrites()
                         && now().areApiServersReady()
                         && now().etcdNames().stream().allMatch(now()::hasAllMembers);
         if (!record().isOpen()
@@ -263,6 +262,7 @@ public final class RecoveryRun {
 
     private List<String> differences() {
         return now().etcds().stream()
+                .filter(etcd -> now().lacksComparison(etcd.etcd()) || !now().serves(etcd.etcd()))
                 .flatMap(etcd -> tools.queries().checkSameData(etcd, now()).stream())
                 .toList();
     }

@@ -125,6 +125,13 @@ public enum Cause {
             "quota-exceeded.md, Procedure",
             ""),
 
+    /** {@link Commits} decides this (etcd-io/etcd#7820). */
+    STRANGER(
+            ProblemCode.MEMBER_UNKNOWN,
+            "etcd lacks its quorum, because it counts a member that kops does not know",
+            "restore-troubleshooting.md, An unknown member",
+            ""),
+
     /**
      * Enough members run for a quorum, but this one cannot reach them (etcd 3.5.35 and 3.6.11,
      * rafthttp/probing_status.go and cluster_util.go).
@@ -230,6 +237,29 @@ public enum Cause {
     /** Whether the member cannot be part of a quorum until somebody acts. */
     public boolean keepsMemberOut() {
         return !mayPass() && this != QUOTA_EXCEEDED;
+    }
+
+    /** Whether recover has a repair for it, at least in the usual case. */
+    public boolean isRepairable() {
+        return List.of(
+                        VOLUME_UNUSABLE,
+                        DAMAGED,
+                        KEY_DAMAGED,
+                        REMOVED,
+                        FOREIGN,
+                        DIFFERS,
+                        QUOTA_EXCEEDED,
+                        STRANGER)
+                .contains(this);
+    }
+
+    public boolean isUnknown() {
+        return this == UNKNOWN || this == FILES_UNCHECKED;
+    }
+
+    /** Whether no other data would help. A pod that was stopped is simply started. */
+    public boolean liesOutsideData() {
+        return !isRepairable() && !isUnknown() && this != POD_NOT_RUNNING;
     }
 
     /** The latest line that shows this cause. */

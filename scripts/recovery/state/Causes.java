@@ -2,6 +2,7 @@ package scripts.recovery.state;
 
 import cluster.EtcdCluster;
 import cluster.Problem;
+import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.Volume;
 import cluster.VolumeHealth;
@@ -31,6 +32,7 @@ public final class Causes {
         FailedVolume.in(now).forEach(failed -> findings.add(failed.finding()));
         for (EtcdCluster etcd : now.etcds()) {
             warnings.addAll(outdatedStatuses(etcd, now));
+            warnings.addAll(strangers(now.commits(etcd.etcd())));
             List<MemberHealth> members = members(etcd, now);
             diagnose(etcd, members, now);
             findings.addAll(deniedAttachments(etcd, now));
@@ -136,12 +138,37 @@ public final class Causes {
                 waiting.add(member);
             }
         }
-        boolean isCorrupt = now.nodes().stream().anyMatch(n -> n.hasAlarm(etcd.etcd(), "CORRUPT"));
+        Commits commits = now.commits(etcd.etcd());
         boolean isExplained =
-                isCorrupt && findings.stream().anyMatch(f -> f.cause() == Cause.DAMAGED);
-        if (waiting.size() + now.serving(etcd).size() >= etcd.quorum() && !isExplained) {
-            waiting.forEach(member -> findings.add(member.isolation()));
+                commits.hasAlarm("CORRUPT")
+                        && findings.stream().anyMatch(f -> f.cause() == Cause.DAMAGED);
+        List<String> running = waiting.stream().map(MemberHealth::member).toList();
+        List<MemberDisk> voters = new ArrayList<>(now.disks(etcd.etcd()));
+        voters.removeIf(disk -> !disk.serves(etcd.etcd()) && !running.contains(disk.member()));
+        if (commits.canElect(voters)) {
+            waiting.stream()
+                    .filter(any -> !isExplained)
+                    .forEach(member -> findings.add(member.isolation()));
+        } else if (!commits.hasQuorum() && !commits.strangers().isEmpty()) {
+            String evidence = "etcd lists " + commits.strangers().get(0).description() + ".";
+            waiting.forEach(member -> findings.add(member.finding(Cause.STRANGER, evidence)));
         }
+    }
+
+    /** While a quorum commits, such a member only brings the next outage closer. */
+    private static List<Problem> strangers(Commits commits) {
+        List<Peer> found = commits.hasQuorum() ? commits.strangers() : List.of();
+        return found.stream()
+                .map(
+                        peer ->
+                                Problem.warning(
+                                        ProblemCode.MEMBER_UNKNOWN,
+                                        commits.etcd().etcd(),
+                                        "etcd lists the member "
+                                                + peer.description()
+                                                + ", which kops does not know.",
+                                        "See runbooks/restore-troubleshooting.md, An unknown member"))
+                .toList();
     }
 
     public List<Finding> findings() {
@@ -169,19 +196,7 @@ public final class Causes {
 
     /** Whether recover has a repair for the first cause, at least in the usual case. */
     public boolean mayBeRepaired() {
-        return !isEmpty() && isRepairable(findings.get(0).cause());
-    }
-
-    public static boolean isRepairable(Cause cause) {
-        return Set.of(
-                        Cause.VOLUME_UNUSABLE,
-                        Cause.DAMAGED,
-                        Cause.KEY_DAMAGED,
-                        Cause.REMOVED,
-                        Cause.FOREIGN,
-                        Cause.DIFFERS,
-                        Cause.QUOTA_EXCEEDED)
-                .contains(cause);
+        return !isEmpty() && findings.get(0).cause().isRepairable();
     }
 
     /** The runbook for the first cause, as a comment that can be pasted. */

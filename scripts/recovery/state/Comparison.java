@@ -1,5 +1,7 @@
 package scripts.recovery.state;
 
+import image.ClusterIdentity;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,10 +90,14 @@ public record Comparison(
         return Optional.empty();
     }
 
-    /** A member that joins gets the leader's database, including any wrong value in it. */
+    /**
+     * A member that joins gets the leader's database, including any wrong value in it. A value that
+     * a majority has served for long is the cluster's own.
+     */
     private boolean mayBeCopy(Node member, List<Node> dissenters) {
         Instant joined = member.joinedAt(etcd).orElse(Instant.MIN);
         return member.hasRaftSnapshot(etcd)
+                && joined.isAfter(member.time().minus(ClusterIdentity.KEPT_AFTER))
                 && dissenters.stream()
                         .flatMap(node -> node.joinedAt(etcd).stream())
                         .anyMatch(at -> at.plus(TOGETHER).isBefore(joined));

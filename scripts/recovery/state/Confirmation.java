@@ -47,6 +47,11 @@ public record Confirmation(
         return Instant.ofEpochMilli(at).plus(VALID_FOR).isBefore(now);
     }
 
+    /** Whether the operator has accepted a rebuild of this etcd cluster, with any method. */
+    public boolean hasRebuildOf(String etcd) {
+        return rebuilds.stream().anyMatch(key -> key.startsWith(etcd + " "));
+    }
+
     public Confirmation keepingRebuilds(Predicate<String> isKept) {
         Set<String> kept = new TreeSet<>(rebuilds);
         kept.removeIf(isKept.negate());

@@ -43,6 +43,11 @@ record Damage(String etcd, Node node, Volume volume) {
         if (node.managerState(volume).token().isEmpty() && !node.wasReset(volume)) {
             return Optional.of("etcd-manager's state file is missing or empty.");
         }
+        if (node.indexPastWal(etcd) > 0) {
+            return Optional.of(
+                    "Its WAL ends before its database, at Raft index %d, so etcd drops every write."
+                            .formatted(node.indexPastWal(etcd)));
+        }
         return check(Result.DAMAGED).map(FileCheck::reason);
     }
 

@@ -50,6 +50,14 @@ public record DataCopy(
         return new DataCopy(kind, member, data, volume, identity, position, why);
     }
 
+    public DataCopy at(Position other) {
+        return new DataCopy(kind, member, data, volume, identity, Optional.of(other), flaw);
+    }
+
+    public DataCopy withData(Rebuild.Data other) {
+        return new DataCopy(kind, member, other, volume, identity, position, flaw);
+    }
+
     public boolean is(Kind... kinds) {
         return List.of(kinds).contains(kind);
     }
@@ -66,6 +74,11 @@ public record DataCopy(
     /** The latest time at which it is known to have been in this cluster. */
     public Instant seenAt() {
         return isOfMember() ? Instant.MAX : Instant.ofEpochMilli(data.at());
+    }
+
+    /** The least revision that it has. 0 if it is unknown. */
+    public long revision() {
+        return position.map(at -> at.revision().orElse(0)).orElse(0L);
     }
 
     public boolean isAfter(DataCopy other) {

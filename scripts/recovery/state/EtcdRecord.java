@@ -42,6 +42,7 @@ public final class EtcdRecord {
     private StagedData staged;
     private Rebuild rebuilt;
     private FailedRejoin failedRejoin;
+    private ExpectedData expected;
     private String savedSet;
     private String returnSet;
 
@@ -254,6 +255,15 @@ public final class EtcdRecord {
         return volumeRepair(snapshot.volume())
                 .filter(each -> each.sets().contains(set))
                 .isPresent();
+    }
+
+    /** Empty once a quorum was compared with it. */
+    public Optional<ExpectedData> expected() {
+        return Optional.ofNullable(expected);
+    }
+
+    public void expect(Optional<ExpectedData> data) {
+        expected = data.orElse(null);
     }
 
     public Optional<FailedRejoin> failedRejoin() {

@@ -217,9 +217,11 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return node.filter(holder -> holder.serves(etcd)).isPresent();
     }
 
-    /** The Raft index of its database, if its files were checked. Otherwise 0. */
+    /** The Raft index of its database, if that was read. Otherwise 0. */
     public long applied(String etcd) {
-        return node.flatMap(holder -> holder.fileCheck(etcd)).map(FileCheck::applied).orElse(0L);
+        return node.flatMap(holder -> holder.fileCheck(etcd).map(FileCheck::applied))
+                .or(() -> node.map(holder -> holder.indexPastWal(etcd)))
+                .orElse(0L);
     }
 
     public boolean differs(String etcd) {

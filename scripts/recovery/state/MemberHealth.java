@@ -89,7 +89,7 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
     /** For a member that does not serve although a quorum is running. */
     Finding isolation() {
         return inLog(Cause.PEERS_UNREACHABLE)
-                .filter(any -> node.runs(etcd))
+                .filter(any -> node.runs(etcd) && !node.onlyReads(etcd))
                 .map(this::unlessCertificateFails)
                 .orElseGet(this::unexplained);
     }
@@ -126,7 +126,10 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
 
     /** For a member that does not serve, and has no fault in itself. */
     Finding unexplained() {
-        Optional<String> error = node.etcdctlFailure(etcd).or(node.startLog(etcd)::lastError);
+        Optional<String> error =
+                node.onlyReads(etcd)
+                        ? Optional.of("It answers reads, but commits no write.")
+                        : node.etcdctlFailure(etcd).or(node.startLog(etcd)::lastError);
         Finding last =
                 narrowed(
                         finding(
@@ -273,7 +276,7 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
         return cause.evidenceIn(node.startLog(etcd)).map(line -> finding(cause, line));
     }
 
-    private Finding finding(Cause cause, String evidence) {
+    Finding finding(Cause cause, String evidence) {
         return new Finding(cause, etcd, member, node.id(), evidence);
     }
 

@@ -500,7 +500,27 @@ public record Node(
                 .map(EtcdctlError::cause);
     }
 
-    /** Whether the member answers a linearizable read, which needs a quorum. */
+    /** Whether the member answers reads, and commits nothing. */
+    boolean onlyReads(String etcd) {
+        return value(etcd + ".only_reads").isPresent();
+    }
+
+    /** The Raft index of a running member's database, if that is past its WAL. Otherwise 0. */
+    long indexPastWal(String etcd) {
+        return number(etcd + ".database_ahead");
+    }
+
+    /** The member list of the running etcd. Empty if it has not answered. */
+    List<Peer> peers(String etcd) {
+        return json(etcd + ".members").valueStream().map(Peer::parse).toList();
+    }
+
+    Optional<String> leaderId(String etcd) {
+        return Optional.of(status(etcd).path("leader").bigIntegerValue().toString(16))
+                .filter(id -> !id.equals("0"));
+    }
+
+    /** Whether the member answers a linearizable read, and commits a request. */
     public boolean serves(String etcd) {
         return value(etcd + ".serves").isPresent();
     }

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param generation the tag scheme that the operator named
  * @param apiNodes the nodes that run only an API server
  * @param comparisons by etcd cluster, unless its serving members could not be compared
+ * @param leads by volume, of the members that may be ahead of a serving quorum
  * @param stateStore empty if neither the user nor a node names one
  * @param toStop the nodes after --stop-node. Everything else describes the state without them
  * @param leaving the nodes that are being terminated, and still run or hold an etcd volume. The
@@ -50,6 +51,7 @@ public record Observation(
         List<Node> nodes,
         List<Node> apiNodes,
         Map<String, Comparison> comparisons,
+        Map<String, Lead> leads,
         Optional<String> stateStore,
         List<BackupStore> stores,
         List<Problem> problems,
@@ -59,13 +61,17 @@ public record Observation(
         List<Problem> damagedRecords) {
 
     public Observation with(List<Node> changed) {
-        return with(facts, etcds, changed, record);
+        return with(facts, etcds, changed, leads, record);
+    }
+
+    public Observation withLeads(Map<String, Lead> found) {
+        return with(facts, etcds, nodes, found, record);
     }
 
     /** The state that is expected once the volumes are like this. */
     public Observation expecting(Facts changed) {
         QuorumJudgement judgement = new QuorumJudgement(new Clusters(changed), cluster, generation);
-        return with(changed, judgement.judge(Set.of()), nodes, record);
+        return with(changed, judgement.judge(Set.of()), nodes, leads, record);
     }
 
     /** The state that is expected once this volume is remounted, or else retired. */
@@ -88,13 +94,14 @@ public record Observation(
                 failed.mayRecover()
                         ? facts.withSign(volume, VolumeHealth.WORKS)
                         : failed.retirement().after(time);
-        return with(facts, etcds, restarted, later).expecting(repaired);
+        return with(facts, etcds, restarted, leads, later).expecting(repaired);
     }
 
     private Observation with(
             Facts newFacts,
             List<EtcdCluster> newEtcds,
             List<Node> newNodes,
+            Map<String, Lead> newLeads,
             RecoveryRecord newRecord) {
         return new Observation(
                 cluster,
@@ -105,6 +112,7 @@ public record Observation(
                 newNodes,
                 apiNodes,
                 comparisons,
+                newLeads,
                 stateStore,
                 stores,
                 problems,
@@ -150,14 +158,17 @@ public record Observation(
         return nodes.stream().flatMapToLong(node -> node.revision(etcd).stream()).max();
     }
 
-    public boolean hasAlarm(String etcd, String name) {
-        return nodes.stream().anyMatch(node -> node.hasAlarm(etcd, name));
+    public Commits commits(String etcd) {
+        return new Commits(etcd(etcd), this);
     }
 
     /** Whether any etcd cluster refuses writes because of an alarm. */
     public boolean hasAlarm() {
-        return etcds.stream()
-                .anyMatch(e -> hasAlarm(e.etcd(), "NOSPACE") || hasAlarm(e.etcd(), "CORRUPT"));
+        return etcdNames().stream().map(this::commits).anyMatch(Commits::hasAlarm);
+    }
+
+    public boolean acceptsWrites() {
+        return etcdNames().stream().map(this::commits).allMatch(Commits::acceptsWrites);
     }
 
     public List<String> nodeIds() {
@@ -190,7 +201,7 @@ public record Observation(
                 .toList();
     }
 
-    /** The nodes on which etcd answers a read. */
+    /** The nodes on which etcd commits. */
     public List<String> serving(EtcdCluster etcd) {
         return nodes.stream().filter(node -> node.serves(etcd.etcd())).map(Node::id).toList();
     }
@@ -212,7 +223,7 @@ public record Observation(
                 Volume volume = member.volume().orElseThrow();
                 boolean isEmpty =
                         holderOf(volume).filter(node -> node.hasMountedEmpty(volume)).isPresent();
-                if (isEmpty && serving(etcd).size() >= etcd.quorum()) {
+                if (isEmpty && commits(etcd.etcd()).isQuorumSeen()) {
                     empty.add(etcd.etcd() + "/" + member.name());
                 }
             }
@@ -226,9 +237,7 @@ public record Observation(
 
     /** The etcd clusters without a leader, or with a member that has its volume and is silent. */
     public List<EtcdCluster> silent() {
-        return etcds.stream()
-                .filter(e -> serving(e).isEmpty() || !serving(e).containsAll(holders(e)))
-                .toList();
+        return etcds.stream().filter(e -> !commits(e.etcd()).hasAllRunningMembers()).toList();
     }
 
     /** Says that healthy volumes do not make a healthy cluster here. */
@@ -238,7 +247,9 @@ public record Observation(
             List<String> quiet = new ArrayList<>(holders(etcd));
             quiet.removeAll(serving(etcd));
             String where = " does not respond on " + String.join(", ", quiet);
-            parts.add(etcd.etcd() + (serving(etcd).isEmpty() ? " has no leader" : where));
+            boolean hasLeader = nodes.stream().anyMatch(node -> node.onlyReads(etcd.etcd()));
+            String outage = hasLeader ? " commits no write" : " has no leader";
+            parts.add(etcd.etcd() + (serving(etcd).isEmpty() ? outage : where));
         }
         if (parts.isEmpty()) {
             String otherwise =
@@ -338,43 +349,20 @@ public record Observation(
 
     /** How the members differ, if no majority of independent copies settles it. */
     public Optional<String> dispute(String etcd) {
-        return Optional.ofNullable(comparisons.get(etcd))
-                .flatMap(found -> found.dispute(this))
-                .or(
-                        () ->
-                                aheadOfQuorum(etcd).stream()
-                                        .findFirst()
-                                        .map(
-                                                disk ->
-                                                        "The database of %s is at Raft index %d, and the serving members are at %d."
-                                                                .formatted(
-                                                                        disk.member(),
-                                                                        disk.applied(etcd),
-                                                                        committedIndex(etcd))));
+        Optional<Lead> ahead =
+                disks(etcd).stream()
+                        .flatMap(disk -> lead(disk, Lead.Kind.COMMITTED).stream())
+                        .findFirst();
+        return commits(etcd)
+                .split()
+                .or(() -> Optional.ofNullable(comparisons.get(etcd)).flatMap(c -> c.dispute(this)))
+                .or(() -> ahead.map(Lead::evidence));
     }
 
-    /**
-     * The silent members that have writes which the quorum lacks. A member that has lost its data
-     * joins again by itself, and can then give one with older data a quorum.
-     */
-    public List<MemberDisk> aheadOfQuorum(String etcd) {
-        long committed = committedIndex(etcd);
-        if (committed == 0 || nodes.stream().allMatch(node -> node.fileCheck(etcd).isEmpty())) {
-            return List.of();
-        }
-        String token = quorumToken(etcd).orElse("");
-        return disks(etcd).stream()
-                .filter(disk -> disk.starts(token) && disk.applied(etcd) > committed)
-                .toList();
-    }
-
-    /** 0 if no member serves. */
-    private long committedIndex(String etcd) {
-        return nodes.stream()
-                .filter(node -> node.serves(etcd))
-                .mapToLong(node -> node.committedIndex(etcd))
-                .max()
-                .orElse(0);
+    public Optional<Lead> lead(MemberDisk disk, Lead.Kind kind) {
+        return disk.volume()
+                .map(volume -> leads.get(volume.id()))
+                .filter(lead -> lead.kind() == kind);
     }
 
     /** Whether several members serve, and it is unknown whether they have the same data. */

@@ -20,6 +20,7 @@ import report.Report;
 
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.plan.Doubt;
+import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Selection;
 import scripts.recovery.plan.Strategy;
 import scripts.recovery.run.Preflight;
@@ -29,7 +30,9 @@ import scripts.recovery.state.Check;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Lead;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
 
 import sets.RecoveryPoint;
@@ -87,6 +90,7 @@ public record Advice(
         suggestEnablingIo();
         run.plan().backupAhead().ifPresent(name -> report.next(recover("--to", name)));
         report.next(confirmation());
+        suggestBestCopies();
         offerAbort();
         if (hasDoubt(ProblemCode.CLUSTER_RESET)) {
             report.next(read(DoubtView.RESET_RUNBOOK, "Keep the new cluster (as an alternative)"));
@@ -198,6 +202,9 @@ public record Advice(
     public Foreseen halted(Halt halt) {
         suggestEnablingIo();
         suggestAfter(halt.code());
+        if (halt.code() == ProblemCode.ETCD_SILENT || halt.code() == ProblemCode.STEP_FAILED) {
+            suggestBestCopies();
+        }
         Outcome outcome = run.isApplying() ? Outcome.PARTIAL : Outcome.REFUSED;
         if (halt.code() == ProblemCode.ETCD_SILENT || halt.code() == ProblemCode.STEP_FAILED) {
             Outcome ofEtcd = run.now().hasLeaders() ? Outcome.DEGRADED : Outcome.LOST;
@@ -270,6 +277,29 @@ public record Advice(
         }
     }
 
+    /** A switch needs nothing of a member but its volume, so it ends most unexplained outages. */
+    private void suggestBestCopies() {
+        for (Selection selection : run.firstPlan().strategy().selections()) {
+            String etcd = selection.ranking().etcd();
+            if (isUnexplained(etcd) && selection.used().isPresent()) {
+                DataCopy best = selection.used().get();
+                report.next(
+                        "# If you find no cause, plan a switch of %s to the %s"
+                                .formatted(etcd, best.description()));
+                report.next(recover("--to", best.name()));
+            }
+        }
+    }
+
+    private boolean isUnexplained(String etcd) {
+        RecoveryPlan plan = run.plan();
+        List<MemberHealth.Finding> found = plan.causes().of(etcd);
+        boolean isDown = !run.now().serves(etcd) && plan.strategy().rebuild(etcd).isEmpty();
+        return isDown
+                && found.stream().allMatch(each -> each.cause().isUnknown())
+                && !(found.isEmpty() && plan.hasWork());
+    }
+
     private void suggestCopies() {
         report.next(read("restore-troubleshooting.md", "Copies of several etcd clusters"));
         for (Selection selection : run.plan().strategy().selections()) {
@@ -290,7 +320,7 @@ public record Advice(
         for (String etcd : run.now().etcdNames()) {
             for (MemberDisk disk : run.now().disks(etcd)) {
                 boolean isCandidate =
-                        disk.serves(etcd) || run.now().aheadOfQuorum(etcd).contains(disk);
+                        disk.serves(etcd) || run.now().lead(disk, Lead.Kind.COMMITTED).isPresent();
                 if (run.now().dispute(etcd).isPresent() && isCandidate) {
                     report.next("# To plan with the data of " + etcd + "/" + disk.member());
                     report.next(recover("--to", disk.volumeId()));

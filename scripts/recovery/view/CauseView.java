@@ -34,7 +34,7 @@ record CauseView(Causes causes) {
                 (cause, all) -> {
                     String runbook = "Read " + cause.runbook() + ", " + cause.heading();
                     String advice = blocks.isEmpty() ? firstAdvice(next, runbook) : runbook;
-                    boolean isRepaired = hasPlan && Causes.isRepairable(cause);
+                    boolean isRepaired = hasPlan && cause.isRepairable();
                     blocks.add(
                             block(
                                     cause,

@@ -24,16 +24,17 @@ import steps.PlanningState;
 import steps.RecoveryPlanner;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the shortest way to a quorum with the newest data, for an etcd cluster that does not
- * serve.
+ * Chooses the shortest way to a quorum with the best copy: a restore of volumes, a rejoin, or a
+ * switch. The methods only move data. The {@link Gate} says what that leaves behind.
  */
-final class QuorumChoice {
+final class Methods {
     private final RebuildSources sources;
     private final Observation now;
     private final PlanningState planning;
@@ -42,7 +43,7 @@ final class QuorumChoice {
     private final Placement placement;
     private final List<MemberDisk> disks;
 
-    QuorumChoice(RebuildSources sources, Observation now, PlanningState planning, String name) {
+    Methods(RebuildSources sources, Observation now, PlanningState planning, String name) {
         this.sources = sources;
         this.now = now;
         this.planning = planning;
@@ -52,37 +53,28 @@ final class QuorumChoice {
         disks = now.disks(name);
     }
 
-    Choice choose() throws Halt {
-        if (disks.stream().anyMatch(disk -> disk.is(Kind.LEFTOVERS))) {
-            return Choice.onVolumes(name);
-        }
-        List<MemberDisk> voters = Survivors.voters(name, now);
-        // The members that a failed rejoin has added have no data.
-        return voters.size() >= etcd.quorum() && failedRejoin().isEmpty()
-                ? starting(voters)
-                : fromNewestCopy(
-                        failedRejoin().isEmpty() ? setOfVolumeRestore() : Optional.empty());
+    Choice fromBestCopy() throws Halt {
+        // A restore of volumes would keep the same data, and need a confirmation of its own.
+        boolean mayRestoreVolumes = keepsIds() && !now.record().confirmation().hasRebuildOf(name);
+        return fromBestCopy(mayRestoreVolumes ? setOfVolumeRestore() : Optional.empty());
     }
 
-    /** Any quorum of intact members has every acknowledged write, unless some were restored. */
-    private Choice starting(List<MemberDisk> voters) {
-        boolean isOrderFree =
-                voters.size() == etcd.quorum() || etcd.startFirst(now.facts()).isEmpty();
-        boolean areRunning =
-                voters.stream().filter(disk -> disk.node().isPresent()).count() >= etcd.quorum();
-        boolean isBegun = now.record().isOpen() && now.voters(name).size() >= etcd.quorum();
-        boolean isRestoring = now.record().of(name).restored().isPresent();
-        boolean lacksNodes =
-                !placement.absent().isEmpty() && !now.nodes().isEmpty() && !isRestoring;
-        boolean needsNodes =
-                hasFailedVolume()
-                        || hasUnfitMember()
-                        || hasStrayMember()
-                        || lacksNodes
-                        || now.record().of(name).hasNewQuorum();
-        return needsNodes && isOrderFree && (!areRunning || isBegun)
-                ? RepairChoice.replacing(name, now)
-                : Choice.onVolumes(name);
+    /** For members that could elect a leader, and lack the writes of another copy. */
+    Choice bySwitch() throws Halt {
+        return fromBestCopy(Optional.empty());
+    }
+
+    Ranking ranking() throws Halt {
+        List<DataCopy> copies = new CopySearch(sources, now, name).all(Survivors.all(name, now));
+        return new Ranking(
+                name,
+                etcd.quorum(),
+                copies.stream().filter(copy -> !isConfirmedForeign(copy)).toList());
+    }
+
+    /** Whether the members can get a quorum under their present ids. */
+    private boolean keepsIds() {
+        return failedRejoin().isEmpty() && now.commits(name).listsKopsMembers();
     }
 
     private Optional<FailedRejoin> failedRejoin() {
@@ -107,7 +99,10 @@ final class QuorumChoice {
 
     /** A rejoin is compared until its quorum runs, because a survivor may be mounted only later. */
     Choice continuing(Rebuild rejoin) throws Halt {
-        Choice afresh = fromNewestCopy(Optional.empty());
+        if (rejoin.origin() != Origin.SURVIVORS || rejoin.hasNewMember(now)) {
+            return Choice.of(rejoin);
+        }
+        Choice afresh = fromBestCopy(Optional.empty());
         boolean isSame =
                 afresh.rebuild()
                         .filter(Rebuild::rejoins)
@@ -116,8 +111,7 @@ final class QuorumChoice {
         if (!isSame) {
             return afresh;
         }
-        DataLoss loss = Collections.max(List.of(rejoin.loss(), afresh.rebuild().get().loss()));
-        return Choice.of(rejoin.with(loss)).after(afresh.selection().orElseThrow());
+        return Choice.of(rejoin).after(afresh.selection().orElseThrow());
     }
 
     /**
@@ -141,15 +135,10 @@ final class QuorumChoice {
         return RecoveryPlanner.sourceOfQuorum(planning, name);
     }
 
-    private Choice fromNewestCopy(Optional<RecoveryPoint.Source> set) throws Halt {
-        List<DataCopy> copies = new CopySearch(sources, now, name).all(Survivors.all(name, now));
-        Ranking ranking =
-                new Ranking(
-                        name,
-                        etcd.quorum(),
-                        copies.stream().filter(copy -> !isConfirmedForeign(copy)).toList());
+    private Choice fromBestCopy(Optional<RecoveryPoint.Source> set) throws Halt {
+        Ranking ranking = ranking();
         while (true) {
-            Optional<DataCopy> best = ranking.best();
+            Optional<DataCopy> best = answeringMember(ranking).or(ranking::best);
             Optional<Choice> blind = fromUnreadSnapshot(ranking, set);
             if (blind.isPresent()) {
                 return blind.get();
@@ -172,6 +161,16 @@ final class QuorumChoice {
                 ranking = ranking.rejecting(best.get(), unusable.getMessage());
             }
         }
+    }
+
+    /** It can gain writes until it is stopped, so its database wins over a copy that is as new. */
+    private Optional<DataCopy> answeringMember(Ranking ranking) {
+        return ranking.copies().stream()
+                .filter(copy -> copy.is(DataCopy.Kind.MEMBER_DATABASE) && copy.isRead())
+                .filter(copy -> diskOf(copy).node().orElseThrow().revision(name).isPresent())
+                .filter(copy -> ranking.standing(copy) == Ranking.Standing.USABLE)
+                .filter(copy -> ranking.best().filter(copy::includes).isPresent())
+                .findFirst();
     }
 
     /** A rejoin sets damaged members aside, and they may have been what proved this. */
@@ -261,10 +260,9 @@ final class QuorumChoice {
      */
     private Rebuild from(Selection selection) throws Halt, UnusableCopy {
         DataCopy best = selection.used().orElseThrow();
-        boolean isCertain = selection.risks().isEmpty();
         if (best.is(DataCopy.Kind.MEMBER)) {
-            boolean needsSwitch = selection.hasUncomparedMember() || failedRejoin().isPresent();
-            if (!needsSwitch || !best.identity().isKnown()) {
+            boolean needsSwitch = selection.hasUncomparedMember() || !keepsIds();
+            if (!needsSwitch || diskOf(best).node().isEmpty()) {
                 return rejoining(selection);
             }
             best =
@@ -275,15 +273,19 @@ final class QuorumChoice {
         }
         // A volume that only looks blank was not compared, so the restore stops if it holds a
         // member.
+        List<MemberDisk> compared = new ArrayList<>(placement.leftOut());
+        selection.ranking().survivors().stream()
+                .filter(DataCopy::isRead)
+                .forEach(copy -> compared.add(diskOf(copy)));
+        compared.removeIf(disk -> !disk.is(Kind.UNMOUNTED));
         List<MemberDisk> replaced =
                 disks.stream()
                         .filter(
                                 disk ->
                                         disk.is(Kind.MEMBER, Kind.DAMAGED)
-                                                || disk.is(Kind.UNMOUNTED)
-                                                        && placement.leftOut().contains(disk))
+                                                || compared.contains(disk))
                         .toList();
-        DataLoss loss = isCertain ? lossOf(best) : DataLoss.POSSIBLE;
+        DataLoss loss = lossOf(best);
         DataLoss ofRejoin = failedRejoin().map(FailedRejoin::loss).orElse(loss);
         Rebuild restore = restoring(name, best, replaced, Collections.max(List.of(loss, ofRejoin)));
         new RebuildChecks(sources, now).checkBackup(restore);
@@ -346,15 +348,13 @@ final class QuorumChoice {
                                         disk.is(Kind.DAMAGED, Kind.MEMBER)
                                                 && !survivors.contains(disk))
                         .toList();
-        DataLoss loss =
-                selection.risks().isEmpty() ? DataLoss.NONE_IF_SURVIVOR_CURRENT : DataLoss.POSSIBLE;
         return new Rebuild(
                 name,
                 Origin.SURVIVORS,
                 Rebuild.Data.CURRENT,
                 MemberDisk.names(survivors),
                 MemberDisk.names(others),
-                loss,
+                DataLoss.NONE_IF_SURVIVOR_CURRENT,
                 token(survivors),
                 false);
     }

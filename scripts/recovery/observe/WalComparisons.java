@@ -1,0 +1,106 @@
+package scripts.recovery.observe;
+
+import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Lead;
+import scripts.recovery.state.LogEntry;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Looks up the last entries of each silent member in the WALs of the serving quorum. The nodes read
+ * their own files, and send only indexes and checksums.
+ */
+final class WalComparisons {
+    private final NodeQueries queries;
+    private final Map<FileChecks.Data, Optional<Lead>> results = new HashMap<>();
+    private boolean isFirstLook = true;
+
+    WalComparisons(NodeQueries queries) {
+        this.queries = queries;
+    }
+
+    /** The same state, with the results. */
+    Observation addTo(Observation now) {
+        Map<String, Lead> leads = new HashMap<>();
+        for (String etcd : now.etcdNames()) {
+            List<MemberDisk> disks = now.disks(etcd);
+            List<MemberDisk> serving = disks.stream().filter(disk -> disk.serves(etcd)).toList();
+            serving.forEach(disk -> results.remove(FileChecks.Data.of(disk)));
+            for (MemberDisk disk : disks) {
+                if (isOfSameCluster(disk, serving) && !serving.contains(disk)) {
+                    lead(etcd, disk, serving).ifPresent(lead -> leads.put(disk.volumeId(), lead));
+                }
+            }
+        }
+        isFirstLook = false;
+        return now.withLeads(leads);
+    }
+
+    private static boolean isOfSameCluster(MemberDisk disk, List<MemberDisk> serving) {
+        return !disk.token().isEmpty()
+                && serving.stream().anyMatch(other -> other.starts(disk.token()));
+    }
+
+    /** Later in a run, a silent member whose files were not checked is usually just starting. */
+    private Optional<Lead> lead(String etcd, MemberDisk disk, List<MemberDisk> serving) {
+        FileChecks.Data data = FileChecks.Data.of(disk);
+        boolean isSuspect =
+                disk.is(MemberDisk.Kind.DAMAGED)
+                        || disk.node().orElseThrow().fileCheck(etcd).isPresent();
+        try {
+            if (!results.containsKey(data) && (isFirstLook || isSuspect)) {
+                results.put(data, compare(etcd, disk, serving));
+            }
+            return results.getOrDefault(data, Optional.empty());
+        } catch (Halt failed) {
+            String why = "Its WAL was not compared with the quorum's. " + failed.getMessage();
+            return Optional.of(new Lead(Lead.Kind.POSSIBLE, why));
+        }
+    }
+
+    private Optional<Lead> compare(String etcd, MemberDisk disk, List<MemberDisk> serving)
+            throws Halt {
+        List<LogEntry> open = new ArrayList<>(queries.lastEntries(etcd, disk));
+        int all = open.size();
+        List<Long> different = new ArrayList<>();
+        for (MemberDisk other : serving) {
+            if (open.isEmpty()) {
+                return Optional.empty();
+            }
+            for (LogEntry answer : queries.findEntries(etcd, other, open)) {
+                open.removeIf(entry -> entry.isFoundAs(answer));
+                different.add(answer.index());
+            }
+        }
+        Optional<Lead> lead =
+                open.stream()
+                        .filter(entry -> different.contains(entry.index()))
+                        .sorted(Comparator.comparing(LogEntry::state))
+                        .map(entry -> lacking(entry, disk))
+                        .findFirst();
+        if (lead.isEmpty() && all > 0 && open.size() == all) {
+            String why = "The WALs of the quorum do not reach back to its last entry.";
+            return Optional.of(new Lead(Lead.Kind.TOO_OLD, why));
+        }
+        return lead;
+    }
+
+    private static Lead lacking(LogEntry entry, MemberDisk disk) {
+        boolean isCommitted = entry.state() == LogEntry.State.COMMITTED;
+        return new Lead(
+                isCommitted ? Lead.Kind.COMMITTED : Lead.Kind.POSSIBLE,
+                "Member %s has %s Raft entry %d, which the serving members lack."
+                        .formatted(
+                                disk.member(),
+                                isCommitted ? "committed" : "logged",
+                                entry.index()));
+    }
+}

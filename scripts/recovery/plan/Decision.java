@@ -1,0 +1,259 @@
+package scripts.recovery.plan;
+
+import cluster.ProblemCode;
+import cluster.Reason;
+
+import scripts.recovery.state.Causes;
+import scripts.recovery.state.Commits;
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Placement;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Rebuild.Origin;
+
+import steps.PlanningState;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides how each etcd cluster is recovered. Read it from the top. It has three questions:
+ *
+ * <ol>
+ *   <li>Can each member's volume be used? {@link VolumeRepairs} has answered, and {@code now} is
+ *       the state after its steps.
+ *   <li>Does a quorum commit writes? {@link Commits} answers.
+ *   <li>Does the result hold the best copy's writes? Every choice passes the {@link Gate}.
+ * </ol>
+ *
+ * @param usual the steps on volumes, if nothing were done on the nodes
+ */
+record Decision(
+        RebuildSources sources,
+        Observation now,
+        PlanningState planning,
+        Strategy usual,
+        BegunRebuilds begun,
+        GoBacks goBacks) {
+    /** Throws if the recovery point that the operator named cannot be restored. */
+    List<Choice> choices() throws Halt {
+        List<Choice> choices = new ArrayList<>();
+        for (String etcd : now.etcdNames()) {
+            choices.add(new Gate(now, usual).pass(choose(etcd)));
+        }
+        checkTargetIsUsed(choices);
+        // All etcd clusters share their nodes, so one list of steps launches and completes them.
+        if (choices.stream().anyMatch(Choice::isOnNodes)) {
+            choices.replaceAll(choice -> onlyLacksMembers(choice) ? choice.toNodes() : choice);
+        }
+        return choices;
+    }
+
+    private Choice choose(String etcd) throws Halt {
+        Optional<Rebuild> continued = begun.continued(etcd);
+        Optional<Rebuild> named = goBacks.named(now.etcd(etcd), continued);
+        if (named.isPresent()) {
+            return Choice.of(named.get());
+        }
+        if (continued.isPresent()) {
+            return methods(etcd).continuing(continued.get());
+        }
+        DataDoubts doubts = new DataDoubts(sources, now);
+        // The data that the operator has just chosen is not replaced again in the same run.
+        if (!goBacks.hasJustFinished(etcd)) {
+            Optional<Choice> ofDoubt = doubts.choice(etcd, isClear(etcd), target().isPresent());
+            if (ofDoubt.isPresent()) {
+                return ofDoubt.get();
+            }
+        }
+        if (!isClear(etcd)) {
+            return Choice.onVolumes(etcd);
+        }
+        if (now.commits(etcd).hasQuorum()) {
+            return keepingQuorum(etcd);
+        }
+        Choice choice = regainingQuorum(etcd);
+        return choice.lacksCopy() ? doubts.lastResort(etcd).orElse(choice) : choice;
+    }
+
+    /** The quorum keeps its data. It gets room to write, and then its other members. */
+    private Choice keepingQuorum(String etcd) {
+        Commits commits = now.commits(etcd);
+        EtcdRecord record = record(etcd);
+        boolean hasShrunk = commits.quorum() < now.etcd(etcd).quorum();
+        boolean isUnknownToEc2 = record.hasNewQuorum() || hasShrunk && mayRebuild();
+        if (usual.restoresQuorum(etcd) && !isUnknownToEc2) {
+            return Choice.onVolumes(etcd); // EtcdGuard asks whether this quorum has the right data.
+        }
+        if (mayRebuild() && commits.isQuorumSeen()) {
+            if (commits.isOverQuota()) {
+                return Choice.of(Rebuild.keepingData(etcd, Origin.COMPACTION, List.of()));
+            }
+            if (!now.unfit(etcd).isEmpty()) {
+                return replacingUnfit(etcd);
+            }
+        }
+        boolean needsNodes =
+                isUnknownToEc2
+                        || record.hasFailedVolume()
+                        || hasLostSeveral(etcd)
+                        || !now.placement(etcd).leftOut().isEmpty();
+        return needsNodes ? Choice.onNodes(etcd) : Choice.onVolumes(etcd);
+    }
+
+    /** The members start as they are if they can, and if no other copy has later writes. */
+    private Choice regainingQuorum(String etcd) throws Halt {
+        if (now.disks(etcd).stream().anyMatch(disk -> disk.is(Kind.LEFTOVERS))) {
+            return Choice.onVolumes(etcd);
+        }
+        if (!mayRebuild()) {
+            return onVolumesOnly(etcd);
+        }
+        List<MemberDisk> voters = Survivors.voters(etcd, now);
+        // The members that a failed rejoin has added have no data.
+        if (!now.commits(etcd).canElect(voters) || record(etcd).failedRejoin().isPresent()) {
+            return methods(etcd).fromBestCopy();
+        }
+        if (hasCauseOutsideData(etcd) || isElecting(etcd, voters)) {
+            return starting(etcd, voters);
+        }
+        Ranking ranking = methods(etcd).ranking();
+        Optional<DataCopy> best = ranking.best();
+        if (best.filter(copy -> !copy.is(DataCopy.Kind.MEMBER)).isPresent()) {
+            return methods(etcd).bySwitch();
+        }
+        return starting(etcd, voters).keepingMembers(ranking);
+    }
+
+    /** A plain --yes may not choose other data. It still must not leave writes of main behind. */
+    private Choice onVolumesOnly(String etcd) throws Halt {
+        boolean keepsMembers =
+                etcd.equals(Reset.ETCD)
+                        && !usual.volumeSteps().isEmpty()
+                        && !Survivors.all(etcd, now).isEmpty()
+                        && !record(etcd).hasChanged();
+        Choice choice = Choice.onVolumes(etcd);
+        return keepsMembers ? choice.keepingMembers(methods(etcd).ranking()) : choice;
+    }
+
+    /** Such a member is never replaced, because no other data would start either. */
+    private boolean hasCauseOutsideData(String etcd) {
+        return new Causes(now, false)
+                .of(etcd).stream().anyMatch(found -> found.cause().liesOutsideData());
+    }
+
+    /** Whether this run has chosen the data already, and has started it or is about to. */
+    private boolean isElecting(String etcd, List<MemberDisk> voters) {
+        boolean areMounted = voters.stream().allMatch(disk -> disk.node().isPresent());
+        return !goBacks.history().steps().isEmpty() && (areMounted || record(etcd).hasChanged());
+    }
+
+    /** The steps on volumes know the start order. Those on nodes know what EC2 does not show. */
+    private Choice starting(String etcd, List<MemberDisk> voters) {
+        int quorum = now.etcd(etcd).quorum();
+        boolean isOrderFree =
+                voters.size() <= quorum || now.etcd(etcd).startFirst(now.facts()).isEmpty();
+        boolean areMounted =
+                voters.stream().filter(disk -> disk.node().isPresent()).count() >= quorum;
+        boolean isBegun = now.record().isOpen() && now.voters(etcd).size() >= quorum;
+        if (!isOrderFree || areMounted && !isBegun) {
+            return Choice.onVolumes(etcd);
+        }
+        return hasFaultUnknownToEc2(etcd) ? replacingUnfit(etcd) : Choice.onVolumes(etcd);
+    }
+
+    private boolean hasFaultUnknownToEc2(String etcd) {
+        Placement placement = now.placement(etcd);
+        boolean lacksNodes = !placement.absent().isEmpty() && !now.nodes().isEmpty();
+        // Only its node can tell what is left of data that a snapshot shows as unfit.
+        boolean seemsDamaged =
+                now.etcd(etcd).members().stream()
+                        .anyMatch(each -> each.has(Reason.Code.DATA_UNFIT));
+        return seemsDamaged
+                || record(etcd).hasFailedVolume()
+                || record(etcd).hasNewQuorum()
+                || !now.unfit(etcd).isEmpty()
+                || !MemberDisk.areOfOneCluster(now.disks(etcd))
+                || !placement.leftOut().isEmpty()
+                || lacksNodes && record(etcd).restored().isEmpty();
+    }
+
+    /** etcd adds no member while another one is down, so none is removed then. */
+    private Choice replacingUnfit(String etcd) {
+        List<String> unfit = MemberDisk.names(now.unfit(etcd));
+        boolean isOneDown =
+                !now.placement(etcd).leftOut().isEmpty()
+                        || !now.commits(etcd).strangers().isEmpty()
+                        || now.nodes().stream().anyMatch(node -> node.cannotStart(etcd));
+        if (unfit.isEmpty() || isOneDown) {
+            return Choice.onNodes(etcd);
+        }
+        return Choice.of(Rebuild.keepingData(etcd, Origin.QUORUM, unfit));
+    }
+
+    /** The steps on volumes remove one empty member at a time, and etcd then refuses to add it. */
+    private boolean hasLostSeveral(String etcd) {
+        boolean isRestoring =
+                usual.restorePoints().stream()
+                        .anyMatch(point -> point.etcd().equals(etcd) && point.source().isPresent());
+        long lost =
+                now.disks(etcd).stream().filter(disk -> disk.is(Kind.MISSING, Kind.EMPTY)).count();
+        return !isRestoring && lost > 1;
+    }
+
+    private boolean onlyLacksMembers(Choice choice) {
+        String etcd = choice.etcd();
+        return choice.refusal().isEmpty()
+                && now.serves(etcd)
+                && isClear(etcd)
+                && !usual.restoresQuorum(etcd)
+                && record(etcd).restored().isEmpty();
+    }
+
+    /** Whether the members and their volumes are known. */
+    private boolean isClear(String etcd) {
+        return now.isEveryMemberKnown() && MemberDisk.doubt(now.etcd(etcd)).isEmpty();
+    }
+
+    /** A plain --yes only continues what an earlier run has had confirmed. */
+    private boolean mayRebuild() {
+        boolean hasLeftVolumeSteps =
+                now.record().etcds().stream()
+                        .anyMatch(
+                                each -> each.failedRejoin().isPresent() || each.hasFailedVolume());
+        return goBacks.request().offersRebuilds()
+                || !now.record().confirmation().rebuilds().isEmpty()
+                || hasLeftVolumeSteps;
+    }
+
+    private void checkTargetIsUsed(List<Choice> choices) throws Halt {
+        List<Rebuild> all = new ArrayList<>(now.record().finishedRebuilds());
+        choices.forEach(choice -> choice.rebuild().ifPresent(all::add));
+        if (target().isPresent() && all.stream().noneMatch(rebuild -> rebuild.isTo(target()))) {
+            String unread = now.stores().isEmpty() ? " The state store could not be read." : "";
+            throw new Halt(
+                    ProblemCode.NO_SNAPSHOT,
+                    "No snapshot set or S3 backup named "
+                            + target().get()
+                            + " was found."
+                            + unread);
+        }
+    }
+
+    private Optional<String> target() {
+        return goBacks.request().target();
+    }
+
+    private EtcdRecord record(String etcd) {
+        return now.record().of(etcd);
+    }
+
+    private Methods methods(String etcd) {
+        return new Methods(sources, now, planning, etcd);
+    }
+}

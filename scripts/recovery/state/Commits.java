@@ -1,0 +1,139 @@
+package scripts.recovery.state;
+
+import cluster.EtcdCluster;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Answers whether a quorum commits writes. It goes by a request through Raft on each node, and by
+ * etcd's own member list and alarms. The members in kops' tags count only if etcd lists none.
+ */
+public record Commits(EtcdCluster etcd, Observation now) {
+    private String name() {
+        return etcd.etcd();
+    }
+
+    private List<Node> committing() {
+        return now.nodes().stream().filter(node -> node.serves(name())).toList();
+    }
+
+    public boolean hasQuorum() {
+        return !committing().isEmpty();
+    }
+
+    public boolean hasAlarm() {
+        return hasAlarm("NOSPACE") || hasAlarm("CORRUPT");
+    }
+
+    /** Whether a compaction can end the alarm. */
+    public boolean isOverQuota() {
+        return hasAlarm("NOSPACE") && !hasAlarm("CORRUPT");
+    }
+
+    boolean hasAlarm(String alarm) {
+        return now.nodes().stream().anyMatch(node -> node.hasAlarm(name(), alarm));
+    }
+
+    public boolean acceptsWrites() {
+        return hasQuorum() && !hasAlarm();
+    }
+
+    /** Whether every member that has its volume commits. */
+    public boolean hasAllRunningMembers() {
+        return hasQuorum() && now.serving(etcd).containsAll(now.holders(etcd));
+    }
+
+    /** How many members the quorum that commits needs. Without one, how many a new one needs. */
+    public int quorum() {
+        return listsOf(committing()).stream()
+                .map(Commits::majorityOf)
+                .min(Integer::compare)
+                .orElse(etcd.quorum());
+    }
+
+    /** Whether a quorum is known to commit, and does not rest on members that were not asked. */
+    public boolean isQuorumSeen() {
+        return committing().size() >= quorum();
+    }
+
+    /** Whether these members are a quorum, by the list of each of them that runs. */
+    public boolean canElect(List<MemberDisk> voters) {
+        List<List<Peer>> lists =
+                listsOf(voters.stream().flatMap(disk -> disk.node().stream()).toList());
+        if (lists.isEmpty()) {
+            return voters.size() >= etcd.quorum();
+        }
+        List<String> names = MemberDisk.names(voters);
+        return lists.stream().allMatch(list -> votesOf(names, list) >= majorityOf(list));
+    }
+
+    private long votesOf(List<String> members, List<Peer> list) {
+        return list.stream().filter(peer -> !peer.isLearner() && isAmong(peer, members)).count();
+    }
+
+    private static int majorityOf(List<Peer> list) {
+        return (int) list.stream().filter(peer -> !peer.isLearner()).count() / 2 + 1;
+    }
+
+    /** The members that etcd counts, and that kops does not know. */
+    public List<Peer> strangers() {
+        return lists().stream()
+                .flatMap(List::stream)
+                .filter(peer -> !isAmong(peer, kopsMembers()))
+                .distinct()
+                .toList();
+    }
+
+    /** Otherwise a rejoin or a restored volume would not give the members a quorum. */
+    public boolean listsKopsMembers() {
+        return strangers().isEmpty()
+                && lists().stream().allMatch(list -> list.size() == etcd.members().size());
+    }
+
+    /** How it shows that members commit in two separate etcd clusters. */
+    Optional<String> split() {
+        for (Node node : committing()) {
+            List<String> ids = node.peers(name()).stream().map(Peer::id).toList();
+            for (Node other : committing()) {
+                Optional<String> leader = other.leaderId(name());
+                if (!ids.isEmpty() && leader.isPresent() && !ids.contains(leader.get())) {
+                    return Optional.of(
+                            "The member on %s follows a leader that the member on %s does not list."
+                                    .formatted(other.id(), node.id()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A member that is cut off from the quorum can have an outdated list. */
+    private List<List<Peer>> lists() {
+        if (hasQuorum()) {
+            return listsOf(committing());
+        }
+        return listsOf(now.nodes());
+    }
+
+    private List<List<Peer>> listsOf(List<Node> nodes) {
+        return nodes.stream()
+                .filter(node -> !node.flag(name(), "cluster-name").isEmpty())
+                .map(node -> node.peers(name()))
+                .filter(list -> !list.isEmpty())
+                .toList();
+    }
+
+    private List<String> kopsMembers() {
+        return etcd.members().stream().map(EtcdCluster.Member::name).toList();
+    }
+
+    private boolean isAmong(Peer peer, List<String> members) {
+        for (Node node : now.nodes()) {
+            String prefix = node.flag(name(), "cluster-name") + "-";
+            if (members.stream().anyMatch(member -> peer.isNamed(prefix + member))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,127 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import image.KeyCopy;
+
+import nodes.ControlPlane;
+import nodes.Disk;
+import nodes.EtcdData;
+import nodes.Member;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import recovery.Combination.Condition;
+
+import scripts.recovery.nodes.NodeCommands;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * The earlier actions that need volumes or etcd-manager, on any combination of faults. {@link
+ * EarlierActionsTest} has those that need a real etcd. MODEL_ACTIONS=FIRST-LAST selects the seeds.
+ */
+class EarlierActionsInModelTest extends ModelFixture {
+    private enum Action {
+        OLD_TRASHCAN,
+        CANCELLED_RESTORE,
+        STOP_ETCD,
+        NOSPACE
+    }
+
+    private static final Instant CREATED = ModelOutage.BEGUN.minus(Duration.ofDays(700));
+    private static final List<String> BASE =
+            List.of(
+                    EtcdData.kubeSystem("own", CREATED),
+                    KeyCopy.KUBE_PUBLIC,
+                    "/registry/services/specs/default/kubernetes");
+    private static final Map<String, Integer> OUTCOMES = new TreeMap<>();
+
+    static IntStream seeds() {
+        return Seeds.of("MODEL_ACTIONS", "1-12");
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void no_seed_ends_in_a_false_success_or_without_a_way_on(int seed) throws Exception {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        Set<Action> actions = EnumSet.noneOf(Action.class);
+        for (int left = 2; left > 0; left--) {
+            actions.add(Action.values()[random.nextInt(Action.values().length)]);
+        }
+        Combination faults = Combination.sample(random.nextInt(5) == 0 ? 1 : 3, 1, seed).get(0);
+        outage = new ModelOutage(faults, home, world -> world, BASE);
+        outage.mayStopApi = true;
+        actions.forEach(action -> apply(action, faults));
+        System.err.println("seed " + seed + ": " + faults + " after " + actions);
+
+        Operator.Result result = new Operator(faults, outage).afterActions().recoverAndJudge();
+
+        if (outage.readyApiServers() > 0) {
+            assertEquals(Set.of(), outage.main().alarms, "a write succeeds");
+            assertTrue(outage.main().leader().isPresent(), "a write succeeds");
+        }
+        OUTCOMES.merge(result.toString(), 1, Integer::sum);
+    }
+
+    private void apply(Action action, Combination faults) {
+        switch (action) {
+            case OLD_TRASHCAN -> ownMembers().forEach(this::addOldTrashcan);
+            case CANCELLED_RESTORE -> cancelRestore(faults);
+            case STOP_ETCD -> {
+                outage.mayStartInVain = true;
+                List<String> nodes =
+                        outage.nodes.members("events").stream().map(Member::node).toList();
+                outage.nodes.run(Map.of(), NodeCommands.call(nodes, "stop_etcd"), line -> {});
+            }
+            default -> outage.main().alarms.add("NOSPACE");
+        }
+    }
+
+    private List<Member> ownMembers() {
+        return outage.nodes.members("main").stream()
+                .filter(member -> member.disk().token().equals("main"))
+                .toList();
+    }
+
+    private void addOldTrashcan(Member member) {
+        List<String> keys =
+                List.of(EtcdData.kubeSystem("old", CREATED.minus(Duration.ofDays(30))), "/k/old");
+        EtcdData old = outage.data("old", member.name(), 0).with(keys);
+        member.disk().trashcan.add(new Disk.Trash(old, CREATED.minusSeconds(60)));
+    }
+
+    /** etcd-manager restores only once a quorum of its peers is up. */
+    private void cancelRestore(Combination faults) {
+        boolean areAllUp =
+                faults.count(Condition.NO_NODE, Condition.LATE_NODE, Condition.FOREIGN) == 0;
+        if (!areAllUp || ownMembers().size() < faults.quorum() || faults.savableKeys() == 0) {
+            return;
+        }
+        List<String> part = new ArrayList<>(List.of(BASE.get(1), BASE.get(0)));
+        List<String> names = ownMembers().stream().map(Member::name).toList();
+        ControlPlane plane = outage.nodes.plane();
+        plane.replaceMain("part", part, ModelOutage.timeOf(10), names);
+        outage.nodes.isReset = data -> data.token().equals("part");
+    }
+
+    @AfterAll
+    static void printOutcomes() {
+        OUTCOMES.forEach((outcome, count) -> System.err.println(outcome + ": " + count));
+    }
+}

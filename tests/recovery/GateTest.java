@@ -1,0 +1,137 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import nodes.Hook;
+import nodes.Member;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import scripts.recovery.nodes.NodeCommands;
+
+import support.Harness;
+
+import java.util.List;
+import java.util.Map;
+
+/** Whatever the method, no run ends without the best copy's writes unless its plan says so. */
+@Tag("ci")
+class GateTest extends ModelFixture {
+    private static final int IN_BACKUP = 5;
+
+    private void stopEtcd() {
+        List<String> nodes = outage.nodes.members("events").stream().map(Member::node).toList();
+        outage.nodes.run(Map.of(), NodeCommands.call(nodes, "stop_etcd"), line -> {});
+    }
+
+    private Session follow() throws Exception {
+        Session session = new Session(outage::recover);
+        session.follow();
+        return session;
+    }
+
+    @Test
+    void a_stopped_survivor_does_not_win_over_a_newer_backup() throws Exception {
+        start("NO_VOLUME NO_VOLUME BEHIND", "OLDER", "NEWER");
+        stopEtcd();
+
+        Session session = follow();
+
+        assertEquals(Combination.keys(IN_BACKUP), outage.keys(), session.toString());
+        assertTrue(session.confirmations <= 2, session.toString());
+    }
+
+    @Test
+    void a_plain_yes_does_not_leave_a_newer_backup_behind() {
+        start("NO_VOLUME NO_VOLUME BEHIND", "OLDER", "NEWER");
+
+        Harness.Ran ran = outage.recover("--yes").mustEnd("refused", 20);
+
+        assertTrue(ran.warnings().contains("BACKUP_NEWER"), ran.shown());
+        assertEquals(List.of(), outage.nodes.changes);
+    }
+
+    @Test
+    void a_quorum_that_lacks_the_writes_of_the_backup_keeps_the_API_off() {
+        start("CURRENT CURRENT CURRENT", "MISSING", "NEWER");
+        stopEtcd();
+        outage.mayStopApi = true;
+        // No snapshot shows this, so it is seen only once the members serve.
+        Hook rollback =
+                outage.nodes
+                        .on("start_all", "start_quorum", "start_etcd")
+                        .nth(1)
+                        .before(call -> List.of("a", "b", "c").forEach(this::loseLateKeys));
+
+        Harness.Ran stopped = confirm().mustEnd("partial", 21);
+
+        assertTrue(rollback.hasApplied());
+        assertTrue(stopped.warnings().contains("BACKUP_NEWER"), stopped.shown());
+        assertEquals(0, outage.readyApiServers());
+        confirm("--to", ModelOutage.timeOf(IN_BACKUP) + "-000001").mustEnd("done", 0);
+        assertEquals(Combination.keys(IN_BACKUP), outage.keys());
+    }
+
+    private void loseLateKeys(String member) {
+        change(member, data -> data.with(Combination.keys(2)));
+    }
+
+    @Test
+    void a_last_write_that_may_have_been_acknowledged_is_named_before_a_replacement() {
+        start("CURRENT CURRENT DAMAGED", "MISSING", "OLDER");
+        List.of("a", "b").forEach(name -> change(name, data -> data.with(Combination.keys(6))));
+
+        assertTrue(screen().contains("Data loss Possible"), screen());
+        assertTrue(screen().contains("--to " + RecoverFixture.main("c")), screen());
+        assertFalse(outage.recover().err().contains("Reading"), "no database is copied");
+    }
+
+    @Test
+    void a_WAL_that_was_not_compared_is_not_taken_for_included() {
+        start("CURRENT CURRENT DAMAGED", "MISSING", "OLDER");
+        outage.nodes.on("last_entries").fail();
+
+        assertTrue(outage.recover().warnings().contains("WRITES_NOT_SAVED"));
+    }
+
+    @Test
+    void an_outage_without_a_known_cause_ends_by_the_printed_command() {
+        start("CURRENT", "MISSING", "OLDER");
+        Member member = outage.nodes.member("main", "a");
+        member.pod().isCrashing = true;
+        outage.nodes.on("switch_member").after(call -> member.pod().isCrashing = false);
+
+        Harness.Ran ran = outage.recover().mustEnd("lost", 20);
+
+        assertEquals(List.of("CAUSE_UNKNOWN"), ran.texts("causes", "code"));
+        assertTrue(ran.next().toString().contains("--to " + member.volume()), ran.shown());
+        confirm("--to", member.volume()).mustEnd("done", 0);
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+
+    @Test
+    void a_quorum_is_enough_to_end_the_alarm() throws Exception {
+        start("CURRENT CURRENT CURRENT", "MISSING", "OLDER");
+        outage.main().alarms.add("NOSPACE");
+        outage.nodes.member("main", "c").pod().isIsolated = true;
+
+        follow();
+
+        assertTrue(outage.main().alarms.isEmpty());
+        assertEquals(Combination.keys(Combination.ALL), outage.main().keys().subList(0, 7));
+    }
+
+    @Test
+    void one_confirmation_covers_a_survivor_whose_node_returns_beside_two_blank_volumes()
+            throws Exception {
+        start("LATE_NODE BLANK BLANK", "OLDER", "OLDER");
+
+        Session session = follow();
+
+        assertEquals(1, session.confirmations, session.toString());
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+}
