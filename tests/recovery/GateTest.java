@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import nodes.ControlPlane;
 import nodes.Hook;
 import nodes.Member;
 
@@ -16,6 +17,7 @@ import support.Harness;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Whatever the method, no run ends without the best copy's writes unless its plan says so. */
 @Tag("ci")
@@ -110,6 +112,22 @@ class GateTest extends ModelFixture {
         assertTrue(ran.next().toString().contains("--to " + member.volume()), ran.shown());
         confirm("--to", member.volume()).mustEnd("done", 0);
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+
+    @Test
+    void a_rebuild_of_events_asks_before_it_stops_the_API_for_a_bump() {
+        start("CURRENT CURRENT CURRENT", "MISSING", "OLDER");
+        List.of("b", "c").forEach(name -> outage.nodes.member("events", name).disk().setAside());
+        outage.nodes.hosts().forEach(host -> host.reported.add("api_ready=yes"));
+        byte[] unreadable = {1};
+        Stream.of(ControlPlane.backup("events", unreadable, "3.5.35", ModelOutage.timeOf(5)))
+                .forEach(outage.account.cloud()::put);
+        assertTrue(screen().contains("Up, and it stays up."), screen());
+
+        Harness.Ran ran = confirm().mustEnd("partial", 21);
+
+        assertTrue(ran.err().contains("stop the Kubernetes API"), ran.shown());
+        assertFalse(outage.nodes.changes.contains("stop_api_servers"), ran.shown());
     }
 
     @Test

@@ -47,9 +47,10 @@ public record Confirmation(
         return Instant.ofEpochMilli(at).plus(VALID_FOR).isBefore(now);
     }
 
-    /** Whether the operator has accepted a rebuild of this etcd cluster, with any method. */
-    public boolean hasRebuildOf(String etcd) {
-        return rebuilds.stream().anyMatch(key -> key.startsWith(etcd + " "));
+    /** Whether the operator has accepted a rejoin of this etcd cluster. */
+    public boolean hasRejoinOf(String etcd) {
+        String prefix = etcd + " " + Rebuild.Origin.SURVIVORS + " ";
+        return rebuilds.stream().anyMatch(key -> key.startsWith(prefix));
     }
 
     public Confirmation keepingRebuilds(Predicate<String> isKept) {
