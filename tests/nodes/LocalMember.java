@@ -15,7 +15,9 @@ import support.Await;
 import support.Checkout;
 import support.Processes;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -222,15 +224,13 @@ public final class LocalMember {
             CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS)
                     .execute(() -> assertDoesNotThrow(channel::close));
             channel.write(StandardCharsets.US_ASCII.encode("GET /members HTTP/1.0\r\n\r\n"));
-            String answer =
-                    new String(
-                            Channels.newInputStream(channel).readAllBytes(),
-                            StandardCharsets.UTF_8);
-            return answer.lines()
+            // etcd 3.4 can keep the connection open for seconds after its answer.
+            return new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8))
+                    .lines()
                     .filter(line -> line.startsWith("["))
                     .findFirst()
                     .map(list -> list.replace("unix://", "https://"));
-        } catch (IOException notListening) {
+        } catch (IOException | UncheckedIOException notListening) {
             return Optional.empty();
         }
     }

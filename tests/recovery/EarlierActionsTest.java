@@ -3,7 +3,6 @@ package recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import node.EtcdClient;
 
@@ -85,7 +84,7 @@ class EarlierActionsTest extends LocalEtcdFixture {
     @Tag("ci")
     @Test
     void a_member_whose_WAL_was_cut_is_switched_to_its_database() throws Exception {
-        begin(ofEtcd35(List.of("a")));
+        begin(ofOldestEtcd(List.of("a")));
         EarlierAction.CUT_WAL.apply(etcd, member("a"), ledger);
         Stream.of(etcd.backup(ModelOutage.timeOf(11))).forEach(account.cloud()::put);
 
@@ -97,7 +96,7 @@ class EarlierActionsTest extends LocalEtcdFixture {
     @Tag("ci")
     @Test
     void a_member_that_was_added_to_the_only_one_is_named_and_left_out() throws Exception {
-        begin(ofEtcd35(List.of("a")));
+        begin(ofOldestEtcd(List.of("a")));
         act(EarlierAction.ADD_MEMBER, "a");
 
         assertEquals(List.of("MEMBER_UNKNOWN"), session.run().texts("causes", "code"));
@@ -107,7 +106,7 @@ class EarlierActionsTest extends LocalEtcdFixture {
     @Tag("ci")
     @Test
     void a_fourth_member_is_named_and_the_check_changes_no_revision() throws Exception {
-        begin(ofEtcd35(THREE));
+        begin(ofOldestEtcd(THREE));
         act(EarlierAction.ADD_MEMBER, "a");
         long revision = member("a").client.status().revision();
 
@@ -121,7 +120,7 @@ class EarlierActionsTest extends LocalEtcdFixture {
     @Tag("ci")
     @Test
     void the_WAL_of_a_damaged_member_is_compared_before_it_is_replaced() throws Exception {
-        begin(ofEtcd35(THREE));
+        begin(ofOldestEtcd(THREE));
         act(EarlierAction.STOP, "c");
         member("a").stop();
         Mishap database =
@@ -143,19 +142,9 @@ class EarlierActionsTest extends LocalEtcdFixture {
         assertEquals(onlyInWal, ledger.servedBy(member("c")));
     }
 
-    /** Later versions repeat a request at their start, until their WAL has caught up. */
-    private DamageSeed ofEtcd35(List<String> names) {
-        return IntStream.range(0, 10)
-                .mapToObj(n -> new DamageSeed(n, names, List.of("main"), true, false, List.of()))
-                .filter(seed -> programOf(seed).minor().equals("3.5"))
-                .findFirst()
-                .orElseGet(() -> abort("etcd 3.5 is not on the PATH"));
-    }
-
-    /** The fixture polls the peer socket, which etcd 3.4 leaves unanswered for up to a minute. */
-    @Override
-    boolean skips(String minorVersion) {
-        return minorVersion.equals("3.4");
+    /** From 3.6 on, etcd repeats a request at its start, until a cut WAL has caught up. */
+    private static DamageSeed ofOldestEtcd(List<String> names) {
+        return new DamageSeed(0, names, List.of("main"), true, false, List.of());
     }
 
     private void begin(DamageSeed seed) throws Exception {

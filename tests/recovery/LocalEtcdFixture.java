@@ -57,13 +57,8 @@ abstract class LocalEtcdFixture {
     EtcdProgram programOf(DamageSeed seed) {
         Map<String, EtcdProgram> lines = new TreeMap<>();
         EtcdProgram.installed().forEach(etcd -> lines.put(etcd.minor(), etcd));
-        lines.keySet().removeIf(this::skips);
         assumeFalse(lines.isEmpty(), "etcd is not on the PATH");
         return List.copyOf(lines.values()).get(seed.number() % lines.size());
-    }
-
-    boolean skips(String minorVersion) {
-        return false;
     }
 
     void start(DamageSeed seed) throws Exception {
