@@ -113,7 +113,9 @@ public final class SimulatedServices implements NodeServices {
     private static final String KUBECTL =
             """
             #!/bin/sh
-            # Answers only `get --raw /readyz`. The API server is ready if it runs and main is healthy.
+            # Answers only `get --raw /readyz`. The API server is ready if it runs and can read a key
+            # within 2 s (k8s.io/apiserver v0.34.3, storagebackend/factory/etcd3.go). etcd's /health
+            # is stricter: it fails at once during an election, and with etcd 3.4 on a slow disk.
             case $* in
                 *'get --raw /readyz') ;;
                 *) echo "kubectl $* is not simulated" >&2 && exit 1 ;;
@@ -122,7 +124,8 @@ public final class SimulatedServices implements NodeServices {
                 { echo 'The connection to the server 127.0.0.1 was refused' >&2 && exit 1; }
             pki=/srv/kubernetes/kube-apiserver
             curl --silent --fail --max-time 2 --cacert $pki/etcd-ca.crt --cert $pki/etcd-client.crt \\
-                --key $pki/etcd-client.key https://127.0.0.1:4001/health > /dev/null && exec echo ok
+                --key $pki/etcd-client.key --data '{"key": "L2hlYWx0aA=="}' \\
+                https://127.0.0.1:4001/v3/kv/range > /dev/null && exec echo ok
             printf '%s ("%s") %s\\n' 'Error from server (InternalError): an error on the server' \\
                 '[+]ping ok\\n[-]etcd failed: reason withheld\\nreadyz check failed' \\
                 'has prevented the request from succeeding' >&2
