@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import support.Harness;
 
+import java.time.Duration;
 import java.util.List;
 
 /** The leader of main has a wrong value. */
@@ -70,6 +71,20 @@ class DisagreementTest extends ModelFixture {
         disk("c").hasWrongValue = true;
         disk("c").isFilledLater = true;
         assertAsks(outage.recover());
+    }
+
+    @Test
+    void a_member_that_joined_more_than_a_week_ago_is_a_second_vote() {
+        startWithWrongLeader("CURRENT");
+        disk("b").hasWrongValue = false;
+        disk("a").hasWrongValue = true;
+        disk("c").isFilledLater = true;
+        assertAsks(outage.recover());
+
+        String eightDaysLater = "time=" + Duration.ofDays(8).toSeconds();
+        outage.nodes.hosts().forEach(host -> host.reported.add(eightDaysLater));
+
+        assertEquals(List.of("MEMBER_DIFFERS"), outage.recover().texts("causes", "code"));
     }
 
     @Test

@@ -360,6 +360,14 @@ class RunbookSafetyTest {
     }
 
     @Test
+    void only_one_member_hashes_at_a_time() throws Exception {
+        nodesFirst(
+                "*hash_data*) echo \"$1 begins\" >>\"$CALLS\"; sleep 1; echo \"$1 ends\" >>\"$CALLS\"");
+        assertEquals(0, sh("same_data i-1 i-2").code());
+        assertEquals("i-1 begins\ni-1 ends\ni-2 begins\ni-2 ends\n", shell.calls());
+    }
+
+    @Test
     void no_restore_is_issued_if_the_pending_ones_cannot_be_listed() throws Exception {
         shell.program("etcd-manager-ctl", "[ $2 != list-commands ] && echo \"$2\" >>\"$CALLS\"");
         assertEquals(1, sh("restore_backup B").code());
