@@ -110,8 +110,9 @@ class CausesOnNodesTest extends OnNodesFixture {
         Harness.Ran tested = ended(launchScript("VerifySnapshots", "--start", "--etcd", "main"));
         checks.add(() -> assertTrue(tested.warnings().contains("ALARM_ACTIVE"), tested.shown()));
 
-        assertTrue(recover("--to", "over-quota").warnings().contains("ALARM_ACTIVE"));
-        confirm("--to", "over-quota").mustEnd("done", 0);
+        Harness.Ran plan = recover("--to", "over-quota").mustEnd("degraded", 21);
+        assertTrue(plan.warnings().contains("ALARM_ACTIVE"), plan.shown());
+        recover("--to", "over-quota", "--yes", "--plan", plan.planId()).mustEnd("done", 0);
         assertRecovered("/early /filler /late");
         put("/again");
         assertAll(checks);
