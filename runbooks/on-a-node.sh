@@ -934,9 +934,14 @@ restore_program() { # version
 restore_support() ( # version
     manager=$(manager_processes | head -n 1)
     [ -n "$manager" ] || { echo unknown && exit; }
-    bundled=$(find "/proc/$manager/root/opt/" -maxdepth 1 '(' -name "etcd-v$1" -o -name "etcd-v$1-*" ')')
-    [ -n "$bundled" ] && program=$(restore_program "$1" 2>/dev/null) || { echo nothing && exit; }
-    case $(ETCDCTL_API=3 "$program" snapshot restore --help 2>&1) in *--bump-revision*) echo bump ;; *) echo restore ;; esac
+    bundled=$(find "/proc/$manager/root/opt/" -maxdepth 1 '(' -name "etcd-v$1" -o -name "etcd-v$1-*" ')' 2>/dev/null)
+    support=nothing
+    if [ -n "$bundled" ] && program=$(restore_program "$1" 2>/dev/null); then
+        case $(ETCDCTL_API=3 "$program" snapshot restore --help 2>&1) in *--bump-revision*) support=bump ;; *) support=restore ;; esac
+    fi
+    # If etcd-manager has exited meanwhile, its programs were out of sight.
+    [ $support = bump ] || manager_processes | grep -qx "$manager" || support=unknown
+    echo $support
 )
 
 # Deletes a database that was received or staged, and is not in use.

@@ -367,6 +367,20 @@ class RunbookSafetyTest {
         assertEquals("i-1 begins\ni-1 ends\ni-2 begins\ni-2 ends\n", shell.calls());
     }
 
+    @ParameterizedTest
+    @CsvSource({":, nothing", "rm \"$CALLS\", unknown"})
+    void a_program_is_missing_only_if_its_etcd_manager_still_runs(String meanwhile, String support)
+            throws Exception {
+        String script =
+                """
+                . runbooks/on-a-node.sh
+                manager_processes() { [ ! -e "$CALLS" ] || echo 42; }
+                find() { %s; }
+                restore_support 3.5.35
+                """;
+        assertEquals(support + "\n", sh(script.formatted(meanwhile)).out());
+    }
+
     @Test
     void no_restore_is_issued_if_the_pending_ones_cannot_be_listed() throws Exception {
         shell.program("etcd-manager-ctl", "[ $2 != list-commands ] && echo \"$2\" >>\"$CALLS\"");
