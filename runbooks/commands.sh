@@ -41,7 +41,9 @@ nodes() { # [zone]
 
 # Prints the nodes that run only an API server (kops v1.36.2, pkg/model/context.go), but only if the given nodes are the whole running
 # control plane. Those API servers can use any etcd member, so they are stopped and started together with all members.
+# `recover` sets NO_API_NODES if it has just seen that there is none.
 dedicated_api_nodes() ( # node...
+    [ -z "${NO_API_NODES:-}" ] || exit 0
     roles=$(run_aws ec2 describe-instances --output text \
         --query "Reservations[].Instances[].[InstanceId, Tags[?Key=='k8s.io/role/apiserver'].Key | [0]]" --filters \
         "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master,k8s.io/role/apiserver \
@@ -577,11 +579,8 @@ pause_etcd() { # node...
 
 # Succeeds if each of these nodes has mounted a volume of etcd $ETCD.
 have_mounted() ( # node...
-    for node; do
-        volume=$(attached_volumes "$node" | head -n 1)
-        [ -n "$volume" ] || { echo "$node has not attached a volume of ${ETCD:-main} yet" >&2 && exit 1; }
-        on_node "$node" enter_volume "$volume" || exit
-    done
+    are_named "$@" && volumes=$(attached_volumes "$@") || exit
+    on_nodes "has_mounted $(printf '%s\n' "$volumes" | xargs)" "$@" || exit
     echo "The volumes of ${ETCD:-main} are mounted"
 )
 

@@ -626,13 +626,20 @@ describe_here() ( # [--no-wait], etcd cluster...
     servers=$(pod_processes kube-apiserver) || exit
     echo "api_server=$(echo "$servers" | head -n 1)"
     # Without a quorum, each of these questions takes seconds to time out, so they are asked at the same time.
-    [ -z "$servers" ] || echo "api_ready=$(api_ready 2>/dev/null && echo yes)" &
+    [ -z "$servers" ] || describe_api_server &
     asking=$!
     for ETCD; do
         describe_member &
         asking="$asking $!"
     done
     for pid in $asking; do wait "$pid" || exit; done
+)
+
+# Next to a member without a leader, an API server takes 2 s to report that it is not ready.
+describe_api_server() (
+    ETCD=main
+    case $waits:$(etcdctl endpoint status --write-out json 2>/dev/null) in no:*'"etcdserver: no leader"'*) exit ;; esac
+    echo "api_ready=$(api_ready 2>/dev/null && echo yes)"
 )
 
 # Prints nothing for a volume that cannot be read.
@@ -912,6 +919,14 @@ write_file() { # path, contents in Base64
 enter_volume() { # volume
     folder=$(mount_points "$1") && [ -n "$folder" ] || fail "$1 is not mounted" || return
     check_identity && cd "$folder" && umask 077
+}
+
+# Succeeds if this node has mounted one of these volumes.
+has_mounted() { # volume...
+    for volume; do
+        [ -z "$(mount_points "$volume")" ] || return 0
+    done
+    fail "no volume of $ETCD is mounted yet"
 }
 
 # Prints the newest program of a minor version in the container of etcd-manager. Links are skipped, because they do not resolve out here.

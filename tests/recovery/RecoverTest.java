@@ -391,7 +391,10 @@ class RecoverTest extends RecoverFixture {
                                 model.rootDevice(),
                                 tags,
                                 model.launchedAt())));
+        Map<String, String> variables = new HashMap<>();
+        nodes.on("describe_node").before(call -> variables.putAll(call.variables()));
         assertEquals(List.of(id), recover().mustEnd("planned", 0).texts("api_nodes", "instance"));
+        assertEquals("", variables.get("NO_API_NODES"), "the shell functions must look for it");
         nodes.host(id).isUnreachable = true;
         assertTrue(recover("--yes").refusals().contains("CHECK_FAILED ssh"));
         assertNothingChanged();

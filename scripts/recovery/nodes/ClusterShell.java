@@ -34,6 +34,11 @@ public final class ClusterShell implements NodeCommands {
         shared.put("INSTANCE_CONNECT", "no");
     }
 
+    /** Saves a start of the AWS CLI whenever the API servers are stopped or started. */
+    void rememberApiNodes(boolean exist) {
+        shared.put("NO_API_NODES", exist ? "" : "yes");
+    }
+
     void remember(List<NodeLogin> nodes) {
         nodes.forEach(node -> logins.put(node.instance(), node));
         List<String> fields = new ArrayList<>();

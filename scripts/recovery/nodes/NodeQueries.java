@@ -104,6 +104,13 @@ public final class NodeQueries {
         return mayElect ? askAll(instances, etcds, USUAL_SILENCE) : nodes;
     }
 
+    /** The nodes that run only an API server. */
+    public List<Node> describeApiNodes(String cluster) {
+        List<Instance> instances = ec2.apiServerNodes(cluster);
+        commands.rememberApiNodes(!instances.isEmpty());
+        return describe(instances, List.of());
+    }
+
     /** For nodes that may hang themselves. One that does not answer is not asked again. */
     public List<Node> describeSuspects(List<Instance> instances, Collection<String> etcds) {
         List<Instance> open =

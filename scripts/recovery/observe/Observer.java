@@ -1,5 +1,7 @@
 package scripts.recovery.observe;
 
+import aws.Connection;
+
 import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
@@ -42,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Checks the cluster as {@code verify-quorum-volumes --inspect} does, and asks the nodes too. */
 public final class Observer {
@@ -123,11 +126,11 @@ public final class Observer {
         leaving.removeIf(node -> !Terminations.isInTheWay(node, present));
         Facts facts = state.facts();
         Collection<String> etcds = QuorumJudgement.etcds(state.index(), cluster);
+        Supplier<ClusterState> withStore = beginReadingStore(loader, state);
         List<Node> nodes = queries.describe(facts.runningNodes(cluster), etcds);
-        List<Node> apiNodes =
-                queries.describe(session.queries().apiServerNodes(cluster), List.of());
+        List<Node> apiNodes = queries.describeApiNodes(cluster);
         stateStore = stateStore.isPresent() ? stateStore : stateStoreOf(nodes);
-        state = loader.withStore(state, stateStore.orElse(""));
+        state = withStore.get();
         List<String> specified = QuorumJudgement.etcds(new Clusters(state.facts()), cluster);
         if (!etcds.containsAll(specified)) { // No volume or snapshot is left of one.
             nodes = queries.describe(facts.runningNodes(cluster), specified);
@@ -263,6 +266,13 @@ public final class Observer {
         Inspection inspection = readings.inspection();
         inspection.begin(session.connection(), silent, loader.report(), true);
         return loader.load(session.search().facts(), cluster, "", inspection::withContents);
+    }
+
+    /** Every step waits for S3 and for the nodes, so they are read at once if the URL is known. */
+    private Supplier<ClusterState> beginReadingStore(
+            ClusterStateLoader loader, ClusterState state) {
+        Supplier<ClusterState> read = () -> loader.withStore(state, stateStore.orElse(""));
+        return stateStore.isPresent() ? Connection.beside(read) : read;
     }
 
     /** By default, kops puts etcd-manager's backup store below the state store. */
