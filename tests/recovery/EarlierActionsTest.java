@@ -48,7 +48,7 @@ class EarlierActionsTest extends LocalEtcdFixture {
     private Ledger ledger;
 
     static IntStream seeds() {
-        return Seeds.of("ACTIONS", "1-8");
+        return Seeds.of("ACTIONS", "1-8,30");
     }
 
     @Tag("slow")
@@ -196,6 +196,10 @@ class EarlierActionsTest extends LocalEtcdFixture {
         if (offered.isPresent()) {
             story.add("chooses " + offered.get());
             last = session.follow("--to", offered.get());
+            if (last.code() != 0 && last.next().toString().contains("list-snapshots")) {
+                story.add("chooses the backup");
+                last = session.follow("--to", ModelOutage.BEGUN + "-000001");
+            }
         }
         return last;
     }

@@ -152,4 +152,14 @@ class GateTest extends ModelFixture {
         assertEquals(1, session.confirmations, session.toString());
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
+
+    @Test
+    void an_unusable_member_after_to_leads_to_the_other_recovery_points() {
+        start("DAMAGED", "MISSING", "OLDER");
+        change("a", data -> data.damaged(Combination.Damage.BOTH.parts()));
+
+        Harness.Ran ran = outage.recover("--to", RecoverFixture.main("a")).mustEnd("refused", 20);
+
+        assertTrue(ran.next().toString().contains("list-snapshots"), ran.shown());
+    }
 }

@@ -242,7 +242,10 @@ public record Advice(
             case QUORUM_ANSWERS -> report.next("kubectl get namespaces");
             case NO_SNAPSHOT -> report.next(listing());
             case QUOTA_TOO_SMALL -> report.next(read("quota-exceeded.md", "Raise the quota"));
-            case ETCD_SILENT, CHECK_FAILED -> report.next(afterDiagnosis());
+            case ETCD_SILENT, CHECK_FAILED -> {
+                report.next(afterDiagnosis());
+                suggestOtherTargets();
+            }
             case VOLUME_UNUSABLE -> suggestStop();
             case HISTORIES_DIFFER -> suggestCopies();
             case MEMBERS_DISAGREE -> suggestMembers();
@@ -263,6 +266,15 @@ public record Advice(
                 suggestWayBack();
             }
             default -> report.next(commands.same(List.of()));
+        }
+    }
+
+    /** If the copy after --to is unusable, the way on is another one. */
+    private void suggestOtherTargets() {
+        boolean isRefused = run.request().target().isPresent() && run.plan().refusal().isPresent();
+        if (isRefused && !report.next().contains(listing())) {
+            report.next("# To choose another recovery point for --to");
+            report.next(listing());
         }
     }
 
