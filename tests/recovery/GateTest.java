@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import nodes.Call;
 import nodes.ControlPlane;
 import nodes.Hook;
 import nodes.Member;
@@ -97,6 +98,40 @@ class GateTest extends ModelFixture {
         outage.nodes.on("last_entries").fail();
 
         assertTrue(outage.recover().warnings().contains("WRITES_NOT_SAVED"));
+    }
+
+    @Test
+    void a_member_that_is_damaged_during_a_run_is_compared_before_its_replacement() {
+        Runnable damage =
+                () -> change("c", data -> data.damaged(Combination.Damage.DATABASE.parts()));
+
+        assertTrue(isComparedAfter(damage), "its WAL was not read");
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+
+    @Test
+    void an_intact_member_that_falls_silent_is_not_compared_while_no_leader_answers() {
+        Runnable crash = () -> outage.nodes.member("main", "c").pod().isCrashing = true;
+
+        assertFalse(isComparedAfter(crash), "its WAL was read");
+    }
+
+    /** The fault strikes main while events is repaired. No member of the model reports to lead. */
+    private boolean isComparedAfter(Runnable fault) {
+        start("CURRENT CURRENT CURRENT", "MISSING", "OLDER");
+        outage.nodes.member("events", "b").disk().setAside();
+        String[] command = confirming();
+        Hook comparison = outage.nodes.on(this::readsWalOfMain);
+        outage.nodes.on(Call::changes).nth(1).after(call -> fault.run());
+
+        Harness.Ran ran = outage.recover(command);
+
+        assertTrue(ran.err().contains("Checking the files of main/c"), ran.shown());
+        return comparison.hasApplied();
+    }
+
+    private boolean readsWalOfMain(Call call) {
+        return call.is("last_entries") && call.etcds().contains("main");
     }
 
     @Test

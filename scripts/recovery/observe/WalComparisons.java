@@ -52,15 +52,10 @@ final class WalComparisons {
                 && serving.stream().anyMatch(other -> other.starts(disk.token()));
     }
 
-    /** Later in a run, a silent member whose files were not checked is usually just starting. */
     private Optional<Lead> lead(String etcd, MemberDisk disk, List<MemberDisk> serving) {
         FileChecks.Data data = FileChecks.Data.of(disk);
-        boolean isSuspect =
-                disk.is(MemberDisk.Kind.DAMAGED)
-                        || disk.node().orElseThrow().fileCheck(etcd).isPresent();
         try {
-            if (!results.containsKey(data)
-                    && (isFirstLook || isSuspect && hasLeader(etcd, serving))) {
+            if (!results.containsKey(data) && isDue(etcd, disk, serving)) {
                 results.put(data, compare(etcd, disk, serving));
             }
             return results.getOrDefault(data, Optional.empty());
@@ -68,6 +63,15 @@ final class WalComparisons {
             String why = "Its WAL was not compared with the quorum's. " + failed.getMessage();
             return Optional.of(new Lead(Lead.Kind.POSSIBLE, why));
         }
+    }
+
+    /** Later in a run, a silent member whose files were not checked is usually just starting. */
+    private boolean isDue(String etcd, MemberDisk disk, List<MemberDisk> serving) {
+        if (isFirstLook || disk.is(MemberDisk.Kind.DAMAGED)) {
+            return true;
+        }
+        boolean wasChecked = disk.node().orElseThrow().fileCheck(etcd).isPresent();
+        return wasChecked && hasLeader(etcd, serving);
     }
 
     /** A look can span an election. Followers may then lack entries of their "silent" leader. */
