@@ -108,9 +108,10 @@ final class CopiedWal {
             try (ImageFile file = new ImageFile(segment)) {
                 Image bytes = new Image(file);
                 records.read(bytes, isLast);
-                hasCleanEnd = isLast && hasState && isUnwrittenFrom(bytes, records.end());
-                hasTornEnd =
-                        isLast && hasState && !isDamaged() && isLastRecord(bytes, records.end());
+                boolean isEndOfWal = isLast && hasState;
+                boolean isIntactToEnd = isEndOfWal && !isDamaged();
+                hasCleanEnd = isEndOfWal && isUnwrittenFrom(bytes, records.end());
+                hasTornEnd = isIntactToEnd && isLastRecord(bytes, records.end());
             } catch (Flaw flaw) {
                 damage = flaw.getMessage();
             }

@@ -79,9 +79,10 @@ public final class BackupCheck {
      * empty the cluster.
      */
     public boolean hasFailed() {
-        return isMarkerInDanger
-                || isRequired()
-                        && results.stream().anyMatch(each -> each.isChecked() && !each.isFresh());
+        boolean areFresh =
+                results.stream().filter(NewestBackup::isChecked).allMatch(NewestBackup::isFresh);
+        boolean lacksRequiredBackup = isRequired() && !areFresh;
+        return isMarkerInDanger || lacksRequiredBackup;
     }
 
     /** Whether a backup that is required could not be checked. */

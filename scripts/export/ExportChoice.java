@@ -64,7 +64,7 @@ record ExportChoice(
         return new ExportChoice(newest, unclear, newer);
     }
 
-    /** What speaks against the choice. */
+    /** Why the chosen copies cannot be exported. */
     List<Problem> refusals(String token) {
         if (newest.isEmpty()) {
             String why =

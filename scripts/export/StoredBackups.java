@@ -29,8 +29,8 @@ import java.util.function.Consumer;
  */
 record StoredBackups(Copier copier, Consumer<Problem> notes) {
     /**
-     * Reads the newest backup. Where it is of a cluster that was made anew since, the newest one of
-     * the volumes' time is read too.
+     * Reads the newest backup. If it belongs to an etcd cluster that replaced the one on the
+     * volumes, the newest backup from before that is read too.
      *
      * @param volumes the copies on the volumes, the newest first
      */

@@ -46,7 +46,7 @@ class OtherMethodTest extends ModelFixture {
         start("CURRENT DAMAGED NO_VOLUME", "OLDER", "OLDER");
         outage.nodes.on("known_members").nth(1).answer(TWO_PEERS);
         confirm().mustEnd("done", 0);
-        assertFalse(outage.nodes.changes.contains("stage_database"));
+        assertFalse(outage.nodes.changes.contains("stage_database"), "it switched method");
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
 

@@ -48,7 +48,10 @@ record Takeover(Watch seen, NodeActions nodes, NodeWaits waits, String etcd, Mem
         return members;
     }
 
-    /** An etcd that has just started answers while it still replays the changes of its list. */
+    /**
+     * An etcd that has just started answers while it still replays the changes of its list: {@code
+     * StartEtcd} serves the peer port without waiting for that (embed/etcd.go, v3.5.35).
+     */
     private Set<String> settledPeers(String peerPort, Set<String> expected) throws Halt {
         Set<String> before = Set.of();
         Set<String> known = waits.knownPeers(etcd, running, peerPort);
