@@ -16,6 +16,7 @@ import nodes.LocalNodes;
 import nodes.SimulatedNodes;
 import nodes.Volumes;
 
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,12 @@ abstract class LocalEtcdFixture {
     SimulatedNodes simulated;
     LocalNodes nodes;
     Session session;
+
+    /** JUnit deletes the shared folder after each class, and the next may run in the same JVM. */
+    @AfterAll
+    static void forgetPasts() {
+        PASTS.clear();
+    }
 
     /** The seeds take the installed lines of etcd in turn. */
     EtcdProgram programOf(DamageSeed seed) {
