@@ -35,6 +35,9 @@ public final class Volumes {
 
     private final Map<String, Disk> disks = new ConcurrentHashMap<>();
 
+    /** Outlives {@link #IMAGES}, because the cloud keeps checksums, and mkfs never repeats one. */
+    private final Map<EtcdData, byte[]> served = new ConcurrentHashMap<>();
+
     /** Of a volume or a snapshot. One that was never written is empty. */
     public Disk disk(String id) {
         return disks.computeIfAbsent(id, any -> new Disk());
@@ -93,7 +96,9 @@ public final class Volumes {
     }
 
     private byte[] block(String snapshot, Path folder) {
-        byte[] image = image(current(snapshot).orElseThrow(), folder);
+        byte[] image =
+                served.computeIfAbsent(
+                        current(snapshot).orElseThrow(), data -> image(data, folder));
         if (!disk(snapshot).isRuined) {
             return image;
         }
