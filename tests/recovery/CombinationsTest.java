@@ -108,6 +108,14 @@ class CombinationsTest {
         the_promise_holds_in_the_selected_combinations(faults);
     }
 
+    @Tag("slow")
+    @Test
+    void a_snapshot_that_reveals_a_foreign_member_does_not_end_the_run() throws Exception {
+        check(
+                Combination.parse(
+                        "LATE_NODE CURRENT FOREIGN NO_VOLUME DAMAGED set=OLDER backup=OLDER damage=WAL"));
+    }
+
     /** No node shows that they are empty, so the steps on volumes would let them join in turn. */
     @Tag("slow")
     @Test

@@ -155,10 +155,20 @@ record ControlLoop(
                 !step.action().has(Action.Effect.ONLY_WAITS)
                         && !taken.isEmpty()
                         && taken.get(taken.size() - 1).equals(step.identity())
-                        && previous.now().facts().volumes().equals(seen.now().facts().volumes());
+                        && isUnchangedSince(previous);
         if (hadNoEffect || Collections.frequency(taken, step.identity()) >= MOST_REPEATS) {
             throw new Halt(ProblemCode.STEP_REPEATS, "This step had no effect: " + step.does());
         }
+    }
+
+    /** A snapshot changes no volume, but can reveal data that calls for another rebuild. */
+    private boolean isUnchangedSince(RecoveryPlan previous) {
+        return previous.now().facts().volumes().equals(seen.now().facts().volumes())
+                && keysOf(previous).equals(keysOf(seen.plan()));
+    }
+
+    private static List<String> keysOf(RecoveryPlan plan) {
+        return plan.rebuilds().stream().map(Rebuild::key).toList();
     }
 
     private void take(RecoveryPlan plan, PlannedStep step) throws Halt {
