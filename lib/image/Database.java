@@ -242,18 +242,18 @@ final class Database {
         used.set(0, 2);
         Deque<Long> open = new ArrayDeque<>(List.of(meta.root));
         while (!open.isEmpty()) {
-            long number = open.pop();
-            Links links = number >= 0 && simple.get((int) number) ? SIMPLE : pages.get((int) number);
+            int number = existing(open.pop());
+            Links links = simple.get(number) ? SIMPLE : pages.get(number);
             if (links == null) {
                 pagesRead = 0;
                 page(number); // says what is wrong with the page
                 links = links(number, first(number));
             }
-            long end = number + links.pages;
-            if (used.nextSetBit((int) number) >= 0 && used.nextSetBit((int) number) < end) {
+            int end = number + links.pages;
+            if (used.nextSetBit(number) >= 0 && used.nextSetBit(number) < end) {
                 throw Flaw.damaged("the database has overlapping pages");
             }
-            used.set((int) number, (int) end);
+            used.set(number, end);
             for (long next : links.next) {
                 open.push(next);
             }
@@ -344,10 +344,15 @@ final class Database {
         return null;
     }
 
-    private Page page(long number) {
+    private int existing(long number) {
         if (number < 2 || number >= meta.pages) {
             throw Flaw.damaged("the database references a page that does not exist");
         }
+        return (int) number;
+    }
+
+    private Page page(long link) {
+        int number = existing(link);
         if (++pagesRead > mostPages) {
             throw Flaw.damaged("the database's B+tree has a cycle");
         }
