@@ -175,6 +175,7 @@ class EarlierActionsTest extends LocalEtcdFixture {
         }
         etcd.settle();
         ledger.damaged(seed.mishaps());
+        ledger.noteOverwritten();
     }
 
     private String recoverAndJudge() throws Exception {

@@ -81,6 +81,18 @@ final class Ledger {
         }
     }
 
+    /** A member that has joined a leader without its WAL has the leader's data, not its own. */
+    void noteOverwritten() throws Exception {
+        List<LocalMember> serving = etcd.serving();
+        for (LocalMember member : serving) {
+            if (serving.size() > 1 && withoutWal.contains(member.name)) {
+                Set<String> left = new TreeSet<>(held.get(member.name));
+                left.retainAll(servedBy(member));
+                held.put(member.name, left);
+            }
+        }
+    }
+
     /** What an untouched database has, or an untouched WAL with the backup. */
     Set<String> recoverableFrom(String member) {
         boolean hasWal = hasBackup && !withoutWal.contains(member);
