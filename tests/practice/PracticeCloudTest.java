@@ -679,6 +679,7 @@ class PracticeCloudTest extends PracticeFixture {
         assertTrue(env.matches("""
                 AWS_ACCESS_KEY_ID=practice
                 AWS_DEFAULT_REGION=eu-central-1
+                AWS_EC2_METADATA_DISABLED=true
                 AWS_ENDPOINT_URL=http://127.0.0.1:[0-9]+
                 AWS_REGION=eu-central-1
                 AWS_SECRET_ACCESS_KEY=practice
@@ -703,9 +704,9 @@ class PracticeCloudTest extends PracticeFixture {
             HttpURLConnection connection = (HttpURLConnection) URI.create(
                     first.split("=", 2)[1] + "/?Action=DescribeVolumes&Version=2016-11-15").toURL().openConnection();
             assertEquals(200, connection.getResponseCode());
-            List<String> rest = Stream.generate(() -> line(lines)).limit(12).toList();
+            List<String> rest = Stream.generate(() -> line(lines)).limit(13).toList();
             assertTrue(rest.contains("export KOPS_CLUSTER_NAME=k8s.mycompany.tld"), rest.toString());
-            assertTrue(rest.get(11).startsWith("unset AWS_PROFILE "), rest.toString());
+            assertTrue(rest.get(12).startsWith("unset AWS_PROFILE "), rest.toString());
             process.toHandle().destroy();
             assertTrue(process.waitFor(3, TimeUnit.MINUTES));
             assertEquals(143, process.exitValue());
