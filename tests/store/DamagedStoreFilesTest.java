@@ -22,7 +22,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** Damaged, oversized and unusual files in the state store. */
-class DamagedFilesTest {
+class DamagedStoreFilesTest {
     private static final String SPEC = "cluster-completed.spec";
     private static final String CONTROL = "backups/etcd/main/control/";
     private static final World LOST = Worlds.named("quorum-lost");
