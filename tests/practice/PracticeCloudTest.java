@@ -9,7 +9,6 @@ import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -704,9 +703,14 @@ class PracticeCloudTest extends PracticeFixture {
             HttpURLConnection connection = (HttpURLConnection) URI.create(
                     first.split("=", 2)[1] + "/?Action=DescribeVolumes&Version=2016-11-15").toURL().openConnection();
             assertEquals(200, connection.getResponseCode());
-            List<String> rest = Stream.generate(() -> line(lines)).limit(13).toList();
+            List<String> rest = new ArrayList<>();
+            String line = lines.readLine();
+            while (line.startsWith("export ")) {
+                rest.add(line);
+                line = lines.readLine();
+            }
             assertTrue(rest.contains("export KOPS_CLUSTER_NAME=k8s.mycompany.tld"), rest.toString());
-            assertTrue(rest.get(12).startsWith("unset AWS_PROFILE "), rest.toString());
+            assertTrue(line.startsWith("unset AWS_PROFILE "), line);
             process.toHandle().destroy();
             assertTrue(process.waitFor(3, TimeUnit.MINUTES));
             assertEquals(143, process.exitValue());
@@ -816,14 +820,6 @@ class PracticeCloudTest extends PracticeFixture {
                 "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), "scripts.PracticeCloud"));
         command.addAll(List.of(args));
         return new ProcessBuilder(command);
-    }
-
-    private static String line(BufferedReader lines) {
-        try {
-            return lines.readLine();
-        } catch (IOException broken) {
-            throw new UncheckedIOException(broken);
-        }
     }
 
     private static Ran foreign(Cloud cloud, Path folder, String... command) throws Exception {
