@@ -94,9 +94,7 @@ class RunbookFormTest {
         "quota-exceeded", "cluster-reset", "disk-full", "certificates-expired", "volume-failed"})
     void an_incident_page_has_the_usual_sections_and_its_test_runs_recover(String name) {
         RunbookPage page = RunbookPage.read("runbooks/" + name + ".md");
-        boolean sharesProcedure = Set.of("single-master", "one-member-volume-lost", "volumes-not-mounted", "volume-failed").contains(name);
-        assertTrue(headings(page).containsAll(List.of("Symptoms", "Procedure")), name);
-        assertTrue(sharesProcedure || headings(page).containsAll(List.of("Verification", "Rollback")), name);
+        assertTrue(headings(page).containsAll(List.of("Symptoms", "Procedure", "Verification", "Rollback")), name);
         assertTrue(page.parts().get(0).commands().stream().anyMatch(command -> command.text().startsWith("./jbang recover ")), name);
     }
 
