@@ -95,18 +95,16 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
 
     /**
      * New keys and certificates are in the memory of the kernel for half a minute. On a copy of the
-     * volume they are empty, beside data that is whole.
+     * volume they are empty, although the data is intact. The test empties them itself, because the
+     * kernel may write the first key before the last one is generated.
      */
     @Test
     void members_copied_right_after_their_keys_were_written_start_once_these_are_removed()
             throws Exception {
         typed(
                 "on_node $A etcdctl put /registry/namespaces/shop in-the-first-minute",
-                "for node in $NODES; do on_node $node 'rm -r /mnt/master-*/pki; end_pods"
-                        + " etcd-manager'; done",
-                // Of main and of events.
-                "for node in $NODES; do wait_until 300 on_node $node 'ls"
-                        + " /mnt/master-*/pki/*/clients/server.crt | grep -c . | grep 2'; done",
+                "for member in a b c; do on_volume $member"
+                        + " 'truncate -s 0 pki/*/peers/me.* pki/*/clients/server.* && sync -f .'; done",
                 // Other tests restore from S3. No set is whole until the next backup.
                 "./jbang snapshot-all --set first-minute || [ $? = 21 ]",
                 "stop_etcd $NODES",
