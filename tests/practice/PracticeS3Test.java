@@ -81,6 +81,15 @@ class PracticeS3Test {
         assertEquals(4, lines.size(), said);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "HEAD"})
+    void the_journal_has_only_the_size_of_an_object_of_any_type(String method) throws Exception {
+        RefereeEndpoint endpoint = RefereeEndpoint.local(cloud.endpoint());
+        endpoint.s3("PUT /my-kops-state/key", "eu-central-1", Map.of("Content-Type", "application/xml"), "secret");
+        endpoint.s3(method + " /my-kops-state/key", "eu-central-1", Map.of(), "");
+        assertEquals("6 bytes", cloud.journal().get(1).reply());
+    }
+
     @Test
     void a_fault_is_answered_in_the_words_of_S3_and_stands_in_the_journal() throws Exception {
         cloud.fault(Fault.next("GetObject", Fault.Kind.DENIED));

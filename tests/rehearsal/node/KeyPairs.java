@@ -13,6 +13,9 @@ final class KeyPairs {
     /** A key for etcd-manager itself. It would make keys of 4096 bits at its first start, which takes a busy machine minutes. */
     static final String MANAGER_KEY = "etcd-manager.key";
 
+    /** A key takes over half a second, so the authorities share one. Their names tell them apart. */
+    private static final String AUTHORITY_KEY = "authority.key";
+
     private static final String CONFIG = """
             [req]
             distinguished_name = name
@@ -35,6 +38,7 @@ final class KeyPairs {
     static void make(Path folder, Collection<String> etcds) throws IOException {
         Files.createDirectories(folder);
         Path config = Files.writeString(folder.resolve("openssl.cnf"), CONFIG);
+        Tool.OPENSSL.run("genrsa", "-out", folder.resolve(AUTHORITY_KEY), "2048");
         for (String etcd : etcds) {
             authority(folder, config, "etcd-manager-ca-" + etcd);
             authority(folder, config, "etcd-peers-ca-" + etcd);
@@ -42,15 +46,16 @@ final class KeyPairs {
         authority(folder, config, "etcd-clients-ca");
         Tool.OPENSSL.run("genrsa", "-out", folder.resolve(MANAGER_KEY), "2048");
         Path request = folder.resolve("etcd-client.csr");
-        Tool.OPENSSL.run("req", "-new", "-config", config, "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=etcd-client",
-                "-keyout", folder.resolve("etcd-client.key"), "-out", request);
+        Path key = Files.copy(folder.resolve(MANAGER_KEY), folder.resolve("etcd-client.key"));
+        Tool.OPENSSL.run("req", "-new", "-config", config, "-key", key, "-subj", "/CN=etcd-client", "-out", request);
         Tool.OPENSSL.run("x509", "-req", "-in", request, "-CA", folder.resolve("etcd-clients-ca.crt"), "-CAkey",
                 folder.resolve("etcd-clients-ca.key"), "-set_serial", "2", "-days", "455", "-extfile", config,
                 "-extensions", "client", "-out", folder.resolve("etcd-client.crt"));
     }
 
     private static void authority(Path folder, Path config, String name) throws IOException {
-        Tool.OPENSSL.run("req", "-x509", "-config", config, "-newkey", "rsa:2048", "-nodes", "-days", "3650",
-                "-subj", "/CN=" + name, "-keyout", folder.resolve(name + ".key"), "-out", folder.resolve(name + ".crt"));
+        Path key = Files.copy(folder.resolve(AUTHORITY_KEY), folder.resolve(name + ".key"));
+        Tool.OPENSSL.run("req", "-x509", "-config", config, "-key", key, "-days", "3650",
+                "-subj", "/CN=" + name, "-out", folder.resolve(name + ".crt"));
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import disk.BlockDisks;
 import disk.Tool;
@@ -166,11 +166,11 @@ final class KopsNode {
         devices.remove(volume);
     }
 
-    /** By the node, or by a container on it, which has mounts of its own. */
+    /** By the node, or by a container on it, which has mounts of its own. Finding containers lists all processes of the machine. */
     private boolean isMounted(String volume) {
         String device = " 7:" + devices.get(volume).loop + " ";
-        return first.stream().flatMap(init -> Stream.concat(Stream.of(init), init.descendants()))
-                .anyMatch(process -> mounts(process).contains(device));
+        Predicate<ProcessHandle> hasMount = process -> mounts(process).contains(device);
+        return first.filter(init -> hasMount.test(init) || init.descendants().anyMatch(hasMount)).isPresent();
     }
 
     private static String mounts(ProcessHandle process) {

@@ -330,10 +330,11 @@ public final class Cloud implements AutoCloseable {
         Map<String, String> recorded = Journal.withoutSecrets(request.query());
         recorded.putAll(Map.of("Bucket", request.bucket(), "Key", request.key()));
         String type = answer.headers().getOrDefault("Content-Type", "application/xml");
+        // The type does not tell, because an object has the one that its writer chose.
+        boolean isObject = List.of("GetObject", "HeadObject").contains(action) && answer.status() < 300;
         journal.add(new Request(action, recorded, outcome, clock().now(), answer.status(),
                 QueryProtocol.caller(authorization, request.query()), Duration.ofNanos(System.nanoTime() - began),
-                type.equals("application/xml") ? new String(answer.body(), StandardCharsets.UTF_8)
-                        : answer.body().length + " bytes"));
+                isObject ? answer.body().length + " bytes" : new String(answer.body(), StandardCharsets.UTF_8)));
         return new Reply(new EbsDirect.Answer(answer.status(), type, answer.headers(), answer.body()), outcome);
     }
 
