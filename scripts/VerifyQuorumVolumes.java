@@ -56,6 +56,7 @@ import report.Outcome;
 import report.Report;
 import command.ReportingCommand.PageOptions;
 import sets.SetProof;
+import sets.RolledBackData;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import store.BackupStores;
@@ -196,10 +197,14 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             EtcdCluster etcd = byName.get(store.etcd());
             if (etcd.lacksData() || etcd.anew() == EtcdCluster.Anew.UNTOLD) {
                 sets = sets == null ? SnapshotSets.withOtherTools(cluster, facts, Optional.empty()) : sets;
+                RolledBackData rolledBack = new RolledBackData(facts);
+                // Of two with the same data, the older one is the original.
+                Comparator<SnapshotSet> byData = Comparator.<SnapshotSet, Instant>comparing(rolledBack::timeOf)
+                        .thenComparing(s -> s.newestStartAt().orElseThrow(), Comparator.reverseOrder());
                 Optional<SnapshotSet> set = sets.stream().filter(s -> s.etcd().equals(store.etcd())
-                        && s.verdict() == SnapshotSet.Verdict.RESTORABLE).max(Comparator.comparing(s -> s.newestStartAt().orElseThrow()));
+                        && s.verdict() == SnapshotSet.Verdict.RESTORABLE).max(byData);
                 Optional<String> survivor = etcd.members().stream().filter(Member::counted).map(Member::name).findFirst();
-                Optional<Instant> takenAt = set.flatMap(SnapshotSet::newestStartAt);
+                Optional<Instant> takenAt = set.map(rolledBack::timeOf);
                 BackupFindings.newestWay(store, survivor, set.map(SnapshotSet::set), takenAt, console().time().instant())
                         .ifPresent(report()::add);
             }

@@ -112,6 +112,13 @@ public final class Proposals {
         return ofSet(choice(first), set, first, stage, words);
     }
 
+    /**
+     * The names of all snapshot sets, in the order in which to try them for these etcd clusters.
+     */
+    public List<String> setsByPreference(Set<String> etcds) {
+        return choice(etcds).byPreference(etcds).stream().map(SnapshotSet::set).distinct().toList();
+    }
+
     private Problem noCommonSet(Set<String> first, String set) {
         return Problem.error(
                 ProblemCode.NO_RESTORABLE_SET,

@@ -14,6 +14,7 @@ import restore.RestoreRequest.Stage;
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
 import sets.RecoveryPoint.Source;
+import sets.RolledBackData;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -104,10 +105,14 @@ public final class RecoveryPoints {
         if (snapshots.isEmpty()) {
             return Optional.empty();
         }
+        RolledBackData rolledBack = new RolledBackData(plan.ledger().facts());
+        snapshots.replaceAll(rolledBack::original);
         snapshots.sort(Comparator.comparing(Snapshot::startAt));
         Snapshot elected = snapshots.get(canOutvoteNewest() ? 0 : snapshots.size() - 1);
         boolean mayBeOlder =
-                SnapshotRecord.hidesItsAge(elected) || elected.tags().containsKey(OwnTags.AT_REST);
+                SnapshotRecord.hidesItsAge(elected)
+                        || elected.tags().containsKey(OwnTags.AT_REST)
+                        || rolledBack.isIn(elected);
         String name = Restores.source(request.restore());
         return Optional.of(new Source(name, request.isFromSet(), elected.startAt(), mayBeOlder));
     }

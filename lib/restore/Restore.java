@@ -21,6 +21,7 @@ import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 
 import sets.Labels;
+import sets.RolledBackData;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -184,7 +185,7 @@ public final class Restore {
                         + loaded);
     }
 
-    /** Warnings about the effects of {@code --discard-survivors}. */
+    /** Warnings about the effects of {@code --discard-survivors}, and of earlier rollbacks. */
     public List<Problem> givenUp(Instant now) {
         List<Problem> warnings = new ArrayList<>();
         for (RestorePlan plan : plans) {
@@ -192,11 +193,16 @@ public final class Restore {
                 plan.discoverable().forEach(volume -> warnings.add(restoredBefore(volume)));
             }
         }
-        for (RestoreRequest request : requests()) {
+        for (RestorePlan plan : plans) {
+            RestoreRequest request = plan.request();
+            RolledBackData rolledBack = new RolledBackData(plan.ledger().facts());
+            for (Snapshot snapshot : request.snapshotsInStage()) {
+                rolledBack.warning(snapshot).ifPresent(warnings::add);
+            }
             Optional<Instant> newest =
                     request.sources().stream()
                             .flatMap(source -> source.snapshot().stream())
-                            .map(Snapshot::startAt)
+                            .map(rolledBack::timeOf)
                             .max(Comparator.naturalOrder());
             warnings.addAll(request.survivors().discardWarnings(request.etcd(), newest, now));
         }

@@ -24,6 +24,7 @@ import restore.RestoreRequest.MemberSource;
 import restore.RestoreRequest.Stage;
 
 import sets.OtherTools;
+import sets.RolledBackData;
 import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSet.Part;
@@ -49,6 +50,7 @@ final class RestoreChoice {
     private final String cluster;
     private final List<SnapshotSet> sets;
     private final VolumeAncestry lineage;
+    private final RolledBackData rolledBack;
     private final Set<String> selected;
     private final List<EtcdCluster> statuses;
     private final Options options;
@@ -67,6 +69,7 @@ final class RestoreChoice {
         this.cluster = ledger.cluster();
         this.sets = sets;
         this.lineage = new VolumeAncestry(ledger, sets);
+        this.rolledBack = new RolledBackData(ledger.facts());
         this.selected = selected;
         this.options = options;
         Set<String> wanted = new TreeSet<>(selected);
@@ -85,7 +88,7 @@ final class RestoreChoice {
     Map<String, Set<String>> newestRestorable() {
         Map<String, Set<String>> newest = new LinkedHashMap<>();
         for (String etcd : lost()) {
-            for (SnapshotSet set : sets) {
+            for (SnapshotSet set : byPreference(Set.of(etcd))) {
                 if (set.etcd().equals(etcd) && restoresQuorum(set)) {
                     newest.computeIfAbsent(set.set(), name -> new LinkedHashSet<>()).add(etcd);
                     break;
@@ -93,6 +96,39 @@ final class RestoreChoice {
             }
         }
         return newest;
+    }
+
+    /**
+     * Newest first, but last those that would only undo a rollback of one of these etcd clusters.
+     */
+    List<SnapshotSet> byPreference(Set<String> etcds) {
+        Set<String> last = new HashSet<>();
+        for (SnapshotSet set : sets) {
+            if (etcds.contains(set.etcd()) && undoesRollback(set)) {
+                last.add(set.set());
+            }
+        }
+        return sets.stream().sorted(Comparator.comparing(set -> last.contains(set.set()))).toList();
+    }
+
+    /**
+     * A snapshot of another volume may have the latest writes, unless that volume survives. A
+     * restore that has begun is not abandoned.
+     */
+    private boolean undoesRollback(SnapshotSet set) {
+        List<Part> others = new ArrayList<>(set.parts());
+        if (!others.removeIf(part -> rolledBack.isIn(part.snapshot()))) {
+            return false;
+        }
+        if (hasStarted(set, ledger.restores().current(set.set(), selected))) {
+            return false;
+        }
+        return others.stream().allMatch(part -> survives(set, part));
+    }
+
+    private boolean survives(SnapshotSet set, Part part) {
+        return survivors(set, options.inspections().apply(set)).kept().values().stream()
+                .anyMatch(volume -> volume.id().equals(part.sourceVolume()));
     }
 
     private boolean restoresQuorum(SnapshotSet set) {
@@ -455,7 +491,7 @@ final class RestoreChoice {
         Comparator<Part> byStart =
                 Comparator.comparing(part -> restoredAt(set, part).orElse(Instant.MAX));
         Comparator<Part> byWal = Comparator.comparing(part -> proof.place(part.snapshot()));
-        Comparator<Part> byTime = Comparator.comparing(part -> part.snapshot().startAt());
+        Comparator<Part> byTime = Comparator.comparing(part -> rolledBack.timeOf(part.snapshot()));
         usable.sort(
                 byStart.thenComparing(byWal)
                         .thenComparing(byTime.reversed())

@@ -183,12 +183,19 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
                 newest.add(set.set());
             }
         }
-        return newest.size() == 1;
+        // A rollback of only one of them changes only its order.
+        long orders =
+                etcds.stream()
+                        .map(Set::of)
+                        .map(plan.proposals()::setsByPreference)
+                        .distinct()
+                        .count();
+        return newest.size() == 1 && orders == 1;
     }
 
     private boolean restoreFromNewest(Set<String> etcds) {
         List<String> names =
-                plan.sets().stream().map(SnapshotSet::set).distinct().limit(MAX_SETS).toList();
+                plan.proposals().setsByPreference(etcds).stream().limit(MAX_SETS).toList();
         for (String set : names) {
             Proposal proposal = plan.proposals().ofSet(set, etcds, Stage.QUORUM);
             String does = "restore a quorum from snapshot set " + set;

@@ -1,0 +1,70 @@
+package sets;
+
+import cluster.Facts;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Times;
+import cluster.Trace;
+import cluster.Volume;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Recognises snapshots of volumes whose restore was rolled back. Such a snapshot is recent, but its
+ * data can be as old as the snapshot that was restored.
+ */
+public record RolledBackData(Facts facts) {
+    public boolean isIn(Snapshot snapshot) {
+        return volumeOf(snapshot).isPresent();
+    }
+
+    /**
+     * The time until which the snapshot is known to have the writes. For most that is their start.
+     */
+    public Instant timeOf(Snapshot snapshot) {
+        return original(snapshot).startAt();
+    }
+
+    /** The latest such time in a snapshot set. */
+    public Instant timeOf(SnapshotSet set) {
+        return Times.latest(set.snapshots(), this::timeOf).orElse(Instant.MIN);
+    }
+
+    /**
+     * The snapshot that dates the data of this one. It is itself of a rolled-back volume if that
+     * was in use for days, or if the restored snapshot was deleted.
+     */
+    public Snapshot original(Snapshot snapshot) {
+        return volumeOf(snapshot)
+                .filter(volume -> !SnapshotRecord.showsUse(snapshot, volume))
+                .flatMap(facts::originOf)
+                .filter(origin -> origin.startAt().isBefore(snapshot.startAt()))
+                .map(this::original)
+                .orElse(snapshot);
+    }
+
+    /** For a restore from this snapshot. */
+    public Optional<Problem> warning(Snapshot snapshot) {
+        return volumeOf(snapshot)
+                .map(
+                        volume ->
+                                Problem.warning(
+                                        ProblemCode.GIVEN_UP,
+                                        snapshot.id(),
+                                        "This snapshot is of "
+                                                + volume.id()
+                                                + ", whose restore was rolled back. It has the data of "
+                                                + volume.snapshot()
+                                                + ", and any writes that the rollback discarded.",
+                                        "To choose another snapshot set, run list-snapshots, and name it with --set."));
+    }
+
+    /** A volume that was created empty got its data from a running quorum, so it does not count. */
+    private Optional<Volume> volumeOf(Snapshot snapshot) {
+        return facts.volume(SnapshotRecord.sourceVolume(snapshot))
+                .filter(volume -> !volume.snapshot().isEmpty() && Trace.of(volume).isRolledBack());
+    }
+}
