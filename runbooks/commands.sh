@@ -749,6 +749,15 @@ report_no_leader() { # node...
     return 1
 }
 
+# Commits a request if a member on these nodes waits for one; see report_blocked. It changes no key. The member that can do so may be
+# on another node. Every check for a member calls this when it fails, so that a wait needs only to repeat the check.
+unblock_members() ( # node...
+    blocked=$(on_nodes report_blocked "$@" 2>/dev/null) || :
+    [ -n "$blocked" ] || exit 0
+    all=$(printf '%s\n' "$@" $(runs_node '*') | sort -u)
+    on_nodes 'commits 2s' $all >/dev/null 2>&1 || :
+)
+
 # Succeeds when one of these nodes answers a read. etcd does so only when it has a leader.
 has_leader() ( # node...
     are_named "$@" || exit
@@ -759,6 +768,7 @@ has_leader() ( # node...
         fi
         errors=$(printf '%s\n' ${errors:+"$errors"} "$answer")
     done
+    unblock_members "$@"
     printf '%s\n' "$errors" "${ETCD:-main}: no leader found, none of these nodes is serving reads" >&2
     exit 1
 )
@@ -871,9 +881,13 @@ member_id() { # member name, [peer URL]; reads the output of etcdctl member list
 # Defragments these members one at a time, each only while all of them serve.
 defragment() ( # node...
     are_named "$@" || exit
-    for node; do wait_until 300 on_nodes answers_read "$@" >/dev/null && on_node "$node" defragment_here || exit; done
-    wait_until 300 on_nodes answers_read "$@" >/dev/null
+    for node; do wait_until 300 are_serving "$@" >/dev/null && on_node "$node" defragment_here || exit; done
+    wait_until 300 are_serving "$@" >/dev/null
 )
+
+are_serving() { # node...
+    on_nodes answers_read "$@" || { unblock_members "$@" && return 1; }
+}
 
 # Copies the end of each node's etcd log, and the kubelet's journal, to $EVIDENCE.
 save_logs() ( # node...
@@ -1062,6 +1076,8 @@ same_data() { # node...
     # A member that does not report its status would keep hash_data waiting for minutes.
     if [ "$(printf '%s\n' "$members" | jq length)" -ge $# ]; then
         hashes=$(data_hashes "$revision" "$@") || :
+    else
+        unblock_members "$@"
     fi
     printf '%s\n' "$hashes" | jq -rRs --argjson status "$members" \
         --argjson members $# --arg etcd "${ETCD:-main}" --arg revision "$revision" 'split("\n") | map(split(" ")[1] // empty)

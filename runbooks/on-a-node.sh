@@ -847,6 +847,18 @@ report_loading() (
     [ "$after" -le "$before" ] || echo "$INSTANCE: etcd $ETCD is still loading its data, $after MiB so far"
 )
 
+# Prints a line if this member may be blocked until another one commits a request. Receiving the leader's database does not advance
+# its applied index. If that is over 5,000 entries behind, it refuses its own request to join, thousands of times a second (etcd 3.6.11,
+# server/etcdserver: applySnapshot, publishV3, processInternalRaftRequestOnce). With the API servers off, no other entry ends that.
+report_blocked() (
+    pid=$(etcd_process) && [ -n "$pid" ] || exit 0
+    log=$(log_here 200)
+    case $(variable_of "$pid" ETCD_LOG_LEVEL):${log:-unread} in
+        *'etcdserver: too many requests'*) echo "$INSTANCE: etcd $ETCD is blocked" ;;
+        error:* | panic:* | fatal:* | *:unread) echo "$INSTANCE: the log does not show whether etcd $ETCD is blocked" ;;
+    esac
+)
+
 mib_read() { # process
     awk '$1 == "read_bytes:" { print int($2 / 1048576) }' "/proc/$1/io"
 }

@@ -2,6 +2,7 @@ package runbooks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -70,7 +71,7 @@ class RunbookSafetyTest {
                     printf '[{"Status":{"header":{"cluster_id":%s,"revision":7},"leader":1}}]' $id ;;
                 *hash_data*) echo '[{"HashKV":{"hash":1}}]' ;;
                 *node_name | *answers_read) echo "$1 (member ${1#i-})" ;;
-                *can_restore* | *moved_data | *empty_volumes) ;;
+                *can_restore* | *moved_data | *empty_volumes | *report_blocked) ;;
                 *etcd_versions) printf '3.5.31\\n3.6.6\\n' ;;
                 *etcd_process) echo 1234 ;;
                 *save_data) echo "${DATA:-data}" ;;
@@ -311,6 +312,52 @@ class RunbookSafetyTest {
         Processes.Ended ended = sh("start_quorum i-1 i-2");
         assertEquals(
                 "main has a leader: i-2 (member 2) is serving reads\n", ended.out() + ended.err());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "start_all i-1 i-2 i-3",
+                "wait_for_members i-3",
+                "wait_for_leader i-3",
+                "restart_etcd i-3",
+                "defragment i-3",
+                "wait_until 300 same_data i-3"
+            })
+    void a_wait_has_another_member_commit_for_a_blocked_one(String wait) throws Exception {
+        nodesFirst(
+                """
+                i-3*report_blocked) echo blocked && exit ;;
+                i-[13]*commits*) exit 1 ;;
+                i-3*answers_read | i-3*status*) grep -q 'i-2 commits' "$CALLS" || exit 1
+                """);
+        Processes.Ended ended = sh("wait_until() { shift; \"$@\" || \"$@\"; }; " + wait);
+        assertEquals(0, ended.code(), ended.err());
+    }
+
+    @Test
+    void nothing_is_committed_for_a_member_that_is_silent_for_another_reason() throws Exception {
+        nodesFirst("i-3*answers_read | i-3*status*) exit 1");
+        assertNotEquals(0, sh("has_leader i-3 || same_data i-1 i-2 i-3").code());
+        assertEquals("", shell.calls());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', etcdserver: too many requests, true",
+        "'', context deadline exceeded, false",
+        "error, starting etcd, true",
+        "'', '', true"
+    })
+    void a_member_may_be_blocked_unless_its_log_shows_otherwise(
+            String level, String log, boolean isReported) throws Exception {
+        String line =
+                """
+                . runbooks/on-a-node.sh
+                etcd_process() { echo 1; }; variable_of() { echo %s; }; log_here() { echo %s; }
+                report_blocked
+                """;
+        assertEquals(isReported, sh(line.formatted(level, log)).out().contains("blocked"));
     }
 
     @Test

@@ -91,6 +91,11 @@ public final class EtcdClient {
         ask("/v3/maintenance/snapshot", JSON.createObjectNode());
     }
 
+    /** Lists the alarms, which goes through Raft and changes no key. */
+    void appendEntry() throws IOException {
+        ask("/v3/maintenance/alarm", JSON.createObjectNode());
+    }
+
     public List<Member> members() throws IOException {
         List<Member> members = new ArrayList<>();
         ask("/v3/cluster/member/list", JSON.createObjectNode()).path("members").forEach(m -> members.add(new Member(

@@ -277,7 +277,10 @@ public final class PracticeCluster implements AutoCloseable {
 
     /** Whether all these members answer a linearizable read within this time. An open port alone would prove nothing. */
     public boolean serve(String cluster, List<String> etcdNames, Duration within) {
-        return until(within, () -> etcdNames.stream().allMatch(name -> answers(nodes().clientUrl(cluster, name))));
+        return until(within, () -> {
+            BlockedMembers.unblock(nodes());
+            return etcdNames.stream().allMatch(name -> answers(nodes().clientUrl(cluster, name)));
+        });
     }
 
     /**

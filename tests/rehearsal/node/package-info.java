@@ -1,5 +1,6 @@
 //SOURCES Addresses.java
 //SOURCES BackupStore.java
+//SOURCES BlockedMembers.java
 //SOURCES Cgroups.java
 //SOURCES Controller.java
 //SOURCES EtcdClient.java
