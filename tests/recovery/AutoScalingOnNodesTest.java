@@ -28,7 +28,7 @@ class AutoScalingOnNodesTest extends OnNodesFixture {
     @Test
     void two_stopped_nodes_are_recovered_in_one_run() throws Exception {
         startWithoutSnapshots("auto-scaling", EtcdManagers.NEWEST, "");
-        put("/late");
+        putAnHourLater("/late");
         shell("aws ec2 stop-instances --instance-ids " + NODE_B + " " + NODE_C);
 
         assertReleasedAndRecovered(recover("--yes"));
@@ -37,7 +37,7 @@ class AutoScalingOnNodesTest extends OnNodesFixture {
     @Test
     void two_hung_nodes_are_stopped_and_recovered_in_one_run() throws Exception {
         startWithoutSnapshots("auto-scaling", EtcdManagers.NEWEST, "");
-        put("/late");
+        putAnHourLater("/late");
         shell("on_nodes 'systemctl stop kubelet && pkill -STOP etcd' " + NODE_B + " " + NODE_C);
         impair(Set.of(NODE_B, NODE_C));
 

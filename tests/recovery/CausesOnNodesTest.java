@@ -75,7 +75,7 @@ class CausesOnNodesTest extends OnNodesFixture {
         shell("remove_member $(holder a) etcd-c");
         awaitLog("permanently removed");
         observe("member-removed", "MEMBER_REMOVED");
-        put("/late");
+        putAnHourLater("/late");
         repair("degraded", 21);
 
         shell("on_node " + C + " 'etcdctl put /late original && save_data >/dev/null'");
@@ -90,7 +90,7 @@ class CausesOnNodesTest extends OnNodesFixture {
     @Test
     void damaged_members_are_repaired_and_a_go_back_ends_a_full_quota() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.6");
-        put("/late");
+        putAnHourLater("/late");
 
         shell("corrupt c");
         awaitLog("invalid database");

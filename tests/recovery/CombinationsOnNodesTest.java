@@ -84,6 +84,9 @@ class CombinationsOnNodesTest extends OnNodesFixture implements Operator.Cluster
                         "wait_until 60 same_data $(nodes) && pause_etcd $(holder @)",
                         Condition.BEHIND);
             }
+            if (count == Combination.ALL - 1) {
+                shell("write_for_an_hour");
+            }
         }
     }
 

@@ -48,13 +48,15 @@ class DamagedFilesOnNodesTest extends OnNodesFixture {
         Map<String, Clients> clients = new HashMap<>();
         Map<String, Integer> backedUp = new HashMap<>();
         for (String etcd : seed.etcds()) {
+            shell("write_for_an_hour " + etcd);
             clients.put(etcd, new Clients());
             clients.get(etcd).write(members(etcd).get(0), 130);
             backedUp.put(etcd, clients.get(etcd).written());
             shell(
                     "ETCD="
                             + etcd
-                            + "; on_nodes \"sed -i '/^    env:/a\\    - name: ETCD_SNAPSHOT_COUNT\\n      value: 50' \\$MANIFESTS/etcd-$ETCD*.manifest\" $(nodes)");
+                            + "; on_nodes \"sed -i -e '/ETCD_SNAPSHOT_COUNT/,+1d'"
+                            + " -e '/^    env:/a\\    - name: ETCD_SNAPSHOT_COUNT\\n      value: 50' \\$MANIFESTS/etcd-$ETCD*.manifest\" $(nodes)");
             backUp(etcd, "$(nodes)");
             clients.get(etcd).write(members(etcd).get(0), 130);
             for (EtcdClient member : members(etcd)) {

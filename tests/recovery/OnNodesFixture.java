@@ -59,15 +59,15 @@ abstract class OnNodesFixture {
         start(name, EtcdManagers.NEWEST);
     }
 
-    /** One key is written before the snapshot set, and one after it. */
+    /** One key is written before the snapshot set, and one an hour after it. */
     void start(String name, String managerVersion) throws Exception {
         startWithoutSnapshots(name, managerVersion, "");
         takeSet("night-1");
-        put("/late");
+        putAnHourLater("/late");
     }
 
     void takeSet(String name) throws Exception {
-        cluster.orElseThrow().sync();
+        cluster().sync();
         ended(launchScript("SnapshotAll", "--set", name)).mustEnd("done", 0);
     }
 
@@ -95,18 +95,28 @@ abstract class OnNodesFixture {
         started.sync();
     }
 
+    PracticeCluster cluster() {
+        return cluster.orElseThrow();
+    }
+
     void failLaunchesIn(Set<String> zones) {
-        cluster.orElseThrow().cloud().failLaunchesIn(zones);
+        cluster().cloud().failLaunchesIn(zones);
     }
 
     void impair(Set<String> instances) {
-        cluster.orElseThrow().cloud().impair(instances);
+        cluster().cloud().impair(instances);
     }
 
     void put(String key) throws Exception {
         for (String etcd : ETCDS) {
             shell("ETCD=" + etcd + " on_any_node etcdctl --command-timeout 60s put " + key + " v");
         }
+    }
+
+    /** A member with earlier data, or with none, can then no longer catch up from the Raft log. */
+    void putAnHourLater(String key) throws Exception {
+        shell("write_for_an_hour " + String.join(" ", ETCDS));
+        put(key);
     }
 
     /** Has etcd-manager take a backup of each etcd cluster, as it does whenever it starts. */

@@ -26,7 +26,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
     @Test
     void a_quorum_is_rebuilt_around_one_survivor() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.6");
-        put("/late");
+        putAnHourLater("/late");
         String lease = shell("on_any_node etcdctl lease grant 3600").split(" ")[1];
         long before = revision();
         cause("lose b c");
@@ -41,7 +41,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
     @Test
     void a_survivor_that_answers_nobody_is_joined_by_mounted_blank_volumes() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.WITHOUT_REPLACEMENT, "3.5");
-        put("/late");
+        putAnHourLater("/late");
         cause("lose b c && blank_volume b && blank_volume c && " + WAIT_FOR_MOUNTS);
         shell("on_node $(nodes eu-central-1a) 'restart_here etcd && within 60 find_etcd'");
         Harness.Ran plan = recover().mustEnd("planned", 0);
@@ -54,7 +54,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
     void of_two_survivors_among_five_the_one_that_is_behind_does_not_win() throws Exception {
         startWithoutSnapshots("five-masters", EtcdManagers.NEWEST, "3.5");
         shell("on_node $(holder a-1) stop_here");
-        put("/late");
+        putAnHourLater("/late");
         cause("lose_member a-2 b-2 c-1 && start_etcd $(holder a-1)");
         Harness.Ran ran = confirm().mustEnd("done", 0);
         assertEquals(2, ran.json().at("/recovery/survivors").size());
@@ -64,7 +64,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
     @Test
     void a_lone_snapshot_that_is_newer_than_the_backup_becomes_the_survivor() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.5");
-        put("/late");
+        putAnHourLater("/late");
         shell(
                 """
                 on_nodes sync $(nodes) && aws ec2 create-snapshot --volume-id "$(volume_of main b)" \\
@@ -80,7 +80,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
     @Test
     void only_the_S3_backups_are_left() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.WITHOUT_REPLACEMENT, "3.6");
-        put("/late");
+        putAnHourLater("/late");
         backUp();
         long before = revision();
         cause("lose_both a && lose_both b && lose_both c");
@@ -95,7 +95,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
     void a_run_that_is_killed_between_two_switches_is_finished_by_the_next() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.6");
         takeSet("night-1");
-        put("/late");
+        putAnHourLater("/late");
         String[] command = confirming("--to", "night-1");
         killAt("etcd main is switched", command);
         String tokens = "for m in a b c; do token_of $m; done | sort -u | wc -l";
@@ -113,7 +113,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
     void an_S3_backup_has_the_writes_that_the_survivor_missed() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.6");
         shell("pause_etcd $(holder c)");
-        put("/late");
+        putAnHourLater("/late");
         backUp("main", "$(holder a) $(holder b)");
         // An intact WAL could be ahead of the copy, and would then be used instead.
         shell("corrupt a b && damage_wal a /early && damage_wal b /early");

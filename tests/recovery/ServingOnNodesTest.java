@@ -25,6 +25,7 @@ class ServingOnNodesTest extends OnNodesFixture {
     void a_leader_with_a_wrong_value_is_not_copied_and_the_right_member_can_be_chosen()
             throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.5");
+        shell("write_for_an_hour");
         shell(
                 "on_any_node etcdctl put /secret RIGHTRIGHT && falsify_leader b RIGHTRIGHT WRONGWRONG");
         put("/late"); // Until the next write, etcd answers from its buffer.
@@ -69,7 +70,7 @@ class ServingOnNodesTest extends OnNodesFixture {
             throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.5");
         takeSet("night-1");
-        put("/late");
+        putAnHourLater("/late");
         shell(
                 """
             on_node $(holder c) 'without_kubelet eval "mv $MANIFESTS/etcd-events*.manifest /var/tmp/ && end_pods etcd-manager-events"'

@@ -42,7 +42,7 @@ class UpgradeOnNodesTest extends OnNodesFixture {
         String version = shell("on_any_node etcd_versions | grep ^3.6 | tail -n 1");
         configure(version);
         assertRunsWithin(300, version);
-        put("/late");
+        putAnHourLater("/late");
 
         Harness.Ran back = confirm("--to", "before").mustEnd("done", 0);
         assertRunsWithin(0, version);
@@ -62,7 +62,7 @@ class UpgradeOnNodesTest extends OnNodesFixture {
     @Test
     void the_nodes_lack_the_configured_version() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.5");
-        put("/late");
+        putAnHourLater("/late");
         configure("3.5.99");
         cause("lose b c");
         confirm().mustEnd("done", 0);

@@ -152,6 +152,7 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                 "aws ec2 create-tags --resources $(volume_of main a) --tags " + wrong,
                 "on_node $A end_pods etcd-manager-main",
                 "wait_until 120 eval '! on_node $A etcdctl endpoint health'",
+                "write_for_an_hour",
                 "./jbang fix-tags --etcd main --yes --report \"$EVIDENCE/fixed.json\"",
                 "next=$(jq -r '.next[0]' \"$EVIDENCE/fixed.json\")",
                 "case $next in *' restart_etcd '*) ;; *) echo \"$next\"; false ;; esac",
@@ -172,6 +173,7 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                         + " /proc/$(pgrep -f cluster-name=etcd-events | head -n 1)/mounts'",
                 "stop_etcd $A",
                 "stop_etcd $A",
+                "write_for_an_hour",
                 "start_etcd $A && start_api_servers $A",
                 "start_etcd $A",
                 "wait_until 300 same_data $NODES",
@@ -223,6 +225,7 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                         "on_node $A etcdctl put /registry/events/default/shop.1 started",
                         "for node in $NODES; do on_node $node sync; done",
                         "./jbang snapshot-all --set with-events",
+                        "write_for_an_hour events",
                         "stop_etcd $NODES",
                         "delete_volume events b; delete_volume events c",
                         "./jbang restore-volume --etcd events --set with-events --yes",
@@ -261,6 +264,7 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                 typed(
                         "export BACKUPS=$(backup_store) REPORT=$(mktemp)",
                         "for n in $(seq " + KEYS + "); do etcdctl put /registry/n/$n v$n; done",
+                        "write_for_an_hour",
                         "lose b c",
                         // A member that starts without a quorum answers nobody.
                         "on_node $A end_pods etcd-manager-main",

@@ -210,7 +210,7 @@ class KubernetesRecoveryTest {
                         "incident",
                         "wait_until 600 api_is_ready",
                         "create 1 " + IN_THE_SET,
-                        "./jbang snapshot-all --quiet -o line --set night-1",
+                        "./jbang snapshot-all --quiet -o line --set night-1 && write_for_an_hour",
                         "create " + (IN_THE_SET + 1) + " " + IN_ALL,
                         "lose b c",
                         "wait_until 300 check_access $(nodes)",

@@ -97,10 +97,23 @@ class RunbookSequencesTest {
         type("./jbang verify-quorum-volumes | jq -r .outcome", "lost");
         blocks.addAll(restore.subList(2, restore.size()));
         blocks.addAll(section("manual-restore", "Verification"));
+        type("grep -Eiq 'applying snapshot' \"$PRACTICE_LOGS\"/*-main.log");
         type("unset SAVED");
         blocks.addAll(section("after-a-restore", "Follow-up").subList(0, 3));
         type("jq '.not_in[].objects_lost' \"$EVIDENCE/after-lost.json\"", "0");
         follow("restore-twice", "tests/rehearsal/incidents/quorum-lost.sh");
+    }
+
+    /** In the incidents, the restored members need the leader's whole database. */
+    @Test
+    void members_that_are_one_write_behind_catch_up_from_the_log() throws Exception {
+        type(". runbooks/commands.sh && . tests/rehearsal/incidents/.incident");
+        type("./jbang snapshot-all --quiet && etcdctl put " + TOO_LATE + " kept && lose b c");
+        restoreByHand("ETCDS=main", false);
+        type(
+                "on_nodes 'etcdctl get --print-value-only " + TOO_LATE + "' $(nodes) | xargs",
+                "kept kept kept");
+        follow("young", "");
     }
 
     @Test

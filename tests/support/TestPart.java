@@ -39,7 +39,9 @@ public enum TestPart {
             Pace.TWO_CLUSTERS,
             "BackupsOnNodesTest RealNodesTest ServingOnNodesTest UpgradeOnNodesTest"),
     RUNBOOKS(Pace.TWO_CLUSTERS, "RunbookTest"),
-    MANUAL_RECOVERY(Pace.TWO_CLUSTERS, "EtcdManagerRemediesTest RunbookSequencesTest"),
+    MANUAL_RECOVERY(
+            Pace.TWO_CLUSTERS,
+            "BlockedMemberOnNodesTest EtcdManagerRemediesTest RunbookSequencesTest"),
     GAME_DAYS(Pace.TWO_CLUSTERS, "EtcdManagerDaysTest EtcdManagerLivesTest"),
     KUBERNETES(Pace.ALONE, "KubernetesRecoveryTest RealNodeTest");
 

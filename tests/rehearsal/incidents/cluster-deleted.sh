@@ -5,6 +5,7 @@ set -eu
 aws s3api put-bucket-versioning --bucket my-kops-state --versioning-configuration Status=Enabled
 etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the snapshots'
 ./jbang snapshot-all --set night-1
+write_for_an_hour
 for member in a b c; do
     terminate_node "$AWS_REGION$member"
     delete_volume main $member

@@ -3,6 +3,7 @@
 set -eu
 . tests/rehearsal/incidents/.incident
 ./jbang snapshot-all --set night-1
+write_for_an_hour events
 for member in b c; do
     terminate_node "$AWS_REGION$member"
     delete_volume events $member

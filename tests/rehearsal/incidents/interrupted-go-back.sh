@@ -1,9 +1,11 @@
 #!/bin/sh
 # A go-back to the snapshot set night-1 is killed after its first switch, and its lock has expired.
 set -eu
+. tests/rehearsal/incidents/.incident
 . runbooks/commands.sh
 etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the snapshots'
 ./jbang snapshot-all --set night-1
+write_for_an_hour
 etcdctl --command-timeout 180s del /registry/namespaces/shop
 etcdctl --command-timeout 180s put /registry/namespaces/too-late 'after the snapshots'
 plan=$(./jbang recover --to night-1 -o json | jq -r .plan_id)

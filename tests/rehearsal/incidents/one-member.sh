@@ -4,4 +4,5 @@ set -eu
 . tests/rehearsal/incidents/.incident
 etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the incident'
 ./jbang snapshot-all --set night-1
+write_for_an_hour main events
 lose_both c

@@ -1,5 +1,5 @@
 #!/bin/sh
-# A starting state of runbooks/volume-failed.md. A snapshot set is taken, then one more key is written.
+# A starting state of runbooks/volume-failed.md. A snapshot set is taken, then an hour of writes follows.
 # Then the volume of main/c returns I/O errors for good. EC2 reports nothing.
 set -eu
 . tests/rehearsal/incidents/.incident

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The starting state of runbooks/quorum-lost.md. A snapshot set is taken, then one more key is written.
+# The starting state of runbooks/quorum-lost.md. A snapshot set is taken, then an hour of writes follows.
 # Then the main volumes of members b and c are lost. The node of member a keeps running without a quorum.
 set -eu
 . tests/rehearsal/incidents/.incident

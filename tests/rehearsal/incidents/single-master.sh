@@ -4,4 +4,5 @@ set -eu
 . tests/rehearsal/incidents/.incident
 etcdctl --command-timeout 180s put /registry/namespaces/shop 'before the snapshots'
 ./jbang snapshot-all --set night-1
+write_for_an_hour
 lose a

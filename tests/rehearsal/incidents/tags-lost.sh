@@ -7,3 +7,4 @@ untag b k8s.io/role/control-plane
 untag c KubernetesCluster
 terminate_node "${AWS_REGION}b"
 launch_node "${AWS_REGION}b"
+write_for_an_hour

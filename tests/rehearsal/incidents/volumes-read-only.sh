@@ -1,5 +1,5 @@
 #!/bin/sh
-# A starting state of runbooks/volume-failed.md. A snapshot set is taken, then one more key is written.
+# A starting state of runbooks/volume-failed.md. A snapshot set is taken, then an hour of writes follows.
 # Then ext4 makes the volumes of main/b and main/c read-only.
 set -eu
 . tests/rehearsal/incidents/.incident

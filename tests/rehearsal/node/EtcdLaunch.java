@@ -1,5 +1,6 @@
 package node;
 
+import etcd.EtcdProgram;
 import etcd.RunningEtcd;
 
 import java.io.IOException;
@@ -13,6 +14,15 @@ import java.util.stream.Collectors;
  * token and members.
  */
 record EtcdLaunch(String name, Path dataDir, EtcdState cluster) {
+    /**
+     * Before 3.6, etcd shortens its Raft log only every 100,000 entries, which take minutes to
+     * write. With these settings, every version sends its database to a member that is 12,000
+     * behind.
+     */
+    static Map<String, String> logSettings(EtcdProgram etcd) {
+        return etcd.minor().matches("3\\.[0-5]") ? Map.of("ETCD_SNAPSHOT_COUNT", "5000") : Map.of();
+    }
+
     /** As in etcd-manager, settings are environment variables (pkg/etcd/etcdprocess.go). */
     RunningEtcd start(NodeProgram.Shared shared, Addresses.Address own, NodeLog log)
             throws IOException {
@@ -20,6 +30,7 @@ record EtcdLaunch(String name, Path dataDir, EtcdState cluster) {
             throw new IOException("self node was not included in cluster");
         }
         Map<String, String> settings = new TreeMap<>(shared.addresses().environment());
+        settings.putAll(logSettings(shared.etcd()));
         settings.put("ETCD_NAME", name);
         settings.put("ETCD_DATA_DIR", dataDir.toString());
         settings.put("ETCD_LISTEN_PEER_URLS", own.listeningUrl());

@@ -77,7 +77,8 @@ final class KopsNodes extends Nodes {
         Path home = Files.createDirectories(folder.resolve(instance.id()));
         Files.createDirectories(home.resolve("log"));
         if (!Files.exists(home.resolve("files"))) {
-            new NodeFiles(instance, cluster, region, folder.resolve("pki")).write(home.resolve("files"), specs);
+            new NodeFiles(instance, cluster, region, folder.resolve("pki"), EtcdLaunch.logSettings(etcd))
+                    .write(home.resolve("files"), specs);
         }
         Files.write(home.resolve("names"), List.of(instance.id(), address, cloud.privateName(instance.id())));
         network.describe(instance, address, region);

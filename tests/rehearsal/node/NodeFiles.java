@@ -13,7 +13,7 @@ import practice.StateStore;
 import practice.World;
 
 /** The files that nodeup writes on a control-plane node, as far as etcd needs them (kops v1.36.2 nodeup/pkg/model). */
-record NodeFiles(World.Instance instance, String cluster, String region, Path pki) {
+record NodeFiles(World.Instance instance, String cluster, String region, Path pki, Map<String, String> etcdSettings) {
 
     /** The image of every pod. Only a real kubelet reads it; the programs come by hostPath. */
     static final String IMAGE = "localhost/practice:1";
@@ -92,8 +92,9 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
                 "--dns-suffix=.internal." + cluster, "--grpc-port=" + ports.grpc, "--peer-urls=https://__name__:" + ports.peer,
                 "--quarantine-client-urls=https://__name__:" + ports.quarantined, "--v=6",
                 "--volume-name-tag=k8s.io/etcd/" + etcd, "--volume-provider=aws");
-        return pod("etcd-manager-" + etcd, Stream.concat(flags, tags)) + """
-                    env:
+        StringBuilder env = new StringBuilder("    env:\n");
+        etcdSettings.forEach((key, value) -> env.append("    - name: %s\n      value: \"%s\"\n".formatted(key, value)));
+        return pod("etcd-manager-" + etcd, Stream.concat(flags, tags)) + env + """
                     - name: AWS_REGION
                       value: %s
                     - name: AWS_ENDPOINT_URL_EC2

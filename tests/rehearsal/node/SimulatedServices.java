@@ -88,7 +88,7 @@ public final class SimulatedServices implements NodeServices {
                     '- --log-file='* | '- --also-stdout') ;;
                     '- --'*) set -- "$@" "$second" ;;
                     '- name:') name=$third ;;
-                    'value: '*) export "$name=$second" ;;
+                    'value: '*) second=${second#'"'} && export "$name=${second%'"'}" ;;
                     'path: /etc/kubernetes/pki/'*) pki=$second ;;
                     'path: /var/log/'*) log=$second ;;
                 esac
