@@ -754,7 +754,7 @@ report_no_leader() { # node...
 unblock_members() ( # node...
     blocked=$(on_nodes report_blocked "$@" 2>/dev/null) || :
     [ -n "$blocked" ] || exit 0
-    all=$(printf '%s\n' "$@" $(runs_node '*') | sort -u)
+    all=$(printf '%s\n' "$@" "$(runs_node '*')" | sort -u)
     on_nodes 'commits 2s' $all >/dev/null 2>&1 || :
 )
 
