@@ -56,7 +56,7 @@ import report.Outcome;
 import report.Report;
 import command.ReportingCommand.PageOptions;
 import sets.SetProof;
-import sets.RolledBackData;
+import restore.RolledBackData;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import store.BackupStores;

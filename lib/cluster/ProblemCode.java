@@ -54,7 +54,7 @@ public enum ProblemCode implements ReportCode {
             "start the member's node; if it does not join: restore-volume --etcd ETCD --member MEMBER --empty"),
     QUORUM_NOT_STARTED("the quorum that must start first is not running yet",
             "start etcd on the quorum's nodes and confirm a leader: . runbooks/commands.sh; start_etcd NODE NODE;"
-                    + " same_data NODE NODE"),
+                    + " wait_until 300 same_data NODE NODE"),
     FEWER_THAN_QUORUM("too few members can be restored for a quorum", "use another snapshot set"),
     SNAPSHOT_NOT_COMPLETED("the snapshot has not completed, so it cannot be used", "wait, or use another snapshot set"),
     SNAPSHOT_ARCHIVED("the snapshot is archived", "restore it from the archive first (up to 72 hours)"),
@@ -145,7 +145,7 @@ public enum ProblemCode implements ReportCode {
             "if you need them (etcd does not), correct cloudLabels in the cluster spec once the cluster is healthy"),
     LEADER("tagging volumes does not start etcd",
             "start the restored members, then confirm one leader and identical data before continuing: ."
-                    + " runbooks/commands.sh; start_etcd NODE NODE; same_data NODE NODE"),
+                    + " runbooks/commands.sh; start_etcd NODE NODE; wait_until 300 same_data NODE NODE"),
     REVISION("the etcd revision went back, so Kubernetes components keep stale caches",
             "restart API servers, controllers and kubelets only if the revision went back (see runbooks/after-a-restore.md, Procedure)"),
     EXPECTED_TIME("the estimated duration of the restore steps, if known", ""),
@@ -157,8 +157,8 @@ public enum ProblemCode implements ReportCode {
             "review the plan again"),
     NOT_READ_BACK("NotReadBack", "EC2 accepted a change but does not show it", "run the command again"),
     MEMBER_DOUBTFUL("the member can start from the snapshot, with a caveat", ""),
-    GIVEN_UP("the snapshot has writes that an earlier restore discarded, and cannot join that restore's volumes",
-            "use that restore's snapshot set or one taken since; to go back anyway: --discard-survivors"),
+    GIVEN_UP("the snapshot has writes that an earlier restore discarded, and cannot join that restore's volumes; or its volume was rolled back",
+            "use that restore's snapshot set or one taken since; if it is refused, --discard-survivors goes back anyway, and loses the later writes"),
     MEMBER_DAMAGED("the data in this snapshot or on this member's volume does not start, or would be served incorrectly",
             "keep it until a quorum is up without it, then give its member an empty volume"),
     NO_FILE_SYSTEM("the snapshot has no file system; etcd-manager would silently format the volume",

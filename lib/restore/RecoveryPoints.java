@@ -14,7 +14,6 @@ import restore.RestoreRequest.Stage;
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
 import sets.RecoveryPoint.Source;
-import sets.RolledBackData;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -21,7 +21,6 @@ import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 
 import sets.Labels;
-import sets.RolledBackData;
 
 import java.time.Instant;
 import java.util.ArrayList;

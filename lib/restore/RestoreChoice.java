@@ -24,7 +24,6 @@ import restore.RestoreRequest.MemberSource;
 import restore.RestoreRequest.Stage;
 
 import sets.OtherTools;
-import sets.RolledBackData;
 import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSet.Part;
@@ -33,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /** Chooses which members of each etcd cluster are restored from which snapshots, newest first. */
@@ -99,16 +100,25 @@ final class RestoreChoice {
     }
 
     /**
-     * Newest first, but last those that would only undo a rollback of one of these etcd clusters.
+     * Newest first. A set that would only undo a rollback of one of these etcd clusters follows the
+     * set whose data it has.
      */
     List<SnapshotSet> byPreference(Set<String> etcds) {
-        Set<String> last = new HashSet<>();
+        Map<String, Instant> times = new HashMap<>();
+        BinaryOperator<Instant> later = BinaryOperator.maxBy(Comparator.naturalOrder());
+        for (SnapshotSet set : sets) {
+            times.merge(set.set(), set.newestStartAt().orElse(Instant.MIN), later);
+        }
         for (SnapshotSet set : sets) {
             if (etcds.contains(set.etcd()) && undoesRollback(set)) {
-                last.add(set.set());
+                List<Snapshot> restored =
+                        set.snapshots().stream().filter(rolledBack::isIn).toList();
+                Instant time = Times.latest(restored, rolledBack::timeOf).orElseThrow();
+                times.put(set.set(), time.minusNanos(1));
             }
         }
-        return sets.stream().sorted(Comparator.comparing(set -> last.contains(set.set()))).toList();
+        Comparator<SnapshotSet> byData = Comparator.comparing(set -> times.get(set.set()));
+        return sets.stream().sorted(byData.reversed()).toList();
     }
 
     /**

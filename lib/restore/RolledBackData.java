@@ -1,4 +1,4 @@
-package sets;
+package restore;
 
 import cluster.Facts;
 import cluster.Problem;
@@ -8,6 +8,8 @@ import cluster.SnapshotRecord;
 import cluster.Times;
 import cluster.Trace;
 import cluster.Volume;
+
+import sets.SnapshotSet;
 
 import java.time.Instant;
 import java.util.Optional;
@@ -48,23 +50,26 @@ public record RolledBackData(Facts facts) {
 
     /** For a restore from this snapshot. */
     public Optional<Problem> warning(Snapshot snapshot) {
-        return volumeOf(snapshot)
-                .map(
-                        volume ->
-                                Problem.warning(
-                                        ProblemCode.GIVEN_UP,
-                                        snapshot.id(),
-                                        "This snapshot is of "
-                                                + volume.id()
-                                                + ", whose restore was rolled back. It has the data of "
-                                                + volume.snapshot()
-                                                + ", and any writes that the rollback discarded.",
-                                        "To choose another snapshot set, run list-snapshots, and name it with --set."));
+        Optional<Volume> volume = volumeOf(snapshot);
+        if (volume.isEmpty()) {
+            return Optional.empty();
+        }
+        String summary =
+                "This snapshot is of "
+                        + volume.get().id()
+                        + ", whose restore was rolled back. It has the data of "
+                        + volume.get().snapshot()
+                        + ", and any writes that the rollback discarded.";
+        String hint = "If you do not want that data, name an earlier snapshot set with --set.";
+        return Optional.of(Problem.warning(ProblemCode.GIVEN_UP, snapshot.id(), summary, hint));
     }
 
     /** A volume that was created empty got its data from a running quorum, so it does not count. */
+    public static boolean isOn(Volume volume) {
+        return !volume.snapshot().isEmpty() && Trace.of(volume).isRolledBack();
+    }
+
     private Optional<Volume> volumeOf(Snapshot snapshot) {
-        return facts.volume(SnapshotRecord.sourceVolume(snapshot))
-                .filter(volume -> !volume.snapshot().isEmpty() && Trace.of(volume).isRolledBack());
+        return facts.volume(SnapshotRecord.sourceVolume(snapshot)).filter(RolledBackData::isOn);
     }
 }

@@ -78,7 +78,7 @@ final class UnrestoredWrites {
     private Instant dataTimeOf(Part part) {
         Optional<Volume> source = facts.volume(part.sourceVolume());
         if (source.isEmpty() || !SnapshotRecord.isOfVolumeAtRest(part.snapshot(), source.get())) {
-            return part.snapshot().startAt();
+            return new RolledBackData(facts).timeOf(part.snapshot());
         }
         Volume volume = source.get();
         List<Instant> seen = new ArrayList<>();
@@ -116,6 +116,9 @@ final class UnrestoredWrites {
                                 .map(name -> " in snapshot set " + name)
                                 .orElse("");
                 byVolume.put(source, warning(snapshot.id(), "the snapshot" + inSet));
+            } else if (isNewer && related.contains(source) && mayHaveRolledBackWrites(snapshot)) {
+                byVolume.put(
+                        source, warning(snapshot.id(), "the snapshot of a rolled-back volume"));
             }
         }
         for (Volume volume : facts.volumes()) {
@@ -124,6 +127,12 @@ final class UnrestoredWrites {
             }
         }
         return List.copyOf(byVolume.values());
+    }
+
+    /** A survivor either took part in those writes, or is what the rollback went back to. */
+    private boolean mayHaveRolledBackWrites(Snapshot snapshot) {
+        return new RolledBackData(facts).isIn(snapshot)
+                && etcd.members().stream().noneMatch(EtcdCluster.Member::counted);
     }
 
     /** Whether it may have data of the etcd cluster, but is not a current member's volume. */

@@ -17,6 +17,7 @@
 //SOURCES Retirement.java
 //SOURCES Rollback.java
 //SOURCES RollbackGuards.java
+//SOURCES RolledBackData.java
 //SOURCES SnapshotSource.java
 //SOURCES SpareVolume.java
 //SOURCES Survivors.java

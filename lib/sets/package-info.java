@@ -3,7 +3,6 @@
 //SOURCES Labels.java
 //SOURCES OtherTools.java
 //SOURCES RecoveryPoint.java
-//SOURCES RolledBackData.java
 //SOURCES SetFindings.java
 //SOURCES SetProof.java
 //SOURCES SnapshotPlan.java

@@ -16,13 +16,21 @@ import support.RestoreFixture;
 import support.TruthTable;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /** The old snapshot set s1 was restored next to survivor a, saved as s2, and rolled back. */
 class RolledBackSetTest {
     private static final Duration AGE = Duration.ofDays(330);
 
-    private final RestoreFixture account = RestoreFixture.start(RestoreFixture.quorumLost());
+    private final RestoreFixture account =
+            RestoreFixture.start(
+                    RestoreFixture.quorumLost()
+                            .plus(
+                                    Worlds.set(
+                                            "s0",
+                                            Worlds.named("three-masters"),
+                                            Instant.now().minus(Duration.ofDays(30)))));
 
     @BeforeEach
     void restore_save_and_roll_back() {
@@ -82,11 +90,12 @@ class RolledBackSetTest {
     }
 
     @Test
-    void the_set_is_used_with_a_warning_if_no_other_is_left() {
+    void the_set_is_used_with_a_warning_if_the_original_is_gone() {
         account.cloud().snapshots().stream()
                 .filter(snapshot -> snapshot.tags().containsValue("s1"))
                 .forEach(old -> account.ec2().deleteSnapshot(r -> r.snapshotId(old.id())));
         Harness.Ran plan = restore().mustEnd("planned", 0);
+        assertEquals("s2", plan.json().at("/recovery/source").asText());
         assertTrue(plan.json().at("/recovery/may_be_older").asBoolean(), plan.shown());
         assertTrue(plan.warnings().contains("GIVEN_UP"), plan.shown());
     }

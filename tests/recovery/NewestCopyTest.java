@@ -21,6 +21,8 @@ import scripts.recovery.nodes.NodeCommands.Exit;
 import support.Harness;
 
 import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -64,6 +66,32 @@ class NewestCopyTest extends ModelFixture {
                         world -> world.plus(stale));
         outage.volumes.put(stale.id(), outage.data("main", "a", 1));
         assertRecovers(5);
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(ints = {1, Combination.ALL})
+    void snapshots_of_a_restore_that_was_rolled_back_do_not_win(int keysAtRollback) {
+        Instant longAgo = ModelOutage.BEGUN.minus(Duration.ofDays(30));
+        World.Snapshot[] old = Worlds.set("old", RecoverFixture.THREE, longAgo);
+        Combination faults = Combination.parse(ALL_LOST + " set=NEWER backup=MISSING damage=WAL");
+        outage = new ModelOutage(faults, home, world -> world.plus(old));
+        outage.account.restore("--set", "old", "--etcd", "main", "--yes").mustEnd("done", 0);
+        for (World.Volume volume : outage.account.made()) {
+            String member = volume.tags().get("etcd-ops/member");
+            outage.volumes.put(volume.id(), outage.data("main", member, keysAtRollback));
+        }
+        outage.account.snapshotAll("mistake");
+        outage.account.rollBack("old.1").mustEnd("done", 0);
+
+        Harness.Ran named = outage.recover("--to", "mistake");
+        assertEquals(
+                30,
+                Duration.ofSeconds(named.json().at("/recovery/age_s").asLong()).toDays(),
+                named.shown());
+        assertTrue(screen().contains("30d old rolled back"));
+        outage.recover("--yes").mustEnd("refused", 20);
+        assertRecovers(faults.keysInSet());
     }
 
     @Tag("ci")

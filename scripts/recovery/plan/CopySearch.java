@@ -12,6 +12,8 @@ import image.Inspected;
 import image.Log;
 import image.Member;
 
+import restore.RolledBackData;
+
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;
 import scripts.recovery.state.FailedLaunch;
@@ -141,9 +143,14 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                         .toList();
         for (MemberDisk disk : now.disks(etcd)) {
             int wanted = disk.is(MemberDisk.Kind.DAMAGED) ? SNAPSHOTS_OF_DAMAGED : 1;
+            // One snapshot of a rolled-back volume is compared, but it must not hide earlier ones.
+            boolean hasRolledBack = false;
             for (Snapshot snapshot :
                     RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), until, now)) {
                 if (wanted == 0 || live.contains(SnapshotRecord.sourceVolume(snapshot))) {
+                    continue;
+                }
+                if (hasRolledBack && new RolledBackData(now.facts()).isIn(snapshot)) {
                     continue;
                 }
                 Optional<Inspected> read = sources.read(snapshot);
@@ -151,7 +158,11 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                         .orElse(!SnapshotRecord.isMaybeEmpty(snapshot))) {
                     DataCopy copy = snapshot(Kind.SNAPSHOT, disk, snapshot);
                     copies.add(copy);
-                    wanted -= copy.isRead() ? 1 : 0;
+                    if (copy.isRolledBack()) {
+                        hasRolledBack = copy.isRead();
+                    } else if (copy.isRead()) {
+                        wanted--;
+                    }
                 }
             }
         }
@@ -193,7 +204,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     }
 
     private DataCopy snapshot(Kind kind, MemberDisk of, Snapshot snapshot) throws Halt {
-        Rebuild.Data data = DataCopy.dataOf(snapshot);
+        Rebuild.Data data = DataCopy.dataOf(snapshot, now.facts());
         // A volume that was retired because it failed is lost, and not left behind by a restore.
         Optional<Volume> source =
                 now.facts()

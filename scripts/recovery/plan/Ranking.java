@@ -151,11 +151,16 @@ public final class Ranking {
 
     /** A restore of volumes and its rollback keep the ids, and reuse positions in the log. */
     private boolean isAbandoned(DataCopy copy) {
-        List<DataCopy> behind =
+        List<DataCopy> kept =
                 current.stream()
                         .filter(DataCopy::isRead)
-                        .filter(other -> isBehind(other, copy))
+                        .filter(other -> !other.isRolledBack())
                         .toList();
+        if (copy.isRolledBack()
+                && kept.stream().anyMatch(other -> !other.seenAt().isBefore(copy.seenAt()))) {
+            return true;
+        }
+        List<DataCopy> behind = kept.stream().filter(other -> isBehind(other, copy)).toList();
         if (Lineage.quorumSeenAt(behind, quorum)
                 .isAfter(copy.isOfMember() ? Instant.MAX : copy.seenAt().plus(Content.ONE_SET))) {
             return true;

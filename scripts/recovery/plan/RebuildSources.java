@@ -10,6 +10,9 @@ import cluster.SnapshotRecord;
 import image.Inspected;
 import image.Member;
 
+import restore.RolledBackData;
+
+import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
@@ -99,7 +102,7 @@ public record RebuildSources(Readings readings) {
             throw refusal("No snapshot of " + what + " is restorable.");
         }
         Snapshot newest = now.facts().snapshots().get(proof.newestFirst().get(0));
-        return Optional.of(new Rebuild.Data(name, newest.startAt().toEpochMilli(), newest.id()));
+        return Optional.of(DataCopy.dataOf(name, newest, now.facts()));
     }
 
     /** A snapshot of one of the members, by its id. */
@@ -108,19 +111,21 @@ public record RebuildSources(Readings readings) {
                 .map(MemberSnapshot::snapshot)
                 .filter(snapshot -> snapshot.id().equals(id))
                 .findFirst()
-                .map(snapshot -> new Rebuild.Data(id, snapshot.startAt().toEpochMilli(), id));
+                .map(snapshot -> DataCopy.dataOf(id, snapshot, now.facts()));
     }
 
     /** One member's snapshots by any tool, newest first, including pending ones. */
     static List<Snapshot> latestSnapshots(
             EtcdCluster etcd, String member, Instant until, Observation now) {
-        return newestFirst(etcd, now)
-                .filter(each -> each.member().member().equals(member))
-                .map(MemberSnapshot::snapshot)
-                .filter(each -> each.state().equals("pending") || isAvailable(each))
-                .filter(each -> !each.startAt().isAfter(until))
-                .limit(MOST_CANDIDATES)
-                .toList();
+        List<Snapshot> all =
+                newestFirst(etcd, now)
+                        .filter(each -> each.member().member().equals(member))
+                        .map(MemberSnapshot::snapshot)
+                        .filter(each -> each.state().equals("pending") || isAvailable(each))
+                        .filter(each -> !each.startAt().isAfter(until))
+                        .toList();
+        long rolledBack = all.stream().filter(new RolledBackData(now.facts())::isIn).count();
+        return all.stream().limit(MOST_CANDIDATES + rolledBack).toList();
     }
 
     private static Stream<MemberSnapshot> newestFirst(EtcdCluster etcd, Observation now) {

@@ -1,8 +1,11 @@
 package scripts.recovery.state;
 
+import cluster.Facts;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
+
+import restore.RolledBackData;
 
 import java.time.Instant;
 import java.util.List;
@@ -41,9 +44,14 @@ public record DataCopy(
         DAMAGED_MEMBER
     }
 
-    public static Rebuild.Data dataOf(Snapshot snapshot) {
+    public static Rebuild.Data dataOf(Snapshot snapshot, Facts facts) {
         String name = SnapshotRecord.of(snapshot).set().orElse(snapshot.id());
-        return new Rebuild.Data(name, snapshot.startAt().toEpochMilli(), snapshot.id());
+        return dataOf(name, snapshot, facts);
+    }
+
+    public static Rebuild.Data dataOf(String name, Snapshot snapshot, Facts facts) {
+        Instant time = new RolledBackData(facts).timeOf(snapshot);
+        return new Rebuild.Data(name, time.toEpochMilli(), snapshot.id());
     }
 
     public DataCopy withFlaw(String why) {
@@ -65,6 +73,10 @@ public record DataCopy(
     /** Whether a member's volume holds it now. */
     public boolean isOfMember() {
         return !is(Kind.SNAPSHOT, Kind.S3_BACKUP);
+    }
+
+    public boolean isRolledBack() {
+        return is(Kind.SNAPSHOT) && volume.filter(RolledBackData::isOn).isPresent();
     }
 
     public boolean isRead() {

@@ -48,7 +48,7 @@ record CopiesView(RecoveryPlan plan) {
                 switch (selection.ranking().standing(copy)) {
                     case USABLE -> "";
                     case NOT_COMPARED -> "not compared";
-                    case ABANDONED -> "from before a go-back";
+                    case ABANDONED -> copy.isRolledBack() ? "rolled back" : "from before a go-back";
                     case UNUSABLE -> copy.position().isPresent() ? "unusable" : "unreadable";
                     case OTHER_CLUSTER -> selection.used().isPresent() ? "other cluster" : "";
                 };
