@@ -39,11 +39,14 @@ final class RecordedState {
     }
 
     JsonNode latest(String field) {
+        return find(field).orElseThrow();
+    }
+
+    private Optional<JsonNode> find(String field) {
         return changes.stream()
                 .filter(change -> change.has(field))
                 .reduce((earlier, later) -> later)
-                .orElseThrow()
-                .get(field);
+                .map(change -> change.get(field));
     }
 
     Instant time() {
@@ -107,6 +110,14 @@ final class RecordedState {
         world.volumes().forEach(volume -> fillIfRestored(nodes.volumes, volume));
         each(latest("locks"), (node, lock) -> loadLock(nodes.stored, node, lock, elapsed));
         loadStopped(nodes, latest("stopped_managers"), latest("stopped_api_servers"));
+        find("failures").ifPresent(failures -> loadFailed(nodes, failures, latest("unmounted")));
+    }
+
+    private static void loadFailed(SimulatedNodes nodes, JsonNode failures, JsonNode unmounted) {
+        each(failures, (volume, failure) -> nodes.fail(volume, failure.asText()));
+        each(
+                unmounted,
+                (node, ids) -> ids.forEach(id -> nodes.host(node).unmounted.add(id.asText())));
     }
 
     /** The data of a restored volume was recorded only once a node had attached it. */

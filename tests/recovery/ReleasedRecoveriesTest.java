@@ -42,6 +42,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -104,7 +105,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
     }
 
     static Stream<Arguments> openRecords() throws IOException {
-        return Kills.sample(allOpenRecords(), 11);
+        return Kills.sample(allOpenRecords(), 19);
     }
 
     static Stream<Arguments> openGoBacks() throws IOException {
@@ -112,7 +113,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
                 allOpenRecords().stream()
                         .filter(row -> row.get()[0].toString().endsWith("go-back"))
                         .toList(),
-                8);
+                12);
     }
 
     /** The home directory stays empty, as on a colleague's machine. */
@@ -280,9 +281,21 @@ class ReleasedRecoveriesTest extends RebuildFixture {
                 assertNoKeyLost("events");
             }
             case "abort" -> assertAborted();
+            case "remount" -> assertRepairedWith(Set.of(main("a"), main("b"), main("c")));
+            case "retire" -> assertRepairedWith(Set.of(main("a")));
             default -> SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
         }
         assertTrue(recover().json().get("unfinished").isNull());
+    }
+
+    /** No key is lost, and of main's original volumes exactly these have a discovery tag. */
+    private void assertRepairedWith(Set<String> kept) {
+        SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
+        nodes.members("main").forEach(member -> assertEquals(Optional.empty(), member.failure()));
+        for (String id : List.of(main("a"), main("b"), main("c"))) {
+            boolean isTagged = account.now().volume(id).tags().containsKey("k8s.io/etcd/main");
+            assertEquals(kept.contains(id), isTagged, id);
+        }
     }
 
     /** recover can often finish without the record, which would hide that it is unreadable. */
@@ -326,7 +339,13 @@ class ReleasedRecoveriesTest extends RebuildFixture {
 
     @Tag("ci")
     @ParameterizedTest
-    @CsvSource({"5219737-go-back, 22", "5219737-restore-and-bump, 15", "5219737-abort, 2"})
+    @CsvSource({
+        "5219737-go-back, 22",
+        "5219737-restore-and-bump, 15",
+        "5219737-abort, 2",
+        "6b1dfda-remount, 4",
+        "6b1dfda-retire, 8"
+    })
     void a_sample_of_the_records_is_finished(String name, int changes) throws IOException {
         the_same_command_finishes_a_record(name, changes);
     }
