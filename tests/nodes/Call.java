@@ -48,6 +48,8 @@ public record Call(
                     "remove_member",
                     "compact_here",
                     "defragment",
+                    "disarm_corrupt",
+                    "set_trashcan_aside",
                     "disarm_here");
 
     static Call parse(Map<String, String> variables, List<String> line, Consumer<String> output) {

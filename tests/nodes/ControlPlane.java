@@ -5,6 +5,8 @@ import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
+import support.ClusterWatcher;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -13,6 +15,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +25,9 @@ import java.util.stream.Stream;
 public final class ControlPlane {
     /** What no recovery may ever cause. */
     final List<String> violations = new ArrayList<>();
+
+    /** Runs while a member is down for a restart, which no later look would show. */
+    Runnable onRestart = () -> {};
 
     private final Map<String, Quorum> quorums = new LinkedHashMap<>();
     private final List<String> latestWrites = new ArrayList<>();
@@ -73,7 +79,7 @@ public final class ControlPlane {
         quorums.forEach(
                 (etcd, quorum) -> {
                     if (quorum.serving().stream().anyMatch(member -> !member.host().isApiStopped)) {
-                        String key = "/write-" + ++writes;
+                        String key = ClusterWatcher.CLIENT_KEY + ++writes;
                         quorum.put(key);
                         if (etcd.equals("main") && wasApiUp) {
                             latestWrites.add(key);
@@ -107,6 +113,7 @@ public final class ControlPlane {
                 Disk disk = member.disk();
                 disk.trashcan.add(new Disk.Trash(disk.data.remove(disk.token()), at));
                 disk.use(member.newData(token, keys));
+                disk.createdAt = Optional.of(at);
                 member.pod().restart();
             }
         }
@@ -149,5 +156,18 @@ public final class ControlPlane {
                     "{\"etcdVersion\":\"" + version + "\"}",
                     at)
         };
+    }
+
+    /** The etcd-managers that keep a copy of a mount are restarted to release it. */
+    void restartOthers(String etcd, String node) {
+        for (Member other : machines.membersOn(node)) {
+            if (other.host().sharesMounts && !other.etcd().equals(etcd) && !other.pod().isStopped) {
+                other.pod().isStopped = true;
+                quorum(other.etcd()).elect();
+                onRestart.run();
+                other.pod().restart();
+                quorum(other.etcd()).elect();
+            }
+        }
     }
 }

@@ -6,6 +6,7 @@ import image.KubeSystem;
 import practice.StateStore;
 import practice.Worlds;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,7 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         out.accept("api_server=" + (host.isApiStopped ? "" : "12"));
         out.accept("api_ready=" + (plane.isApiReady(node) ? "yes" : ""));
         out.accept("lock=" + stored.holder(node));
+        out.accept("root_failed=" + (host.isRootReadOnly ? "yes" : ""));
         ofRecord(node, out);
         List<String> empty = new ArrayList<>();
         for (Member member : machines.membersOn(node)) {
@@ -46,7 +48,7 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
                                             member.etcd()
                                                     + ".log=unable to mount master volume: "
                                                     + error));
-            if (!member.hasMounted() || member.failure().isPresent()) {
+            if (!member.probe().equals("works")) {
                 continue;
             }
             Consumer<String> ofVolume = line -> out.accept(member.volume() + "." + line);
@@ -75,7 +77,10 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
             return Optional.of("mount: command not found");
         }
         return Optional.of("/mnt/master-" + member.volume() + ": 'fsck' found errors")
-                .filter(any -> !member.hasMounted() && member.disk().isRuined);
+                .filter(
+                        any ->
+                                !member.hasMounted()
+                                        && (member.disk().isRuined || member.disk().hasBadInode));
     }
 
     private void ofRecord(String place, Consumer<String> out) {
@@ -135,7 +140,11 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         }
         EtcdData data = disk.current().orElseThrow();
         out.accept("process=" + (1000 + member.pod().starts));
-        out.accept("created=" + (disk.isFilledLater ? 2000 : 1000));
+        out.accept(
+                "created="
+                        + disk.createdAt
+                                .map(Instant::getEpochSecond)
+                                .orElse(disk.isFilledLater ? 2000L : 1000L));
         out.accept("raft_snapshot=1.snap");
         out.accept("members=" + quorum.listedBy(member));
         if (member.pod().hasServed) {
@@ -144,8 +153,9 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
                             .map(name -> "\"alarm:" + name + "\"")
                             .collect(Collectors.joining(","));
             out.accept(
-                    "status=[{\"Status\":{\"header\":{\"revision\":%d},\"errors\":[%s]}}]"
-                            .formatted(data.revision(), alarms));
+                    "status=[{\"Status\":{\"header\":{\"revision\":%d,\"member_id\":%d},\"leader\":%d,\"errors\":[%s]}}]"
+                            .formatted(
+                                    data.revision(), data.id(), leaderOf(member, quorum), alarms));
         }
         if (quorum.serves(member.node())) {
             String pairs =
@@ -156,5 +166,12 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
             out.accept("serves=yes");
             out.accept("kube_system={\"header\":{},\"kvs\":[" + pairs + "]}");
         }
+    }
+
+    private static long leaderOf(Member member, Quorum quorum) {
+        return quorum.leading
+                .filter(any -> quorum.serves(member.node()) && !quorum.isElecting)
+                .map(name -> member.disk().current().orElseThrow().of(name).id())
+                .orElse(0L);
     }
 }

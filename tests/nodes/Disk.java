@@ -47,6 +47,18 @@ public final class Disk {
     /** Whether its file system is beyond repair. */
     boolean isRuined;
 
+    /** Whether a file that etcd never opens returns I/O errors. fsck gives up on that. */
+    public boolean hasBadInode;
+
+    /** Whether etcd-manager formats it at the next mount. */
+    public boolean lacksSuperblock;
+
+    /** Whether somebody has deleted the data, so that etcd starts only once a peer answers. */
+    boolean isWiped;
+
+    /** Of its data directory. Empty if that is older than all backups. */
+    Optional<Instant> createdAt = Optional.empty();
+
     /** Stands for the inode of its data directory. */
     int timesSetAside;
 
@@ -86,7 +98,7 @@ public final class Disk {
     }
 
     public boolean isDamaged() {
-        return current().filter(each -> !each.damaged().isEmpty()).isPresent();
+        return isWiped || current().filter(each -> !each.damaged().isEmpty()).isPresent();
     }
 
     public boolean isEmpty() {
@@ -114,6 +126,7 @@ public final class Disk {
         state.filter(old -> !old.token().equals(next.token()))
                 .ifPresent(old -> statesBefore.put(next.token(), old));
         state = Optional.of(next);
+        isWiped = false;
         hasWrongValue = false;
     }
 
@@ -125,7 +138,14 @@ public final class Disk {
         started.remove(token);
     }
 
+    /** As rm -r data/*. */
+    public void wipe() {
+        data.clear();
+        isWiped = true;
+    }
+
     public void setAside() {
+        isWiped = false;
         timesSetAside++;
         stateFile = Optional.empty();
         state = Optional.empty();
@@ -138,11 +158,19 @@ public final class Disk {
         Disk copy = new Disk();
         copy.state = state;
         copy.isRuined = isRuined;
+        copy.hasBadInode = hasBadInode;
+        copy.lacksSuperblock = lacksSuperblock;
+        copy.isWiped = isWiped;
         copy.data.putAll(data);
         copy.staged.putAll(staged);
         copy.statesBefore.putAll(statesBefore);
         copy.started.addAll(started);
         copy.trashcan.addAll(trashcan);
         return copy;
+    }
+
+    void accept() {
+        accepted = token();
+        trashcan.clear();
     }
 }

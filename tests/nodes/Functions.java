@@ -47,24 +47,29 @@ record Functions(
         Quorum quorum = plane.quorum(etcd);
         return switch (call.function()) {
             case "describe_node" -> onNodes(call, node -> description.print(node, call.output()));
-            case "write_record" ->
+            case "write_record" -> tryOnNodes(call, node -> writeRecord(call, node));
+            case "volume_users" -> onNodes(call, node -> printUsers(call, node));
+            case "has_file_system" ->
+                    tryOnNodes(
+                            call,
+                            node ->
+                                    machines.member(etcd, node).orElseThrow().disk().lacksSuperblock
+                                            ? Exit.COPY_UNUSABLE
+                                            : Exit.SUCCESS);
+            case "disarm_corrupt" -> done(quorum.alarms::clear);
+            case "set_trashcan_aside" ->
                     onNodes(
                             call,
-                            node -> stored.write(node, machines.membersOn(node), call.argument(0)));
+                            node ->
+                                    machines.membersOn(node)
+                                            .forEach(member -> member.disk().accept()));
             case "take_lock" -> takeLock(call);
             case "stop_api_servers" ->
-                    onNodes(call, node -> machines.host(node).isApiStopped = true);
+                    onManifests(call, node -> done(() -> machines.host(node).isApiStopped = true));
             case "start_api_servers" -> startApiServers(call);
             case "pause_etcd" -> pause(call, etcd);
             case "stop_etcd" ->
-                    then(
-                            pause(call, etcd),
-                            () ->
-                                    onNodes(
-                                            call,
-                                            node ->
-                                                    machines.member(etcd, node)
-                                                            .ifPresent(machines::detach)));
+                    then(pause(call, etcd), () -> onNodes(call, node -> detach(etcd, node)));
             case "start_etcd" -> start(call, etcd);
             case "start_quorum" -> then(start(call, etcd), () -> waits.forLeader(call, etcd));
             case "restart_etcd" ->
@@ -150,12 +155,13 @@ record Functions(
     }
 
     private Exit onPods(Call call, String etcd, Consumer<String> effect) {
-        return tryOnNodes(
-                call,
-                node ->
-                        machines.host(node).pod(etcd).lacksManifest
-                                ? call.fail("no etcd-" + etcd + " manifest")
-                                : done(() -> effect.accept(node)));
+        return tryOnNodes(call, node -> onPod(call, etcd, node, effect));
+    }
+
+    private Exit onPod(Call call, String etcd, String node, Consumer<String> effect) {
+        return machines.host(node).pod(etcd).lacksManifest
+                ? call.fail("no etcd-" + etcd + " manifest")
+                : done(() -> effect.accept(node));
     }
 
     private Exit onVolume(Call call, String etcd) {
@@ -194,14 +200,63 @@ record Functions(
                 : done(() -> call.nodes().forEach(machines::release));
     }
 
+    private Exit writeRecord(Call call, String node) {
+        List<Member> usable =
+                machines.membersOn(node).stream()
+                        .filter(member -> member.probe().equals("works"))
+                        .toList();
+        usable.forEach(member -> stored.records.put(member.volume(), call.argument(0)));
+        if (machines.host(node).isRootReadOnly) {
+            return usable.isEmpty()
+                    ? call.fail("cannot store the record of the recovery")
+                    : Exit.SUCCESS;
+        }
+        return done(() -> stored.records.put(node, call.argument(0)));
+    }
+
+    private Exit onManifests(Call call, Function<String, Exit> function) {
+        return tryOnNodes(
+                call,
+                node ->
+                        machines.host(node).isRootReadOnly
+                                ? call.fail("mv: Read-only file system")
+                                : function.apply(node));
+    }
+
+    private void detach(String etcd, String node) {
+        machines.member(etcd, node)
+                .ifPresent(
+                        member -> {
+                            plane.restartOthers(etcd, node);
+                            machines.detach(member);
+                        });
+    }
+
+    private void printUsers(Call call, String node) {
+        if (machines.host(node).busy.contains(call.argument(0))) {
+            call.succeed("process=4242 (bash)");
+        }
+    }
+
     private Exit releaseFailed(Call call, String etcd) {
         return then(
                 endPods(call, etcd, node -> machines.host(node).pod(etcd).isStopped = true),
-                () -> onNodes(call, node -> machines.host(node).unmounted.add(call.argument(0))));
+                () -> tryOnNodes(call, node -> unmount(call, etcd, node)));
+    }
+
+    private Exit unmount(Call call, String etcd, String node) {
+        String volume = call.argument(0);
+        if (machines.host(node).busy.contains(volume)) {
+            return call.fail(volume + " is in use and cannot be unmounted");
+        }
+        if (machines.host(node).unmounted.add(volume)) {
+            plane.restartOthers(etcd, node);
+        }
+        return Exit.SUCCESS;
     }
 
     private Exit endPods(Call call, String etcd, Consumer<String> effect) {
-        Exit exit = onPods(call, etcd, effect);
+        Exit exit = onManifests(call, node -> onPod(call, etcd, node, effect));
         boolean isStuck =
                 machines.named(call).stream()
                         .flatMap(node -> machines.member(etcd, node).stream())

@@ -52,7 +52,16 @@ public final class Host {
     public final List<String> reported = new ArrayList<>();
 
     /** The attached volumes that are not mounted, because they have failed. */
-    final Set<String> unmounted = new HashSet<>();
+    public final Set<String> unmounted = new HashSet<>();
+
+    /** The volumes in whose folder a shell is open, so that they cannot be unmounted. */
+    public final Set<String> busy = new HashSet<>();
+
+    /** Whether each etcd-manager was started after the other's mount, and has a copy of it. */
+    public boolean sharesMounts;
+
+    /** No manifest can be moved until the next boot. */
+    public boolean isRootReadOnly;
 
     private final Map<String, Pod> pods = new HashMap<>();
 

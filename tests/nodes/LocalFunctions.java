@@ -67,6 +67,7 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
                     "find_entries",
                     "compact_here",
                     "disarm_here",
+                    "disarm_corrupt",
                     "list_keys",
                     "page_checksums",
                     "key_checksums" ->

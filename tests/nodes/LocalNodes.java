@@ -1,11 +1,13 @@
 package nodes;
 
+import java.io.IOException;
 import practice.Cloud;
 import practice.World;
 
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.nodes.NodeCommands.Exit;
 
+import support.ClusterWatcher;
 import support.RecoveryRules;
 
 import java.time.Duration;
@@ -54,6 +56,9 @@ public final class LocalNodes implements NodeCommands, RecoveryRules.Witness {
             if (call.is("api_servers_ready") && !call.nodes().stream().allMatch(this::servesAll)) {
                 return simulated.waits.part(call, 300, "the API server is not ready");
             }
+            if (call.is("release_failed")) {
+                restartOthers(call);
+            }
             LocalEtcd etcd = real.get(call.etcds().get(0));
             Optional<Exit> exit =
                     etcd == null
@@ -95,6 +100,9 @@ public final class LocalNodes implements NodeCommands, RecoveryRules.Witness {
                             .filter(each -> each.node.equals(node))
                             .findAny()
                             .orElseThrow();
+            if (cloud.failures().containsKey(member.volumeId())) {
+                continue;
+            }
             lines.removeIf(
                     each ->
                             (each.startsWith(etcd.name + ".") || each.startsWith(member.volumeId()))
@@ -150,5 +158,28 @@ public final class LocalNodes implements NodeCommands, RecoveryRules.Witness {
         boolean runsApi = simulated.hosts().stream().anyMatch(host -> !host.isApiStopped);
         // The test compares the data with what its clients have written.
         return Optional.of(new RecoveryRules.Facts(hasQuorums, runsApi, true, false));
+    }
+
+    @Override
+    public ClusterWatcher watcher() {
+        return simulated.watcher();
+    }
+
+    /** The volume becomes read-only, which ends its etcd. Its files stay intact. */
+    public void failVolume(LocalMember member) throws IOException {
+        member.stop();
+        simulated.fail(member.volumeId(), "read_only");
+    }
+
+    /** Their etcd-managers keep a copy of the mount that is released. */
+    private void restartOthers(Call call) throws Exception {
+        for (LocalMember member : membersOn(call.nodes().get(0))) {
+            member.kill();
+        }
+        watcher().look(call.function());
+        for (LocalEtcd etcd : real.values()) {
+            etcd.settle();
+        }
+        described.clear();
     }
 }

@@ -21,6 +21,9 @@ final class Machines {
     /** The terminated nodes whose Auto Scaling group can launch another one. */
     final List<World.Instance> launchable = new ArrayList<>();
 
+    /** The volumes with data on which etcd-manager has run mkfs. */
+    final Set<String> formatted = new HashSet<>();
+
     private final RestoreFixture account;
     private final Volumes volumes;
     private final Map<String, Host> hosts = new HashMap<>();
@@ -163,7 +166,13 @@ final class Machines {
                 Optional.ofNullable(account.cloud().failures().get(volume))
                         .filter(failure -> failure.symptom() == VolumeFailure.Symptom.HANGS)
                         .isPresent();
-        if (hangs || volumes.disk(volume).isRuined) {
+        Disk disk = volumes.disk(volume);
+        if (disk.lacksSuperblock && !hangs) {
+            formatted.add(volume);
+            disk.lacksSuperblock = false;
+            disk.setAside();
+        }
+        if (hangs || disk.isRuined || disk.hasBadInode) {
             host(node).unmounted.add(volume);
         } else {
             host(node).unmounted.remove(volume);
@@ -248,6 +257,8 @@ final class Machines {
     /** nodeup puts every manifest in place. */
     void boot(String node) {
         host(node).isUnreachable = false;
+        host(node).isRootReadOnly = false;
+        host(node).busy.clear();
         host(node).isApiStopped = false;
         membersOn(node).forEach(member -> host(node).unmounted.add(member.volume()));
         for (String etcd : SimulatedNodes.ETCDS) {
@@ -260,5 +271,14 @@ final class Machines {
     private void pass(Duration time) {
         account.cloud().clock().advance(time);
         refresh();
+    }
+
+    void endFailure(String volume) {
+        VolumeFailure old = account.cloud().failures().get(volume);
+        if (old != null
+                && old.status() != VolumeFailure.Status.ERROR
+                && !volumes.disk(volume).isRuined) {
+            fail(volume, VolumeFailure.parse("io_errors"));
+        }
     }
 }

@@ -60,7 +60,7 @@ public record Member(
         if (hasSymptom(VolumeFailure.Symptom.READ_ONLY)) {
             return "read_only";
         }
-        return failure.isPresent() ? "io_errors" : "works";
+        return failure.isPresent() || disk.hasBadInode ? "io_errors" : "works";
     }
 
     EtcdData newData(String token, List<String> keys) {

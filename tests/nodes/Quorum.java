@@ -24,6 +24,12 @@ public final class Quorum {
     /** By token, in the order in which they first served, the client's writes. */
     public final Map<String, List<String>> acknowledged = new LinkedHashMap<>();
 
+    /** The member that leads, for as long as it serves. */
+    public Optional<String> leading = Optional.empty();
+
+    /** Whether every look spans an election, so that no member reports a leader. */
+    public boolean isElecting;
+
     private final String etcd;
     private final Machines machines;
     private final List<String> violations;
@@ -109,7 +115,12 @@ public final class Quorum {
     String listedBy(Member asked) {
         return asked.names().stream()
                 .filter(name -> !removed.contains(List.of(asked.disk().token(), name)))
-                .map(name -> "{\"peerURLs\":[\"" + asked.peerUrl(name) + "\"]}")
+                .map(
+                        name ->
+                                "{\"id\":%d,\"peerURLs\":[\"%s\"]}"
+                                        .formatted(
+                                                asked.disk().current().orElseThrow().of(name).id(),
+                                                asked.peerUrl(name)))
                 .toList()
                 .toString();
     }
@@ -119,7 +130,8 @@ public final class Quorum {
         Map<String, List<Member>> byToken = new HashMap<>();
         for (Member member : machines.members(etcd)) {
             Disk disk = member.disk();
-            if (!member.pod().isStopped && disk.state.isPresent()) {
+            disk.isWiped &= member.pod().isStopped || !hasRunningPeer(member);
+            if (!member.pod().isStopped && disk.state.isPresent() && !disk.isWiped) {
                 disk.started.add(disk.token());
                 disk.data.putIfAbsent(disk.token(), member.newData(disk.token(), List.of()));
             }
@@ -135,6 +147,17 @@ public final class Quorum {
         serving = byToken.values().stream().findAny().orElse(List.of());
         leader = leader.filter(data -> byToken.containsKey(data.token())).or(this::winner);
         leader.ifPresent(this::replicate);
+        leading =
+                serving.stream()
+                        .filter(member -> leading.equals(Optional.of(member.name())))
+                        .findFirst()
+                        .or(() -> serving.stream().findFirst())
+                        .map(Member::name);
+    }
+
+    private boolean hasRunningPeer(Member member) {
+        return machines.members(etcd).stream()
+                .anyMatch(peer -> peer.runs() && peer.disk().token().equals(member.disk().token()));
     }
 
     private Optional<EtcdData> winner() {

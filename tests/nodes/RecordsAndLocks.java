@@ -5,7 +5,6 @@ import practice.PracticeClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** The record and the lock of recover: write_record, take_lock and refuse_other_run. */
@@ -28,13 +27,6 @@ public final class RecordsAndLocks {
                 && call.variable("ETCD_OPS_RUN")
                         .filter(run -> !run.equals(locks.get(node).run))
                         .isPresent();
-    }
-
-    void write(String node, List<Member> mounted, String record) {
-        records.put(node, record);
-        mounted.stream()
-                .filter(member -> member.failure().isEmpty())
-                .forEach(member -> records.put(member.volume(), record));
     }
 
     /**

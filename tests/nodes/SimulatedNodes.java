@@ -9,6 +9,7 @@ import practice.World;
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.nodes.NodeCommands.Exit;
 
+import support.ClusterWatcher;
 import support.Harness;
 import support.RecoveryRules;
 import support.RestoreFixture;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -52,6 +54,8 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
     private final Machines machines;
     private final ControlPlane plane;
     private final Functions functions;
+    final WatchedModel watched;
+    private ClusterWatcher watcher;
     private boolean hasUnreadCopy;
     private volatile boolean isKilled;
 
@@ -64,6 +68,8 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
         plane = new ControlPlane(machines, account.cloud());
         stored = new RecordsAndLocks(account.cloud().clock());
         waits = new Waits(machines, plane);
+        watched = new WatchedModel(machines, plane, volumes, account.cloud());
+        watcher = new ClusterWatcher(watched);
         functions =
                 new Functions(
                         machines,
@@ -82,10 +88,13 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
         Call call = Call.parse(variables, line, output);
         List<Hook> applying = hooks.stream().filter(hook -> hook.appliesTo(call)).toList();
         plane.settle();
+        watcher.look("a call of AWS");
         for (Hook hook : applying) {
             hook.before.accept(call);
             plane.settle();
+            watcher.afterFault();
         }
+        plane.onRestart = () -> watcher.look(call.function());
         Exit exit =
                 applying.stream()
                         .flatMap(hook -> hook.instead.stream())
@@ -97,12 +106,17 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
         }
         if (call.changes()) {
             plane.settle();
+            watcher.look(call.function());
             plane.write();
         }
         if (call.changes() && exit != Exit.FAILURE) {
             changes.add(call.function());
         }
-        applying.forEach(hook -> hook.after.accept(call));
+        for (Hook hook : applying) {
+            hook.after.accept(call);
+            plane.settle();
+            watcher.afterFault();
+        }
         if (isKilled) {
             throw new Killed();
         }
@@ -236,5 +250,26 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
                 new RecoveryRules.Facts(plane.hasQuorums(), runsApi, hasOwnData, hasUnreadCopy);
         hasUnreadCopy = false;
         return Optional.of(facts).filter(any -> !isKilled);
+    }
+
+    @Override
+    public synchronized ClusterWatcher watcher() {
+        plane.settle();
+        return watcher;
+    }
+
+    /** For a main that is not simulated. */
+    void watch(ClusterWatcher.Cluster cluster) {
+        watcher = new ClusterWatcher(cluster);
+    }
+
+    /** EBS works again. A file system that has seen errors still needs a remount. */
+    public void endFailure(String volume) {
+        machines.endFailure(volume);
+    }
+
+    /** The volumes with data that etcd-manager has formatted. */
+    public Set<String> formatted() {
+        return machines.formatted;
     }
 }

@@ -12,6 +12,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
@@ -32,6 +33,9 @@ public final class Volumes {
 
     /** The size of one staged database. */
     public long stagedKib = 1024;
+
+    /** Whether recover can read the snapshots. */
+    boolean hasImages;
 
     private final Map<String, Disk> disks = new ConcurrentHashMap<>();
 
@@ -66,6 +70,7 @@ public final class Volumes {
 
     /** The same, with each snapshot as a real ext4 image. It needs mkfs.ext4. */
     public Disks readAsImages(Path folder) {
+        hasImages = true;
         NoDisks blank = new NoDisks();
         return readFrom(
                 proxy(
@@ -99,6 +104,11 @@ public final class Volumes {
         byte[] image =
                 served.computeIfAbsent(
                         current(snapshot).orElseThrow(), data -> image(data, folder));
+        if (disk(snapshot).lacksSuperblock) {
+            byte[] torn = image.clone();
+            Arrays.fill(torn, 0, 4096, (byte) 0);
+            return torn;
+        }
         if (!disk(snapshot).isRuined) {
             return image;
         }

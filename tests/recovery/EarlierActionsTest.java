@@ -1,5 +1,6 @@
 package recovery;
 
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,7 @@ import node.EtcdClient;
 
 import nodes.LocalEtcd;
 import nodes.LocalMember;
+import nodes.WatchedEtcd;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import practice.Worlds;
 
 import support.Await;
+import support.ClusterWatcher;
 import support.Harness;
 
 import java.util.ArrayList;
@@ -70,11 +73,23 @@ class EarlierActionsTest extends LocalEtcdFixture {
         if (random.nextInt(4) == 0) {
             act(EarlierAction.NOSPACE, "a");
         }
+        failVolume(random, names);
         damage(seed);
-
         String outcome = recoverAndJudge();
         OUTCOMES.merge(outcome, 1, Integer::sum);
         System.err.println(story + ": " + outcome + (outcome.contains("loss") ? session : ""));
+    }
+
+    private void failVolume(Random random, List<String> names) throws IOException {
+        String name = pick(names, random);
+        int kind = random.nextInt(3);
+        if (kind == 0) {
+            story.add("main/" + name + " is read-only");
+            nodes.failVolume(member(name));
+        } else if (kind == 1) {
+            story.add("events/" + name + " is read-only");
+            simulated.fail(Worlds.volumeId(Worlds.CLUSTER, "events", name), "read_only");
+        }
     }
 
     private static String pick(List<String> names, Random random) {
@@ -171,7 +186,9 @@ class EarlierActionsTest extends LocalEtcdFixture {
             for (Mishap mishap : seed.of("main", member.name)) {
                 mishap.hit(member);
             }
-            member.resume();
+            if (!account.cloud().failures().containsKey(volumeOf(member.name))) {
+                member.resume();
+            }
         }
         etcd.settle();
         ledger.damaged(seed.mishaps());
@@ -179,6 +196,17 @@ class EarlierActionsTest extends LocalEtcdFixture {
     }
 
     private String recoverAndJudge() throws Exception {
+        List<ClusterWatcher.Copy> copies =
+                etcd.members.stream()
+                        .map(
+                                member ->
+                                        new ClusterWatcher.Copy(
+                                                List.of(
+                                                        volumeOf(member.name),
+                                                        "member " + member.name),
+                                                ledger.recoverableFrom(member.name)))
+                        .toList();
+        WatchedEtcd.watch(etcd, simulated, ledger::servedBy, copies);
         try {
             return judge(follow());
         } catch (AssertionError wrong) {

@@ -116,9 +116,10 @@ class GateTest extends ModelFixture {
         assertFalse(isComparedAfter(crash), "its WAL was read");
     }
 
-    /** The fault strikes main while events is repaired. No member of the model reports to lead. */
+    /** The fault strikes main while events is repaired. */
     private boolean isComparedAfter(Runnable fault) {
         start("CURRENT CURRENT CURRENT", "MISSING", "OLDER");
+        outage.main().isElecting = true;
         outage.nodes.member("events", "b").disk().setAside();
         String[] command = confirming();
         Hook comparison = outage.nodes.on(this::readsWalOfMain);

@@ -15,6 +15,7 @@ import nodes.LocalMember;
 import nodes.LocalNodes;
 import nodes.SimulatedNodes;
 import nodes.Volumes;
+import nodes.WatchedEtcd;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +25,7 @@ import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
+import support.ClusterWatcher;
 import support.Harness;
 import support.Processes;
 import support.RestoreFixture;
@@ -34,6 +36,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** A real etcd with a past, on simulated nodes, and an operator who confirms each plan. */
@@ -103,6 +106,7 @@ abstract class LocalEtcdFixture {
                         new EtcdData(etcd, "old", member, seed.members(), List.of("/key")));
             }
         }
+        etcds.forEach((etcd, past) -> watch(etcd, past, seed));
         nodes = new LocalNodes(simulated, account.cloud(), List.copyOf(etcds.keySet()));
         Map<String, String> variables =
                 Map.of("KOPS_CLUSTER_NAME", Worlds.CLUSTER, "HOME", folder.toString());
@@ -162,5 +166,20 @@ abstract class LocalEtcdFixture {
             }
         }
         etcd.settle();
+    }
+
+    private void watch(LocalEtcd etcd, Past past, DamageSeed seed) {
+        if (etcd.name.equals("main")) {
+            Set<String> backedUp = Set.of("the writes before the backup");
+            ClusterWatcher.Copy backup = new ClusterWatcher.Copy(List.of("S3 backup"), backedUp);
+            WatchedEtcd.watch(
+                    etcd,
+                    simulated,
+                    member ->
+                            past.clients().servedBy(member.client) >= past.backedUp()
+                                    ? backedUp
+                                    : Set.of(),
+                    seed.hasBackup() ? List.of(backup) : List.of());
+        }
     }
 }

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /** A simulated account and its nodes, with one combination of faults. */
 final class ModelOutage implements Operator.Cluster, AutoCloseable {
@@ -221,5 +222,17 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
     @Override
     public void close() {
         account.close();
+    }
+
+    /** Runs the printed enable-volume-io commands. Returns whether there were any. */
+    boolean enableIo(Harness.Ran ran) {
+        List<String> disabled =
+                Pattern.compile("enable-volume-io --volume-id (vol-\\w+)")
+                        .matcher(ran.next().toString())
+                        .results()
+                        .map(match -> match.group(1))
+                        .toList();
+        disabled.forEach(volume -> account.ec2().enableVolumeIO(r -> r.volumeId(volume)));
+        return !disabled.isEmpty();
     }
 }

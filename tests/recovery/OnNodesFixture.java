@@ -22,6 +22,7 @@ import practice.Worlds;
 
 import support.BootedCluster;
 import support.Checkout;
+import support.ClusterWatcher;
 import support.EtcdManagers;
 import support.Harness;
 import support.Processes;
@@ -36,6 +37,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** Nodes with the real etcd-manager, against which commands run as processes. */
 @Tag("nodes")
@@ -47,6 +52,8 @@ abstract class OnNodesFixture {
     @TempDir Path folder;
     private Optional<PracticeCluster> cluster = Optional.empty();
     final Map<String, String> env = new HashMap<>();
+    private final WatchedNodes watched = new WatchedNodes(this);
+    private final ClusterWatcher watcher = new ClusterWatcher(watched);
 
     @AfterEach
     void close() throws Exception {
@@ -68,6 +75,7 @@ abstract class OnNodesFixture {
 
     void takeSet(String name) throws Exception {
         cluster().sync();
+        watched.tookSet(name);
         ended(launchScript("SnapshotAll", "--set", name)).mustEnd("done", 0);
     }
 
@@ -108,6 +116,7 @@ abstract class OnNodesFixture {
     }
 
     void put(String key) throws Exception {
+        watched.wrote(key);
         for (String etcd : ETCDS) {
             shell("ETCD=" + etcd + " on_any_node etcdctl --command-timeout 60s put " + key + " v");
         }
@@ -188,7 +197,19 @@ abstract class OnNodesFixture {
     }
 
     Harness.Ran recover(String... options) throws Exception {
-        Harness.Ran ran = ended(launch(options));
+        watcher.beforeRun(List.of(options));
+        Processes.Started run = launch(options);
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        Future<?> looks =
+                timer.scheduleWithFixedDelay(() -> watcher.look("a step"), 1, 1, TimeUnit.SECONDS);
+        Harness.Ran ran;
+        try {
+            ran = ended(run);
+            assertFalse(looks.isDone(), "the watcher has failed");
+        } finally {
+            timer.shutdown();
+        }
+        watcher.afterRun(ran);
         if (RecoveryRules.hasFinished(ran)) {
             List<String> answer = shell(RecoveryRules.ASK_NODES).lines().toList();
             RecoveryRules.check(RecoveryRules.factsOf(answer), ran, List.of(options));

@@ -193,10 +193,15 @@ public final class Harness {
     }
 
     public Ran recover(NodeCommands nodes, String... args) {
-        Ran ran = run(new Recover(nodes)::run, args);
-        if (nodes instanceof RecoveryRules.Witness witness) {
-            witness.facts().ifPresent(facts -> RecoveryRules.check(facts, ran, List.of(args)));
+        if (!(nodes instanceof RecoveryRules.Witness witness)) {
+            return run(new Recover(nodes)::run, args);
         }
+        witness.watcher().beforeRun(List.of(args));
+        Ran ran = run(new Recover(nodes)::run, args);
+        witness.facts().ifPresent(facts -> {
+            witness.watcher().afterRun(ran);
+            RecoveryRules.check(facts, ran, List.of(args));
+        });
         return ran;
     }
 

@@ -27,6 +27,8 @@ public final class RecoveryRules {
     public interface Witness {
         /** Empty if the run was killed. */
         Optional<Facts> facts();
+
+        ClusterWatcher watcher();
     }
 
     /**
@@ -74,7 +76,7 @@ public final class RecoveryRules {
         return isAllClear(ran) || ran.code() == 21 && ran.err().contains("Step 1/");
     }
 
-    private static boolean isAllClear(Harness.Ran ran) {
+    static boolean isAllClear(Harness.Ran ran) {
         return ran.code() == 0 && !ran.out().matches("(?si).{0,200}planned.*");
     }
 }

@@ -28,8 +28,8 @@ public enum TestPart {
     RECOVER(Pace.PER_CORE, "nodes recovery"),
     RECOVER_RANDOM(
             Pace.PER_CORE,
-            "CombinationsTest DamagedFilesTest EarlierActionsInModelTest EarlierActionsTest"
-                    + " FaultsDuringRecoveryTest SalvageTest"),
+            "CombinationsTest ComplicationsTest DamagedFilesTest EarlierActionsInModelTest"
+                    + " EarlierActionsTest FaultsDuringRecoveryTest SalvageTest"),
     NODES_LOST(Pace.TWO_CLUSTERS, "AutoScalingOnNodesTest RebuildOnNodesTest RecoverOnNodesTest"),
     NODES_DAMAGED(
             Pace.TWO_CLUSTERS,

@@ -55,13 +55,28 @@ public record LastLines(RecoveryRun run) {
         return blocks;
     }
 
-    private String apiInPlan() {
+    /** What a plan says about the Kubernetes API. */
+    enum PlannedApi {
+        STAYS_UP,
+        STOPS,
+        DOWN,
+        UNKNOWN
+    }
+
+    PlannedApi plannedApi() {
         if (readyApiServers() == 0) {
-            return unknownNodes() == 0 ? "Down." : "Unknown.";
+            return unknownNodes() == 0 ? PlannedApi.DOWN : PlannedApi.UNKNOWN;
         }
-        return run.plan().stopsApi()
-                ? "Up. These steps STOP it for a time."
-                : "Up, and it stays up.";
+        return run.plan().stopsApi() ? PlannedApi.STOPS : PlannedApi.STAYS_UP;
+    }
+
+    private String apiInPlan() {
+        return switch (plannedApi()) {
+            case STAYS_UP -> "Up, and it stays up.";
+            case STOPS -> "Up. These steps STOP it for a time.";
+            case DOWN -> "Down.";
+            case UNKNOWN -> "Unknown.";
+        };
     }
 
     /**

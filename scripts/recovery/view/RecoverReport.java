@@ -144,6 +144,8 @@ public record RecoverReport(RecoveryRun run) {
                     .put("required", check.isRequired());
         }
         fillSteps(json);
+        json.put(
+                "planned_api", run.plan().hasWork() ? word(new LastLines(run).plannedApi()) : null);
         WayBack wayBack = new WayBack(now);
         json.put("new_set", run.newSet().orElse(null));
         json.put("return_set", wayBack.first().orElse(null));

@@ -123,6 +123,10 @@ public final class Cloud implements AutoCloseable {
         buckets.put(object.bucket(), object.key(), object.bytes(), object.at());
     }
 
+    public synchronized Map<String, byte[]> objects() {
+        return buckets.currentObjects();
+    }
+
     public synchronized void fault(Fault fault) {
         if (!fault.action().equals(Fault.ANY) && !actions.has(fault.action()) && !READS.contains(fault.action())
                 && !fault.action().equals(KeyService.ACTION) && !S3.has(fault.action())) {

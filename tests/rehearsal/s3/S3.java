@@ -46,4 +46,11 @@ public final class S3 {
     public static S3Answer refusal(S3Request request, S3Error error) {
         return error.answer("/" + request.bucket() + (request.key().isEmpty() ? "" : "/" + request.key()), request.isHead());
     }
+
+    /** The contents of all buckets, by key, without a request. */
+    public Map<String, byte[]> currentObjects() {
+        Map<String, byte[]> objects = new TreeMap<>();
+        buckets.values().forEach(bucket -> bucket.objects().forEach(each -> objects.put(each.key(), each.bytes())));
+        return objects;
+    }
 }
