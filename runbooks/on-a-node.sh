@@ -272,6 +272,22 @@ completed_io() ( # device
     awk '{ print int($3 / 2048) "+" $7 }' "/sys/dev/block/$(printf %d:%d $numbers)/stat"
 )
 
+# Succeeds if etcd-manager would format this volume at its next mount, because blkid exits 2 (mount-utils 0.35.3, mount_linux.go).
+# While the volume is mounted, blkid itself would find the superblock in the page cache.
+lacks_file_system() ( # volume
+    device=$(device_of "$1") && [ -n "$device" ] && start=$(mktemp "$PROBES/start.XXXXXX") || exit
+    trap 'rm "$start"' EXIT
+    if ! said=$(LC_ALL=C dd if="$device" of="$start" bs=65536 count=1 iflag=direct 2>&1); then
+        case $said in *'Input/output error'*) exit 0 ;; *) exit 1 ;; esac
+    fi
+    blkid -p "$start" >/dev/null 2>&1
+    [ $? = 2 ]
+)
+
+has_failed_root() {
+    LC_ALL=C touch -ac "$MANIFESTS" "${RECORD%/*}" "${RECORD%/*/*}" 2>&1 | grep -qE 'Read-only file system|Input/output error'
+}
+
 # Sets $probed to the output of probe_volumes, once per command.
 probe_once() {
     [ -n "${probed+yes}" ] || probed=$(probe_volumes)
@@ -555,6 +571,16 @@ mount_holders() { # volume
     grep -ls "/master-$1 " /proc/[0-9]*/mounts | cut -d / -f 3
 }
 
+# Prints the first processes that keep a volume mounted, other than those of etcd.
+volume_users() ( # volume
+    ours=" $(pod_processes etcd | xargs) "
+    users=$(find /proc/[0-9]*/cwd /proc/[0-9]*/fd -maxdepth 1 -lname "*/master-$1*" 2>/dev/null | cut -d / -f 3 | sort -un)
+    [ -n "$(mount_points "$1")" ] || users=$(mount_holders "$1")
+    for pid in $users; do
+        case $ours in *" $pid "*) ;; *) echo "process=$pid ($(tr -cd '[:alnum:]._-' <"/proc/$pid/comm"))" ;; esac
+    done 2>/dev/null | head -n 3
+)
+
 is_released() { # volume
     [ -z "$(mount_holders "$1")" ]
 }
@@ -621,6 +647,10 @@ describe_here() ( # [--no-wait], etcd cluster...
     [ ! -e "$RECORD" ] || echo "record=$(base64 -w 0 "$RECORD")"
     echo "mounted_volumes=$(mount_points 'vol-[^ /]*' | sed 's|.*/master-||' | xargs)"
     probe_once && printf '%s\n' "$probed" | sed -n 's/ /.probe=/p'
+    for volume in $(printf '%s\n' "$probed" | awk '$2 ~ /^(read_only|io_errors|unmounted)$/ { print $1 }'); do
+        ! lacks_file_system "$volume" || echo "$volume.no_file_system=yes"
+    done
+    ! has_failed_root || echo "root_failed=yes"
     echo "empty_volumes=$(empty_volumes | xargs)"
     for folder in $(usable_mount_points); do describe_volume "$folder"; done
     servers=$(pod_processes kube-apiserver) || exit
@@ -1394,6 +1424,14 @@ defragment_here() (
     answer=$(etcdctl --command-timeout 30m defrag 2>&1) || fail "cannot defragment $ETCD: $answer" || exit
     echo "$(node_name): $ETCD is defragmented"
 )
+
+# Only for members that agree on their data. If the database is over its quota, the lease raises that alarm again.
+disarm_corrupt() {
+    etcdctl alarm disarm >/dev/null || return
+    etcdctl lease grant 5 >/dev/null 2>&1
+    alarms=$(etcdctl alarm list) || return
+    case $alarms in *CORRUPT*) fail "$ETCD still has the alarm CORRUPT" ;; *) echo "$ETCD: the alarm CORRUPT is disarmed" ;; esac
+}
 
 # A lease is a write that counts against the quota, and leaves no key behind. etcdctl can only disarm all alarms at once.
 disarm_here() (

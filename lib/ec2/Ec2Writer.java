@@ -130,6 +130,11 @@ public final class Ec2Writer {
         Retries.asked(stop(), () -> made("stopping " + instance, () -> ec2.stopInstances(r -> r.instanceIds(instance).force(true))));
     }
 
+    public void stopWithoutShutdown(String instance) {
+        Retries.asked(stop(), () -> made("stopping " + instance,
+                () -> ec2.stopInstances(r -> r.instanceIds(instance).force(true).skipOsShutdown(true))));
+    }
+
     public void tryTag(String volume, Map<String, String> tags) {
         dryRun("CreateTags on " + volume, () -> ec2.createTags(r -> r.dryRun(true).resources(volume).tags(list(tags))));
     }

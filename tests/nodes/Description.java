@@ -41,6 +41,9 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         List<String> empty = new ArrayList<>();
         for (Member member : machines.membersOn(node)) {
             out.accept(member.volume() + ".probe=" + member.probe());
+            if (member.disk().lacksSuperblock && !member.probe().equals("hangs")) {
+                out.accept(member.volume() + ".no_file_system=yes");
+            }
             mountError(member)
                     .ifPresent(
                             error ->

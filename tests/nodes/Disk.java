@@ -142,6 +142,7 @@ public final class Disk {
     public void wipe() {
         data.clear();
         isWiped = true;
+        isFilledLater = true;
     }
 
     public void setAside() {

@@ -49,13 +49,7 @@ record Functions(
             case "describe_node" -> onNodes(call, node -> description.print(node, call.output()));
             case "write_record" -> tryOnNodes(call, node -> writeRecord(call, node));
             case "volume_users" -> onNodes(call, node -> printUsers(call, node));
-            case "has_file_system" ->
-                    tryOnNodes(
-                            call,
-                            node ->
-                                    machines.member(etcd, node).orElseThrow().disk().lacksSuperblock
-                                            ? Exit.COPY_UNUSABLE
-                                            : Exit.SUCCESS);
+
             case "disarm_corrupt" -> done(quorum.alarms::clear);
             case "set_trashcan_aside" ->
                     onNodes(

@@ -1,6 +1,5 @@
 package nodes;
 
-import java.io.IOException;
 import practice.Cloud;
 import practice.World;
 
@@ -10,6 +9,7 @@ import scripts.recovery.nodes.NodeCommands.Exit;
 import support.ClusterWatcher;
 import support.RecoveryRules;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -166,7 +166,12 @@ public final class Quorum {
                         .map(member -> member.disk().current().orElseThrow())
                         .sorted(Comparator.comparing(data -> data.keys().size()))
                         .toList();
-        return serving.stream().findAny().map(any -> voters.get(any.names().size() / 2));
+        // A member without a log votes, and cannot be a candidate.
+        long blank = voters.stream().filter(data -> data.keys().isEmpty()).count();
+        int first = (int) Math.min(blank, voters.size() - 1);
+        return serving.stream()
+                .findAny()
+                .map(any -> voters.get(Math.max(first, any.names().size() / 2)));
     }
 
     private void replicate(EtcdData data) {

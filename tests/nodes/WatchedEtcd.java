@@ -1,10 +1,10 @@
 package nodes;
 
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import support.ClusterWatcher;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

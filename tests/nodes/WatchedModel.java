@@ -1,6 +1,5 @@
 package nodes;
 
-import java.io.IOException;
 import image.Flaw;
 
 import practice.Cloud;
@@ -9,6 +8,7 @@ import practice.World;
 
 import support.ClusterWatcher;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,10 @@ record WatchedModel(Machines machines, ControlPlane plane, Volumes volumes, Clou
                             }
                         });
         for (World.Snapshot snapshot : cloud.snapshots()) {
-            if (volumes.hasImages && snapshot.state().equals("completed")) {
+            // Nothing shows whose data a snapshot without tags has.
+            if (volumes.hasImages
+                    && !snapshot.tags().isEmpty()
+                    && snapshot.state().equals("completed")) {
                 addDisk(snapshot.id(), snapshot.volumeId(), copies);
             }
         }

@@ -52,7 +52,7 @@ final class AdviceFollower {
                 return true;
             }
         }
-        if (ran.errors().contains("POD_NOT_RUNNING") && nextCommand(ran).isEmpty()) {
+        if (ran.next().toString().contains("A pod does not start")) {
             outage.nodes.members("main").forEach(member -> member.pod().isStopped = false);
             return true;
         }

@@ -27,6 +27,7 @@ import support.RestoreFixture;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -436,6 +437,23 @@ class CausesTest extends RecoverFixture {
         }
         start(HEALTHY, settings);
         Stream.of(hung).forEach(node -> nodes.host(node).isUnreachable = true);
+    }
+
+    @Test
+    void a_shutdown_that_hangs_is_skipped() {
+        start(HEALTHY, RestoreFixture.quick().instanceChanging(Duration.ofMinutes(2)));
+        nodes.host(NODE_C).isUnreachable = true;
+        killAfter("request_nodes", confirming("--stop-node", NODE_C));
+
+        List<String> skips =
+                account.cloud().journal().stream()
+                        .filter(
+                                call ->
+                                        call.action().equals("StopInstances")
+                                                && !call.parameters().containsKey("DryRun"))
+                        .map(call -> call.parameters().getOrDefault("SkipOsShutdown", "false"))
+                        .toList();
+        assertEquals(List.of("false", "true"), skips);
     }
 
     @Test

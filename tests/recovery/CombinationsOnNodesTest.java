@@ -158,4 +158,14 @@ class CombinationsOnNodesTest extends OnNodesFixture implements Operator.Cluster
                 "wait_until 300 on_node $(nodes eu-central-1@) '[ $(grep -c \"starting controller iteration\" $(log_file)) -ge 5 ]'",
                 Condition.NO_NODE);
     }
+
+    @Override
+    public boolean enableIo(Harness.Ran ran) throws Exception {
+        List<String> commands =
+                ran.next().stream().filter(line -> line.contains("enable-volume-io")).toList();
+        for (String command : commands) {
+            shell(command);
+        }
+        return !commands.isEmpty();
+    }
 }

@@ -152,7 +152,8 @@ class FailedVolumesTest extends ModelFixture {
         List<String> next = outage.recover().next();
 
         assertTrue(next.get(0).contains("aws ec2 enable-volume-io --volume-id " + B), "" + next);
-        assertTrue(next.toString().contains("--stop-node"), "" + next);
+        assertTrue(next.get(2).contains("jbang recover"), "" + next);
+        assertFalse(next.toString().contains("--stop-node"), "" + next);
     }
 
     @ParameterizedTest

@@ -224,8 +224,8 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
         account.close();
     }
 
-    /** Runs the printed enable-volume-io commands. Returns whether there were any. */
-    boolean enableIo(Harness.Ran ran) {
+    @Override
+    public boolean enableIo(Harness.Ran ran) {
         List<String> disabled =
                 Pattern.compile("enable-volume-io --volume-id (vol-\\w+)")
                         .matcher(ran.next().toString())

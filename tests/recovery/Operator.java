@@ -31,6 +31,9 @@ final class Operator {
 
         long readyApiServers() throws Exception;
 
+        /** Runs the printed enable-volume-io commands. Returns whether there were any. */
+        boolean enableIo(Harness.Ran ran) throws Exception;
+
         /** Auto Scaling launches the nodes that it could not launch so far. */
         void returnNodes() throws Exception;
     }
@@ -130,6 +133,9 @@ final class Operator {
         for (int round = 0; round < MOST_PLANS; round++) {
             String[] options = stops;
             Harness.Ran plan = run(options);
+            if (cluster.enableIo(plan)) {
+                plan = run(options);
+            }
             if (stops.length == 0 && Session.stopNodes(plan).length > 0) {
                 options = Session.stopNodes(plan);
                 plan = run(options);
@@ -170,6 +176,7 @@ final class Operator {
     private boolean mayNeedAnotherPlan() {
         return faults.count(Condition.FAILED) > 0
                 && (!VolumeFailure.parse(faults.failure()).endsAtRemount()
+                        || transcript.toString().contains("has no new snapshot")
                         || faults.count(Condition.CURRENT, Condition.FAILED)
                                 < faults.members().size());
     }

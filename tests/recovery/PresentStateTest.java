@@ -42,8 +42,8 @@ class PresentStateTest extends RebuildFixture {
         killAfter("defragment", confirming());
         nodes.quorum("main").alarms.add("CORRUPT");
 
-        Hook disarm = nodes.on("disarm_here");
-        recover("--yes").mustEnd("partial", 21);
+        Hook disarm = nodes.on("disarm_here", "disarm_corrupt");
+        recover("--yes").mustEnd("refused", 20);
         assertFalse(disarm.hasApplied(), calls());
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.World;
 import practice.Worlds;
@@ -214,12 +215,73 @@ class ResetTest extends ModelFixture {
     }
 
     @Test
-    void a_blank_cluster_in_the_trashcan_is_no_loss() {
+    void a_blank_cluster_in_the_trashcan_is_not_restored() {
         replace("first-attempt", List.of(), 7, ALL);
         emptyTrashcans();
         backUp(outage.main().leader().orElseThrow(), ModelOutage.timeOf(7));
         reset(NEW);
-        assertFalse(outage.recover().errors().contains("CLUSTER_RESET"));
+
+        assertEquals(List.of(), outage.recover().texts("planned_steps", "does"));
+    }
+
+    @Test
+    void without_a_trashcan_an_older_backup_shows_the_reset() {
+        reset(NEW);
+        emptyTrashcans();
+
+        Harness.Ran ran = outage.recover().mustEnd("lost", 20);
+
+        assertTrue(ran.errors().contains("CLUSTER_RESET"), ran.shown());
+        assertFalse(ran.err().contains("Reading"), "nothing is downloaded");
+        confirm("--to", ModelOutage.timeOf(3) + "-000001").mustEnd("done", 0);
+        assertEquals(ownKeys(3), outage.keys());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"own, false", "new, true"})
+    void without_a_trashcan_and_a_creation_time_the_UID_in_the_backup_decides(
+            String uid, boolean isReset) {
+        backUp(
+                outage.data("first", "", 0)
+                        .with(List.of(EtcdData.kubeSystem("own", Instant.EPOCH))),
+                ModelOutage.timeOf(5));
+        reset(EtcdData.kubeSystem(uid, Instant.EPOCH));
+        emptyTrashcans();
+
+        assertEquals(isReset, outage.recover().errors().contains("CLUSTER_RESET"));
+    }
+
+    @Test
+    void a_cluster_that_was_recreated_on_purpose_can_be_accepted() {
+        reset(NEW);
+        emptyTrashcans();
+        ALL.forEach(member -> disk(member).accepted = "empty");
+
+        assertNothingIsPlanned();
+    }
+
+    @Test
+    void the_backup_from_before_the_first_API_server_shows_no_reset() {
+        backUp(outage.data("first", "", 0), ModelOutage.timeOf(0).minusSeconds(60));
+
+        assertNothingIsPlanned();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_first_plan_offers_both_the_trashcan_and_the_data_of_a_survivor(boolean keepsNew) {
+        reset(NEW, "/k/addon");
+        List.of("b", "c").forEach(member -> disk(member).setAside());
+        String survivor = RecoverFixture.main("a");
+
+        assertTrue(outage.recover().next().toString().contains("--to " + survivor));
+        if (keepsNew) {
+            outage.nodes.isReset = data -> false;
+            confirm("--to", survivor).mustEnd("done", 0);
+            assertEquals(List.of(NEW, "/k/addon"), outage.keys());
+        } else {
+            assertRestores(7);
+        }
     }
 
     @Test
@@ -257,7 +319,6 @@ class ResetTest extends ModelFixture {
     void an_old_backup_that_is_restored_into_a_recreated_cluster_is_healthy() {
         replace("recreated", List.of(NEW), 8, ALL);
         emptyTrashcans();
-        assertNothingIsPlanned();
         replace("restored", ownKeys(3), 11, ALL);
         assertNothingIsPlanned();
     }

@@ -122,4 +122,18 @@ class UnreadCopyTest extends ModelFixture {
         assertTrue(confirm().mustEnd("partial", 21).errors().contains("PLAN_DIFFERS"));
         assertRecovers(9);
     }
+
+    @Test
+    void the_survivor_is_offered_if_the_backup_cannot_be_copied() {
+        start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
+        String survivor = RecoverFixture.main("a");
+        outage.variables.put("TMPDIR", "/dev/null/full");
+        assertTrue(outage.recover().next().toString().contains("--to " + survivor));
+        outage.variables.remove("TMPDIR");
+
+        Harness.Ran ran = confirm("--to", survivor).mustEnd("done", 0);
+
+        assertFalse(ran.err().contains("Reading s3://"), ran.err());
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
 }

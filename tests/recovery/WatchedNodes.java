@@ -1,7 +1,5 @@
 package recovery;
 
-import java.net.URI;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import node.EtcdClient;
@@ -9,8 +7,10 @@ import node.EtcdClient;
 import support.ClusterWatcher;
 import support.RecoveryRules;
 
+import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -88,6 +88,24 @@ public record NodeActions(
         run(List.of(etcd), List.of("on_node", node, "release_failed", volume));
     }
 
+    /** The processes that keep a volume mounted. Throws if the node cannot be asked. */
+    public List<String> usersOf(String volume, String node) throws Halt {
+        List<String> lines = new ArrayList<>();
+        NodeCommands.Exit exit =
+                commands.run(
+                        Map.of(), List.of("on_node", node, "volume_users", volume), lines::add);
+        new NodeCommands.Output(exit, lines).haltIfFailed();
+        return lines.stream()
+                .filter(line -> line.startsWith("process="))
+                .map(line -> line.replaceFirst("=", " "))
+                .toList();
+    }
+
+    /** Throws if the AWS CLI cannot reach EC2, or may not detach the volume. */
+    public void checkDetach(String volume) throws Halt {
+        run(List.of(), List.of("can_detach", volume));
+    }
+
     /** It succeeds if the volume can be retired, even if EC2 has not detached it. */
     public void forceDetach(String volume) throws Halt {
         run(List.of(), List.of("force_detach", volume));
@@ -218,6 +236,14 @@ public record NodeActions(
 
     public void disarm(String etcd, String node) throws Halt {
         run(List.of(etcd), List.of("on_node", node, "disarm_here"));
+    }
+
+    public void disarmCorrupt(String etcd, String node) throws Halt {
+        run(List.of(etcd), List.of("on_node", node, "disarm_corrupt"));
+    }
+
+    public void acceptData(List<String> nodes) throws Halt {
+        run(List.of(), call(nodes, "on_nodes", "set_trashcan_aside"));
     }
 
     public void fetchDatabase(String etcd, String node, Path to) throws Halt {

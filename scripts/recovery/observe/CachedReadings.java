@@ -131,6 +131,12 @@ public final class CachedReadings implements Readings {
         return members.salvage(etcd, member, token, base);
     }
 
+    @Override
+    public Salvaged salvage(Inspected snapshot, Optional<LocalCopy> base)
+            throws Halt, UnusableCopy {
+        return databases.salvage(snapshot, base);
+    }
+
     /** For a member that may have run since its WAL was read. */
     public Optional<Log> rereadWal(String etcd, MemberDisk member) throws Halt {
         wals.forget(member, member.token());

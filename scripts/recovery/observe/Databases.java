@@ -6,6 +6,7 @@ import aws.Connection;
 import data.JoinedData;
 import data.MemberFiles;
 import data.OpenedBackup;
+import data.Workplace;
 
 import etcd.PrivateFolder;
 
@@ -21,6 +22,7 @@ import image.SnapshotReader;
 
 import report.Console;
 
+import scripts.recovery.plan.Readings;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.UnusableCopy;
@@ -42,8 +44,8 @@ import java.util.stream.Stream;
  */
 public final class Databases implements AutoCloseable {
 
-    private interface Copying {
-        LocalCopy into(Path folder) throws IOException;
+    private interface Copying<T> {
+        T into(Path folder) throws IOException;
     }
 
     private interface Query<T> {
@@ -54,6 +56,7 @@ public final class Databases implements AutoCloseable {
     private final Console console;
     private final Once<LocalCopy> copies = new Once<>();
     private final Once<Optional<KubeSystem>> namespaces = new Once<>();
+    private final Map<Optional<Path>, Once<Readings.Salvaged>> salvagedByBase = new HashMap<>();
     private final Once<KeyCopy> keyCopies = new Once<>();
     private final Map<KeyCopy, Once<Boolean>> gaps = new HashMap<>();
     private Optional<PrivateFolder> folder = Optional.empty();
@@ -67,11 +70,23 @@ public final class Databases implements AutoCloseable {
      * @param url of the backup's folder
      */
     LocalCopy backup(String url) throws Halt, UnusableCopy {
-        return once(url, into -> download(url, into));
+        return once(copies, url, into -> download(url, into));
     }
 
     LocalCopy member(Inspected snapshot) throws Halt, UnusableCopy {
-        return once(snapshot.resource(), into -> extract(snapshot, into));
+        return once(copies, snapshot.resource(), into -> extract(snapshot, into));
+    }
+
+    Readings.Salvaged salvage(Inspected snapshot, Optional<LocalCopy> base)
+            throws Halt, UnusableCopy {
+        Optional<Path> database = base.map(LocalCopy::path);
+        return once(
+                salvagedByBase.computeIfAbsent(database, any -> new Once<>()),
+                snapshot.resource(),
+                into -> {
+                    MemberFiles.extractAll(images(), snapshot, activeCopy(snapshot), into);
+                    return Salvaging.join(into, snapshot.data().version(), database, newFolder());
+                });
     }
 
     /** A new private folder. */
@@ -87,8 +102,9 @@ public final class Databases implements AutoCloseable {
         console.err().println("Reading " + location);
     }
 
-    private LocalCopy once(String location, Copying copying) throws Halt, UnusableCopy {
-        return copies.get(
+    private <T> T once(Once<T> known, String location, Copying<T> copying)
+            throws Halt, UnusableCopy {
+        return known.get(
                 location,
                 () -> {
                     try {
@@ -179,14 +195,17 @@ public final class Databases implements AutoCloseable {
         }
     }
 
+    private static Copy activeCopy(Inspected snapshot) {
+        return snapshot.activeCopy().orElseThrow(() -> Flaw.damaged("it has no data directory"));
+    }
+
+    private Workplace.ImageSource images() {
+        return (of, reading) -> SnapshotReader.open(connection, of.resource(), console, reading);
+    }
+
     private LocalCopy extract(Inspected snapshot, Path into) throws IOException {
-        Copy copy =
-                snapshot.activeCopy().orElseThrow(() -> Flaw.damaged("it has no data directory"));
-        MemberFiles.extract(
-                (of, reading) -> SnapshotReader.open(connection, of.resource(), console, reading),
-                snapshot,
-                copy,
-                into);
+        Copy copy = activeCopy(snapshot);
+        MemberFiles.extract(images(), snapshot, copy, into);
         JoinedData joined = JoinedData.of(into, copy);
         // The plan has ranked the snapshot by the end of its WAL.
         if (joined.lastIndex() < Math.min(copy.data().commit(), copy.data().lastIndex())) {

@@ -78,7 +78,7 @@ public final class Observer {
         this.stopNodes = stopNodes;
         this.comparisons = new Comparisons(queries);
         this.fileChecks = new FileChecks(queries, console);
-        this.walComparisons = new WalComparisons(queries);
+        this.walComparisons = new WalComparisons(queries, readings);
         this.terminations = new Terminations(loader.session().connection());
         this.cluster = loader.scope().cluster().orElseThrow();
         this.template = loader;
@@ -159,7 +159,7 @@ public final class Observer {
         List<EtcdCluster> judged = loader.judge(facts, cluster);
         loader.checkRecycleBin(judged, cluster);
         for (EtcdCluster etcd : judged) {
-            nodes = VolumeSigns.withoutFailedMembers(nodes, etcd);
+            nodes.replaceAll(node -> VolumeSigns.explained(node, etcd));
         }
         List<Node> stopping =
                 nodes.stream().filter(node -> toStop.contains(node.instance())).toList();

@@ -16,7 +16,6 @@ import scripts.recovery.state.VolumeRepair;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -90,35 +89,13 @@ record VolumeSigns(
         }
     }
 
-    /**
-     * A member on a failed volume answers reads until its next write. It does not count as serving,
-     * and neither does a quorum that needs it.
-     */
-    static List<Node> withoutFailedMembers(List<Node> nodes, EtcdCluster etcd) {
-        String name = etcd.etcd();
-        List<Node> failed =
-                nodes.stream()
-                        .filter(
-                                node ->
-                                        etcd.volumes().stream()
-                                                .anyMatch(
-                                                        v ->
-                                                                node.holds(v)
-                                                                        && node.findsFault(
-                                                                                name, v)))
-                        .toList();
-        long others =
-                nodes.stream()
-                        .filter(node -> !failed.contains(node))
-                        .filter(node -> node.serves(name) || node.failure().isPresent())
-                        .count();
-        boolean isQuorumGone = !failed.isEmpty() && others < etcd.quorum();
-        List<Node> result = new ArrayList<>(nodes);
-        result.replaceAll(
-                node ->
-                        failed.contains(node) || isQuorumGone && node.serves(name)
-                                ? node.silent(name)
-                                : node);
-        return result;
+    /** A failed volume explains whatever error etcdctl has reported for its member. */
+    static Node explained(Node node, EtcdCluster etcd) {
+        boolean hasFailed =
+                etcd.volumes().stream()
+                        .anyMatch(
+                                volume ->
+                                        node.holds(volume) && node.findsFault(etcd.etcd(), volume));
+        return hasFailed && !node.serves(etcd.etcd()) ? node.silent(etcd.etcd()) : node;
     }
 }

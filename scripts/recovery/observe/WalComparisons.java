@@ -1,6 +1,11 @@
 package scripts.recovery.observe;
 
+import image.Inspected;
+import image.Member;
+
 import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.plan.Readings;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Lead;
 import scripts.recovery.state.LogEntry;
@@ -23,10 +28,12 @@ import java.util.Optional;
  */
 final class WalComparisons {
     private final NodeQueries queries;
+    private final Readings readings;
     private final Map<FileChecks.Data, Optional<Lead>> results = new HashMap<>();
     private boolean isFirstLook = true;
 
-    WalComparisons(NodeQueries queries) {
+    WalComparisons(NodeQueries queries, Readings readings) {
+        this.readings = readings;
         this.queries = queries;
     }
 
@@ -43,8 +50,47 @@ final class WalComparisons {
                 }
             }
         }
+        for (FailedVolume failed : FailedVolume.in(now)) {
+            leadInSnapshot(failed).ifPresent(lead -> leads.put(failed.id(), lead));
+        }
         isFirstLook = false;
         return now.withLeads(leads);
+    }
+
+    /** No node can read a failed volume, so its snapshot answers. */
+    private Optional<Lead> leadInSnapshot(FailedVolume failed) {
+        if (!failed.mayBeAheadOfQuorum() || failed.savedIn().isEmpty()) {
+            return Optional.empty();
+        }
+        String etcd = failed.etcd();
+        try {
+            Optional<Member> data =
+                    readings.snapshot(failed.savedIn().get())
+                            .map(Inspected::data)
+                            .filter(read -> read.lastIndex() > 0);
+            if (data.isEmpty()) {
+                return Optional.empty();
+            }
+            List<MemberDisk> serving =
+                    failed.now().disks(etcd).stream()
+                            .filter(disk -> disk.serves(etcd) && disk.starts(data.get().token()))
+                            .toList();
+            LogEntry last =
+                    new LogEntry(
+                            LogEntry.State.LOGGED,
+                            data.get().lastIndex(),
+                            data.get().lastTerm(),
+                            "");
+            return compare(etcd, failed.member(), List.of(last), serving);
+        } catch (Halt unread) {
+            return Optional.of(notCompared(unread));
+        }
+    }
+
+    private static Lead notCompared(Halt why) {
+        return new Lead(
+                Lead.Kind.POSSIBLE,
+                "Its WAL was not compared with the quorum's. " + why.getMessage());
     }
 
     private static boolean isOfSameCluster(MemberDisk disk, List<MemberDisk> serving) {
@@ -56,12 +102,13 @@ final class WalComparisons {
         FileChecks.Data data = FileChecks.Data.of(disk);
         try {
             if (!results.containsKey(data) && isDue(etcd, disk, serving)) {
-                results.put(data, compare(etcd, disk, serving));
+                results.put(
+                        data,
+                        compare(etcd, disk.member(), queries.lastEntries(etcd, disk), serving));
             }
             return results.getOrDefault(data, Optional.empty());
         } catch (Halt failed) {
-            String why = "Its WAL was not compared with the quorum's. " + failed.getMessage();
-            return Optional.of(new Lead(Lead.Kind.POSSIBLE, why));
+            return Optional.of(notCompared(failed));
         }
     }
 
@@ -80,9 +127,9 @@ final class WalComparisons {
                 .anyMatch(disk -> disk.node().orElseThrow().state(etcd) == Node.State.LEADER);
     }
 
-    private Optional<Lead> compare(String etcd, MemberDisk disk, List<MemberDisk> serving)
-            throws Halt {
-        List<LogEntry> open = new ArrayList<>(queries.lastEntries(etcd, disk));
+    private Optional<Lead> compare(
+            String etcd, String member, List<LogEntry> last, List<MemberDisk> serving) throws Halt {
+        List<LogEntry> open = new ArrayList<>(last);
         int all = open.size();
         List<Long> different = new ArrayList<>();
         for (MemberDisk other : serving) {
@@ -98,7 +145,7 @@ final class WalComparisons {
                 open.stream()
                         .filter(entry -> different.contains(entry.index()))
                         .sorted(Comparator.comparing(LogEntry::state))
-                        .map(entry -> lacking(entry, disk))
+                        .map(entry -> lacking(entry, member))
                         .findFirst();
         if (lead.isEmpty() && all > 0 && open.size() == all) {
             String why = "The WALs of the quorum do not reach back to its last entry.";
@@ -107,14 +154,11 @@ final class WalComparisons {
         return lead;
     }
 
-    private static Lead lacking(LogEntry entry, MemberDisk disk) {
+    private static Lead lacking(LogEntry entry, String member) {
         boolean isCommitted = entry.state() == LogEntry.State.COMMITTED;
         return new Lead(
                 isCommitted ? Lead.Kind.COMMITTED : Lead.Kind.POSSIBLE,
                 "Member %s has %s Raft entry %d, which the serving members lack."
-                        .formatted(
-                                disk.member(),
-                                isCommitted ? "committed" : "logged",
-                                entry.index()));
+                        .formatted(member, isCommitted ? "committed" : "logged", entry.index()));
     }
 }

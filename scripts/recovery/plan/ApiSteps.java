@@ -43,7 +43,10 @@ public final class ApiSteps {
                 now.silent().stream()
                         .map(EtcdCluster::etcd)
                         .anyMatch(etcd -> now.serves(etcd) && !restarted.contains(etcd));
-        return areOff && (addsMembers || isOneSilent || !now.emptyMembers().isEmpty());
+        boolean isCorrupt = now.commits("main").isCorrupt();
+        return areOff
+                && !isCorrupt
+                && (addsMembers || isOneSilent || !now.emptyMembers().isEmpty());
     }
 
     /** Whether one is off although its node serves every etcd cluster. */
@@ -59,6 +62,15 @@ public final class ApiSteps {
         return !able.isEmpty()
                 && able.stream().noneMatch(Node::runsApiServer)
                 && !hasOpenQuestion(plan);
+    }
+
+    /** Whether the quorums that serve now will go on serving through all repairs of volumes. */
+    static boolean canPrecedeRepairs(RecoveryPlan plan) {
+        return plan.hasWork()
+                && areOwed(plan)
+                && !plan.downtime().stopsApi()
+                && plan.bumps().isEmpty()
+                && plan.rebuilds().stream().noneMatch(Rebuild::formsQuorum);
     }
 
     private static boolean hasOpenQuestion(RecoveryPlan plan) {
@@ -77,6 +89,7 @@ public final class ApiSteps {
                         .anyMatch(each -> each.isUnderWay() && !each.isServed());
         boolean mayBeOutdated =
                 new Consent(plan).unacceptedRisk().isPresent()
+                        || Gate.missed("main", now).isPresent() && !strategy.mayLeaveWrites()
                         || now.etcdNames().stream().anyMatch(strategy::restoresQuorum);
         boolean asks = !strategy.doubts().isEmpty() || strategy.endsWithQuestion();
         return mayBeReset || isSwitching || mayBeOutdated || asks;

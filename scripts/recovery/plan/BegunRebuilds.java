@@ -34,7 +34,7 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
             case SNAPSHOT_SET, S3_BACKUP, MEMBER_FILES, STAGED -> isRestoreDue(begun);
             case RUNNING_CLUSTER -> hasCurrentCopy(begun.etcd());
             case QUORUM -> isSameRepair(begun);
-            case COMPACTION -> false; // Its alarm shows whether it is still needed.
+            case COMPACTION, AGREEMENT -> false; // Its alarm shows whether it is still needed.
         };
     }
 
@@ -76,7 +76,9 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
         List<MemberDisk> present = new ArrayList<>(now.placement(etcd).present());
         present.removeIf(disk -> disk.isStopped(etcd) || disk.is(Kind.MISSING));
         boolean hasReturned = !Collections.disjoint(absent, MemberDisk.names(present));
-        boolean hasSource = restore.salvage().isEmpty() || restore.sourceDisk(now).isPresent();
+        boolean hasSource =
+                restore.origin() != Rebuild.Origin.MEMBER_FILES
+                        || restore.sourceDisk(now).isPresent();
         boolean isStillBest = hasSource && !hasServed && !hasReturned;
         return restore.isTo(target) || isStillBest && !restore.isGoBack();
     }

@@ -1,8 +1,10 @@
 package scripts.recovery.plan;
 
+import cluster.Snapshot;
+
 import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Identity;
-import scripts.recovery.state.Node;
 import scripts.recovery.state.Rebuild;
 
 import sets.RecoveryPoint;
@@ -10,9 +12,12 @@ import sets.RecoveryPoint.DataLoss;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Confirm the data, not the method. Within the run whose plan the operator has reviewed, any other
@@ -23,42 +28,42 @@ public final class ConfirmedData {
     private record Kept(DataCopy copy, DataLoss loss) {}
 
     private final Map<String, Kept> byEtcd = new HashMap<>();
-    private final boolean isReviewed;
-    private final boolean keepsApiUp;
 
-    private ConfirmedData(boolean isReviewed, boolean keepsApiUp) {
+    /** The volumes of the members that served when the plan for a failed one was reviewed. */
+    private final Set<String> served = new HashSet<>();
+
+    private final boolean isReviewed;
+
+    private ConfirmedData(boolean isReviewed) {
         this.isReviewed = isReviewed;
-        this.keepsApiUp = keepsApiUp;
     }
 
     /** For a run that only continues a recorded confirmation, or has a plain --yes. */
     public static ConfirmedData none() {
-        return new ConfirmedData(false, false);
+        return new ConfirmedData(false);
     }
 
     public static ConfirmedData of(RecoveryPlan reviewed) {
-        ConfirmedData data =
-                new ConfirmedData(!reviewed.isAbort(), isApiUp(reviewed) && !reviewed.stopsApi());
+        ConfirmedData data = new ConfirmedData(!reviewed.isAbort());
         for (RecoveryPoint point : reviewed.recoveryPoints()) {
             reviewed.strategy()
                     .selection(point.etcd())
                     .flatMap(Selection::used)
                     .ifPresent(copy -> data.byEtcd.put(point.etcd(), new Kept(copy, point.loss())));
         }
+        for (FailedVolume failed : reviewed.failedVolumes()) {
+            if (failed.commits()) {
+                data.served.add(failed.id());
+                reviewed.now().disks(failed.etcd()).stream()
+                        .filter(disk -> disk.serves(failed.etcd()))
+                        .forEach(disk -> data.served.add(disk.volumeId()));
+            }
+        }
         return data;
     }
 
     public boolean isReviewed() {
         return isReviewed;
-    }
-
-    /** Whether the plan stops an API that was to stay up. */
-    public boolean stopsApiUnasked(RecoveryPlan plan) {
-        return keepsApiUp && isApiUp(plan) && plan.stopsApi();
-    }
-
-    private static boolean isApiUp(RecoveryPlan plan) {
-        return plan.now().allNodes().stream().anyMatch(Node::isApiServerReady);
     }
 
     /** The keys of the plan's rebuilds and repairs that need no further confirmation. */
@@ -68,6 +73,7 @@ public final class ConfirmedData {
         List<String> keys = new ArrayList<>(isReviewed ? plan.keys() : List.of());
         plan.rebuilds().stream()
                 .filter(rebuild -> !rebuild.keepsData() && !keepsConfirmed(rebuild, plan))
+                .filter(rebuild -> !keepsServed(rebuild, plan))
                 .forEach(rebuild -> keys.remove(rebuild.key()));
         return keys;
     }
@@ -97,5 +103,32 @@ public final class ConfirmedData {
         readings.removeIf(
                 copy -> !copy.name().equals(kept.copy.name()) || copy.position().isEmpty());
         return !readings.isEmpty() && readings.stream().allMatch(used.get()::includes);
+    }
+
+    /** Whether the next step saves a volume that has served until this run stopped it. */
+    public boolean awaitsLastWrites(RecoveryPlan plan) {
+        PlannedStep next = plan.steps().get(0);
+        return next.action() == Action.SAVE_FAILED
+                && next.nodes().stream().anyMatch(served::contains);
+    }
+
+    /** A run that has stopped a serving quorum does not ask whether it may bring that back. */
+    private boolean keepsServed(Rebuild rebuild, RecoveryPlan plan) {
+        Optional<DataCopy> used =
+                plan.strategy().selection(rebuild.etcd()).flatMap(Selection::used);
+        if (used.isEmpty() || plan.has(Action.SAVE_FAILED)) {
+            return false;
+        }
+        Stream<String> lastSnapshots =
+                plan.failedVolumes().stream()
+                        .filter(
+                                failed ->
+                                        served.contains(failed.id())
+                                                && failed.repair().sets().size() > 1)
+                        .flatMap(failed -> failed.savedIn().stream())
+                        .map(Snapshot::id);
+        return used.get().is(DataCopy.Kind.MEMBER)
+                ? served.contains(used.get().name())
+                : lastSnapshots.anyMatch(used.get().name()::equals);
     }
 }

@@ -117,7 +117,7 @@ public record Consent(RecoveryPlan plan) {
         return unacceptedRisk()
                 .map(
                         risk ->
-                                risk.is(ProblemCode.RECORD_DAMAGED)
+                                risk.is(ProblemCode.RECORD_DAMAGED, ProblemCode.VOLUME_NOT_SAVED)
                                         ? risk.summary()
                                         : "Newer data may exist (" + key(risk) + ").");
     }
@@ -140,7 +140,7 @@ public record Consent(RecoveryPlan plan) {
         return rebuild.isBump() || rebuild.keepsData() && given().isGiven() && isCovered;
     }
 
-    Optional<Problem> unacceptedRisk() {
+    public Optional<Problem> unacceptedRisk() {
         return plan.strategy().risks().stream().filter(risk -> !isAccepted(risk)).findFirst();
     }
 

@@ -56,6 +56,8 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         }
         List<DataCopy> stored = stored(survivors);
         List<DataCopy> others = new ArrayList<>(stored);
+        List<DataCopy> torn = tornSnapshots();
+        others.addAll(torn);
         Placement placement = now.placement(etcd);
         for (MemberDisk disk : survivors) {
             if (placement.leftOut().contains(disk)) {
@@ -86,7 +88,58 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                 all.set(all.indexOf(wal), wal.withFlaw(impossible.getMessage()));
             }
         }
+        for (DataCopy copy : torn) {
+            all.remove(copy);
+            if (all.stream()
+                    .noneMatch(
+                            other ->
+                                    (other.isRead() || other.is(Kind.MEMBER))
+                                            && covers(other, copy))) {
+                all.add(new Salvages(sources, now, etcd).ofSnapshot(copy, stored));
+            }
+        }
         return all;
+    }
+
+    /**
+     * For each member whose files no node has, its latest snapshot, if etcd cannot start from that.
+     * Its WAL or its database may still be ahead of all other copies.
+     */
+    private List<DataCopy> tornSnapshots() throws Halt {
+        List<DataCopy> torn = new ArrayList<>();
+        for (MemberDisk disk : now.disks(etcd)) {
+            if (disk.is(MemberDisk.Kind.MISSING, MemberDisk.Kind.EMPTY)
+                    || now.placement(etcd).leftOut().contains(disk)) {
+                latestIfTorn(disk).ifPresent(torn::add);
+            }
+        }
+        return torn;
+    }
+
+    private Optional<DataCopy> latestIfTorn(MemberDisk disk) throws Halt {
+        for (Snapshot snapshot :
+                RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), Instant.MAX, now)) {
+            Optional<Inspected> read = sources.read(snapshot);
+            Optional<Copy> files = read.flatMap(Inspected::activeCopy);
+            if (files.isPresent()) {
+                Member data = read.get().data();
+                long applied = files.get().applied();
+                Position end =
+                        data.lastIndex() >= applied
+                                ? Position.of(data)
+                                : new Position(
+                                        RaftPosition.withUnknownTerm(applied),
+                                        applied,
+                                        OptionalLong.of(files.get().revision()));
+                return data.canStart() || end.index() == 0
+                        ? Optional.empty()
+                        : Optional.of(
+                                snapshot(Kind.SNAPSHOT, disk, snapshot, read)
+                                        .at(end)
+                                        .withFlaw("Its data is damaged."));
+            }
+        }
+        return Optional.empty();
     }
 
     /**
@@ -132,7 +185,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
 
     /** The same, of those that were taken until this time. */
     List<DataCopy> stored(List<MemberDisk> survivors, Instant until) throws Halt {
-        List<DataCopy> copies = new ArrayList<>(backups(until));
+        List<DataCopy> copies = new ArrayList<>(backups(until, !survivors.isEmpty()));
         // A survivor has all that its snapshots have, unless its data may be of another cluster.
         boolean areOfOneCluster = MemberDisk.areOfOneCluster(now.disks(etcd));
         List<String> live =
@@ -169,7 +222,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         return copies;
     }
 
-    private List<DataCopy> backups(Instant until) throws Halt {
+    private List<DataCopy> backups(Instant until, boolean hasSurvivor) throws Halt {
         List<DataCopy> copies = new ArrayList<>();
         for (Rebuild.Data backup :
                 now.store(etcd)
@@ -198,12 +251,30 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                                 backup,
                                 Optional.empty(),
                                 unreadable.getMessage()));
+            } catch (Halt failed) {
+                // --to names the survivor of one etcd cluster only, and events are not worth an
+                // outage.
+                if (!hasSurvivor || !etcd.equals("events")) {
+                    throw failed;
+                }
+                copies.add(
+                        unread(Kind.S3_BACKUP, "", backup, Optional.empty(), failed.getMessage()));
+                break;
             }
         }
         return copies;
     }
 
     private DataCopy snapshot(Kind kind, MemberDisk of, Snapshot snapshot) throws Halt {
+        return snapshot(
+                kind,
+                of,
+                snapshot,
+                sources.read(snapshot).filter(found -> found.data().canStart()));
+    }
+
+    private DataCopy snapshot(
+            Kind kind, MemberDisk of, Snapshot snapshot, Optional<Inspected> read) {
         Rebuild.Data data = DataCopy.dataOf(snapshot, now.facts());
         // A volume that was retired because it failed is lost, and not left behind by a restore.
         Optional<Volume> source =
@@ -216,7 +287,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                                                         .of(etcd)
                                                         .volumeRepair(volume.id())
                                                         .isEmpty());
-        Optional<Inspected> read = sources.read(snapshot).filter(found -> found.data().canStart());
+
         if (read.isEmpty()) {
             String why = snapshot.isCompleted() ? " cannot be read." : " has not completed yet.";
             return unread(kind, of.member(), data, source, snapshot.id() + why);

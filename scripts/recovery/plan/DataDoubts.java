@@ -95,7 +95,7 @@ record DataDoubts(RebuildSources sources, Observation now) {
                         store ->
                                 notes.addAll(
                                         sources.readings().lifecycleDangers(store, now.time())));
-        List<String> evidence = new ArrayList<>();
+        List<String> evidence = new ArrayList<>(reset.olderCopy().stream().toList());
         reset.partial()
                 .ifPresent(copy -> evidence.add("It copied no key after " + copy.lastKey() + "."));
         if (trashed.isPresent()) {
@@ -117,6 +117,9 @@ record DataDoubts(RebuildSources sources, Observation now) {
     }
 
     private String laterWrites(Reset reset) {
+        if (now.revision(Reset.ETCD).isEmpty() && !Survivors.all(Reset.ETCD, now).isEmpty()) {
+            return "A restore discards whatever the new cluster has accepted since.";
+        }
         long began = reset.partial().map(KeyCopy::lastRevision).orElse(1L);
         long writes = now.revision(Reset.ETCD).orElse(began) - began;
         if (writes == 0) {

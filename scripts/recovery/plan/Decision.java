@@ -7,13 +7,16 @@ import scripts.recovery.state.Causes;
 import scripts.recovery.state.Commits;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.ExpectedData;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Rebuild.Origin;
+import scripts.recovery.state.UnusableCopy;
 
 import steps.PlanningState;
 
@@ -75,10 +78,50 @@ record Decision(
             return Choice.onVolumes(etcd);
         }
         if (now.commits(etcd).hasQuorum()) {
-            return keepingQuorum(etcd);
+            return restoringExpected(etcd).orElseGet(() -> keepingQuorum(etcd));
         }
         Choice choice = regainingQuorum(etcd);
         return choice.lacksCopy() ? doubts.lastResort(etcd).orElse(choice) : choice;
+    }
+
+    /** A quorum that no API server has used yet gives way to the newer copy that was expected. */
+    private Optional<Choice> restoringExpected(String etcd) throws Halt {
+        Optional<ExpectedData> missed =
+                Gate.missed(etcd, now)
+                        .filter(
+                                data ->
+                                        data.isBackup()
+                                                || Optional.ofNullable(
+                                                                now.facts()
+                                                                        .snapshots()
+                                                                        .get(data.name()))
+                                                        .filter(record(etcd)::isOfFailedVolume)
+                                                        .isPresent());
+        boolean isUnused =
+                now.record().hasStoppedApi()
+                        && now.allNodes().stream().noneMatch(Node::runsApiServer);
+        boolean hasAcceptedLoss =
+                new Gate(now, usual)
+                        .missedByQuorum(etcd)
+                        .map(Consent::key)
+                        .filter(now.record().confirmation().risks()::contains)
+                        .isPresent();
+        if (missed.isEmpty()
+                || !etcd.equals(Reset.ETCD)
+                || !isUnused
+                || hasAcceptedLoss
+                || !mayRebuild()) {
+            return Optional.empty();
+        }
+        Optional<Rebuild> restore = goBacks.find(etcd, missed.get().name());
+        try {
+            if (restore.isPresent()) {
+                new RebuildChecks(sources, now).checkBackup(restore.get());
+            }
+            return restore.map(Choice::of);
+        } catch (UnusableCopy unusable) {
+            return Optional.empty(); // The gate names it.
+        }
     }
 
     /** The quorum keeps its data. It gets room to write, and then its other members. */
@@ -97,6 +140,9 @@ record Decision(
             if (!now.unfit(etcd).isEmpty()) {
                 return replacingUnfit(etcd);
             }
+            if (commits.isCorrupt() && haveAllAgreed(etcd)) {
+                return Choice.of(Rebuild.keepingData(etcd, Origin.AGREEMENT, List.of()));
+            }
         }
         boolean needsNodes =
                 isUnknownToEc2
@@ -104,6 +150,14 @@ record Decision(
                         || hasLostSeveral(etcd)
                         || !now.placement(etcd).leftOut().isEmpty();
         return needsNodes ? Choice.onNodes(etcd) : Choice.onVolumes(etcd);
+    }
+
+    /** A single member has nothing to be compared with. */
+    private boolean haveAllAgreed(String etcd) {
+        return now.disks(etcd).size() > 1
+                && now.hasAllMembers(etcd)
+                && !now.lacksComparison(etcd)
+                && now.dispute(etcd).isEmpty();
     }
 
     /** The members start as they are if they can, and if no other copy has later writes. */

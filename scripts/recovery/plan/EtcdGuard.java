@@ -3,6 +3,7 @@ package scripts.recovery.plan;
 import cluster.EtcdCluster;
 import cluster.ProblemCode;
 
+import scripts.recovery.state.Commits;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 
@@ -32,7 +33,7 @@ public record EtcdGuard(Observation now) {
                                 + etcd.etcd()
                                 + " can start, so it cannot elect a leader.");
             }
-            if (new EtcdGuard(plan.now()).endanger(plan.steps(), etcd)) {
+            if (overlooksQuorum(plan, etcd.etcd())) {
                 throw new Halt(
                         ProblemCode.QUORUM_ANSWERS,
                         etcd.etcd()
@@ -42,19 +43,13 @@ public record EtcdGuard(Observation now) {
         }
     }
 
-    /** A serving quorum is stopped only for a switch, and no second one is formed next to it. */
-    private boolean endanger(List<PlannedStep> steps, EtcdCluster etcd) {
-        String name = etcd.etcd();
-        boolean isSwitched = steps.stream().anyMatch(step -> step.is(Action.SWITCH, name));
-        for (PlannedStep step : steps) {
-            List<String> left = new ArrayList<>(now.serving(etcd));
-            boolean endsQuorum = left.removeAll(step.stops(name)) && left.size() < etcd.quorum();
-            boolean isForSwitch = isSwitched && step.onVolumes().isEmpty();
-            if (now.serves(name) && (step.formsQuorum(name) || endsQuorum && !isForSwitch)) {
-                return true;
-            }
-        }
-        return false;
+    /** The steps on volumes go by EC2, which can show no quorum although one commits. */
+    private static boolean overlooksQuorum(RecoveryPlan plan, String etcd) {
+        Commits commits = plan.now().commits(etcd);
+        return commits.hasQuorum()
+                && (plan.steps().stream().anyMatch(step -> step.formsQuorum(etcd))
+                        || plan.strategy().volumeSteps().stream()
+                                .anyMatch(step -> commits.needs(step.stops(etcd))));
     }
 
     /**

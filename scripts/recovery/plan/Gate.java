@@ -37,7 +37,7 @@ import java.util.Optional;
  *
  * @param usual the steps on volumes, if nothing were done on the nodes
  */
-record Gate(Observation now, Strategy usual) {
+public record Gate(Observation now, Strategy usual) {
     /** etcd-manager takes a backup this often. A smaller lead over a snapshot is not a decision. */
     private static final Duration BACKUP_INTERVAL = Duration.ofMinutes(15);
 
@@ -66,6 +66,18 @@ record Gate(Observation now, Strategy usual) {
     /** The copies that could not be compared. */
     List<Problem> notes(Choice choice) {
         List<Problem> notes = new ArrayList<>(ofReplacedMembers(choice, Lead.Kind.TOO_OLD));
+        if (choice.rebuild().filter(Rebuild::replacesDatabase).isPresent()) {
+            missedByQuorum(choice.etcd())
+                    .map(
+                            each ->
+                                    new Problem(
+                                            each.code(),
+                                            each.severity(),
+                                            each.resource(),
+                                            each.summary(),
+                                            "This plan replaces the quorum's data."))
+                    .ifPresent(notes::add);
+        }
         if (!onlyStarts(choice)) {
             choice.selection().map(Selection::notes).ifPresent(notes::addAll);
         }
@@ -101,13 +113,36 @@ record Gate(Observation now, Strategy usual) {
                 .allMatch(volume -> volume.createdAt().isAfter(copy.seenAt()));
     }
 
-    private Optional<Problem> missedByQuorum(String etcd) {
+    /** The copy that the record expects, if a quorum serves less than that. */
+    public static Optional<ExpectedData> missed(String etcd, Observation now) {
         long revision = now.serves(etcd) ? now.revision(etcd).orElse(0) : 0;
-        Optional<ExpectedData> missed =
-                now.record().of(etcd).expected().filter(data -> data.revision() > revision);
-        if (revision == 0 || missed.isEmpty()) {
+        return now.record()
+                .of(etcd)
+                .expected()
+                .filter(data -> revision > 0 && data.revision() > revision);
+    }
+
+    /**
+     * Whether members that start now could elect a leader without the best copy's writes. Raft
+     * prevents that only while no member has lost its data.
+     */
+    public static boolean mayElectStaleData(String etcd, RecoveryPlan plan) {
+        boolean hasDamagedMember =
+                plan.now().disks(etcd).stream().anyMatch(disk -> disk.is(MemberDisk.Kind.DAMAGED));
+        boolean mayBeBehind =
+                plan.strategy()
+                        .selection(etcd)
+                        .map(Selection::maySurvivorsBeBehind)
+                        .orElse(!plan.failedVolumes().isEmpty());
+        return !plan.now().serves(etcd) && (hasDamagedMember || mayBeBehind);
+    }
+
+    Optional<Problem> missedByQuorum(String etcd) {
+        Optional<ExpectedData> missed = missed(etcd, now);
+        if (missed.isEmpty()) {
             return Optional.empty();
         }
+        long revision = now.revision(etcd).orElseThrow();
         ExpectedData data = missed.get();
         return Optional.of(
                 Problem.warning(
@@ -168,7 +203,8 @@ record Gate(Observation now, Strategy usual) {
         String summary =
                 ("The " + copy.description() + " has writes that the plan does not keep. " + why)
                         .strip();
-        if (copy.origin() == Rebuild.Origin.MEMBER_FILES) {
+        if (copy.origin() == Rebuild.Origin.MEMBER_FILES
+                || copy.is(DataCopy.Kind.SNAPSHOT) && !copy.isRead()) {
             return Problem.warning(ProblemCode.WRITES_NOT_SAVED, copy.name(), summary);
         }
         return Problem.warning(

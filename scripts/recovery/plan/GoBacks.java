@@ -106,7 +106,7 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
         return List.of(Problem.warning(ProblemCode.ALREADY_RESTORED, "", fact + effect));
     }
 
-    private Optional<Rebuild> find(String etcd, String name) throws Halt {
+    Optional<Rebuild> find(String etcd, String name) throws Halt {
         List<MemberDisk> used =
                 now.disks(etcd).stream()
                         .filter(disk -> !disk.is(Kind.MISSING, Kind.EMPTY))

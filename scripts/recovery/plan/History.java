@@ -7,20 +7,26 @@ import steps.NodeStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The steps that this run has taken. It is not stored: a step whose effect cannot be observed, such
  * as a check or a wait, is simply repeated by the next run.
  *
  * @param lastChanges the changes that the last step made to volumes
+ * @param stuck the failed volumes that a step could not release
  */
-public record History(List<PlannedStep> steps, List<PlannedChange> lastChanges) {
-    public static final History NONE = new History(List.of(), List.of());
+public record History(List<PlannedStep> steps, List<PlannedChange> lastChanges, Set<String> stuck) {
+    public static final History NONE = new History(List.of(), List.of(), Set.of());
 
     public History then(PlannedStep step, List<PlannedChange> changes) {
         List<PlannedStep> all = new ArrayList<>(steps);
         all.add(step);
-        return new History(List.copyOf(all), changes);
+        return new History(List.copyOf(all), changes, stuck);
+    }
+
+    public History withStuck(Set<String> volumes) {
+        return new History(steps, lastChanges, Set.copyOf(volumes));
     }
 
     public Optional<PlannedStep> last() {

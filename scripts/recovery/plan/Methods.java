@@ -158,9 +158,22 @@ final class Methods {
                 if (best.get().is(DataCopy.Kind.MEMBER)) {
                     return Choice.onVolumes(name).after(selection).refused(unusable.toHalt());
                 }
-                ranking = ranking.rejecting(best.get(), unusable.getMessage());
+                ranking = ranking.replacing(best.get(), remainsOf(best.get(), unusable, ranking));
             }
         }
+    }
+
+    /** Only a full read finds some damage. The WAL of a failed volume is still worth saving. */
+    private DataCopy remainsOf(DataCopy copy, UnusableCopy why, Ranking ranking) throws Halt {
+        boolean mayBeTorn =
+                copy.is(DataCopy.Kind.SNAPSHOT)
+                        && copy.data().salvage() == null
+                        && now.record()
+                                .of(name)
+                                .isOfFailedVolume(now.facts().snapshots().get(copy.name()));
+        return mayBeTorn
+                ? new Salvages(sources, now, name).ofSnapshot(copy, ranking.copies())
+                : copy.withFlaw(why.getMessage());
     }
 
     /** It can gain writes until it is stopped, so its database wins over a copy that is as new. */
@@ -199,7 +212,7 @@ final class Methods {
                                             selection.ranking().standing(copy)
                                                     != Ranking.Standing.OTHER_CLUSTER);
         }
-        return best.data().name().equals(set.name());
+        return best.data().name().equals(set.name()) && best.data().salvage() == null;
     }
 
     /** Snapshots that cannot be read can still become volumes. Only their time ranks them. */
@@ -367,6 +380,7 @@ final class Methods {
         boolean hasNode = placement.present().contains(own) || mayGetNode;
         return isFree
                 && hasNode
+                && snapshot.data().salvage() == null
                 && failedRejoin().isEmpty()
                 && Survivors.all(name, now).isEmpty()
                 && !hasUnfitMember()

@@ -65,12 +65,6 @@ public record PlannedStep(
         return action == kind && etcds.contains(etcd);
     }
 
-    /** The nodes on which it stops this etcd cluster. */
-    List<String> stops(String etcd) {
-        boolean stops = action.has(Action.Effect.STOPS) && etcds.contains(etcd);
-        return onVolumes.map(step -> step.stops(etcd)).orElse(stops ? nodes : List.of());
-    }
-
     boolean formsQuorum(String etcd) {
         return onVolumes
                 .map(step -> step.restoresQuorum(etcd))

@@ -6,6 +6,7 @@ import cluster.Problem;
 import restore.Proposal;
 
 import scripts.recovery.state.Confirmation;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
@@ -35,8 +36,14 @@ import java.util.stream.Collectors;
 /**
  * Turns an observation into one list of steps. It changes nothing and keeps nothing, so the same
  * state always gives the same plan, on any machine.
+ *
+ * @param postponed the etcd clusters that get no steps until main can spare a member
  */
-public record Planner(Request request, Readings readings) {
+public record Planner(Request request, Readings readings, Set<String> postponed) {
+    public Planner(Request request, Readings readings) {
+        this(request, readings, Set.of());
+    }
+
     public RecoveryPlan plan(Observation now, History history) {
         List<Doubt> doubts = new DataDoubts(new RebuildSources(readings), now).all();
         boolean wasAborting = now.record().status() == RecoveryRecord.Status.ABORTING;
@@ -47,9 +54,60 @@ public record Planner(Request request, Readings readings) {
             }
         }
         VolumeRepairs repairs = VolumeRepairs.of(now, history, request.offersRebuilds());
-        return repairs.failed().isEmpty()
-                ? onUsableVolumes(now, history, doubts)
-                : afterRepairs(repairs, doubts);
+        RecoveryPlan plan = afterRepairs(repairs, doubts);
+        if (repairs.failed().isEmpty()) {
+            return plan;
+        }
+        plan = withMainFirst(plan, repairs, doubts).orElse(plan);
+        if (history.has(Action.RESUME_API) || !ApiSteps.canPrecedeRepairs(plan)) {
+            return plan;
+        }
+        List<PlannedStep> steps = new ArrayList<>(plan.steps());
+        steps.remove(ApiSteps.resume());
+        steps.add(0, ApiSteps.resume());
+        return plan.after(repairs, steps);
+    }
+
+    /**
+     * An unmount can restart the member of main on the same node, so main gets its missing members
+     * before that.
+     */
+    private Optional<RecoveryPlan> withMainFirst(
+            RecoveryPlan usual, VolumeRepairs repairs, List<Doubt> doubts) {
+        Observation now = repairs.now();
+        VolumeRepairs later =
+                repairs.only(each -> !each.etcd().equals("main") && each.node().isPresent());
+        boolean isMainAtRisk =
+                usual.downtime().stopsMain()
+                        || later.failed().stream()
+                                .anyMatch(
+                                        each ->
+                                                now.commits("main")
+                                                        .needs(
+                                                                List.of(
+                                                                        each.node()
+                                                                                .orElseThrow()
+                                                                                .id())));
+        if (later.failed().isEmpty() || !isMainAtRisk || request.target().isPresent()) {
+            return Optional.empty();
+        }
+        Set<String> others =
+                later.failed().stream().map(FailedVolume::etcd).collect(Collectors.toSet());
+        RecoveryPlan first =
+                new Planner(request, readings, others)
+                        .afterRepairs(repairs.only(each -> !later.failed().contains(each)), doubts);
+        List<PlannedStep> steps = new ArrayList<>(first.steps());
+        steps.removeIf(
+                step ->
+                        Set.of(Action.RESUME_API, Action.START_SERVING, Action.TAKE_SET)
+                                .contains(step.action()));
+        if (steps.isEmpty() || first.strategy().endsWithQuestion()) {
+            return Optional.empty();
+        }
+        List<PlannedStep> rest = new ArrayList<>(usual.steps());
+        rest.removeIf(step -> steps.contains(step) || step.etcds().equals(List.of("main")));
+        steps.addAll(rest);
+        return Optional.of(first.after(repairs, steps));
     }
 
     private RecoveryPlan onUsableVolumes(Observation now, History history, List<Doubt> doubts) {
@@ -60,6 +118,9 @@ public record Planner(Request request, Readings readings) {
     /** The first plan shows what follows the repairs, so that one confirmation covers both. */
     private RecoveryPlan afterRepairs(VolumeRepairs repairs, List<Doubt> doubts) {
         RecoveryPlan then = onUsableVolumes(repairs.expected(), repairs.history(), doubts);
+        if (repairs.failed().isEmpty()) {
+            return then;
+        }
         Optional<Halt> obstacle = repairs.obstacle().or(then::refusal);
         if (obstacle.isEmpty()) {
             return then.after(repairs, repairs.before(then.steps()));
@@ -205,12 +266,13 @@ public record Planner(Request request, Readings readings) {
         GoBacks goBacks = new GoBacks(sources, now, request, history);
         List<Choice> choices =
                 new Decision(sources, now, planning(now), usual, begun, goBacks).choices();
+        choices.removeIf(choice -> postponed.contains(choice.etcd()));
         Set<String> others = new TreeSet<>();
         choices.stream()
                 .filter(choice -> !choice.isOnNodes() && choice.refusal().isEmpty())
                 .forEach(choice -> others.add(choice.etcd()));
         Strategy rest = usual;
-        if (others.size() < choices.size()) {
+        if (others.size() < now.etcds().size()) {
             rest =
                     others.isEmpty()
                             ? Strategy.of(usual.onVolumes().withoutSteps())

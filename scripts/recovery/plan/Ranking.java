@@ -51,13 +51,11 @@ public final class Ranking {
         }
     }
 
-    Ranking rejecting(DataCopy copy, String why) {
+    Ranking replacing(DataCopy copy, DataCopy other) {
         return new Ranking(
                 etcd,
                 quorum,
-                copies.stream()
-                        .map(each -> each.equals(copy) ? each.withFlaw(why) : each)
-                        .toList());
+                copies.stream().map(each -> each.equals(copy) ? other : each).toList());
     }
 
     public String etcd() {

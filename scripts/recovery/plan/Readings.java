@@ -76,4 +76,7 @@ public interface Readings {
      */
     Salvaged salvage(String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
             throws Halt, UnusableCopy;
+
+    /** The same for the files in a snapshot. */
+    Salvaged salvage(Inspected snapshot, Optional<LocalCopy> base) throws Halt, UnusableCopy;
 }

@@ -163,6 +163,9 @@ public record RebuildSources(Readings readings) {
     /** For a rebuild from a member's files. */
     public Readings.Salvaged salvage(Rebuild rebuild, Observation now) throws Halt, UnusableCopy {
         Salvage planned = rebuild.salvage().orElseThrow();
+        if (rebuild.origin() == Rebuild.Origin.SNAPSHOT_SET) {
+            return salvage(rebuild.etcd(), rebuild.data().location(), planned.base(), now);
+        }
         MemberDisk disk =
                 rebuild.sourceDisk(now)
                         .orElseThrow(() -> refusal(rebuild.data().name() + " is not mounted."));
@@ -178,9 +181,19 @@ public record RebuildSources(Readings readings) {
     Readings.Salvaged salvage(
             String etcd, MemberDisk disk, String token, Rebuild.Data base, Observation now)
             throws Halt, UnusableCopy {
-        boolean isOwn = base.equals(Rebuild.Data.CURRENT);
-        return readings.salvage(
-                etcd, disk, token, isOwn ? Optional.empty() : Optional.of(fetch(etcd, base, now)));
+        return readings.salvage(etcd, disk, token, fetchBase(etcd, base, now));
+    }
+
+    Readings.Salvaged salvage(String etcd, String snapshot, Rebuild.Data base, Observation now)
+            throws Halt, UnusableCopy {
+        return readings.salvage(contentsOf(snapshot, now), fetchBase(etcd, base, now));
+    }
+
+    private Optional<LocalCopy> fetchBase(String etcd, Rebuild.Data base, Observation now)
+            throws Halt, UnusableCopy {
+        return base.equals(Rebuild.Data.CURRENT)
+                ? Optional.empty()
+                : Optional.of(fetch(etcd, base, now));
     }
 
     LocalCopy fetch(String etcd, Rebuild.Data data, Observation now) throws Halt, UnusableCopy {
@@ -191,11 +204,14 @@ public record RebuildSources(Readings readings) {
                             .flatMap(store -> storedAs(store, data.name()))
                             .orElse(location));
         }
+        return readings.member(contentsOf(location, now));
+    }
+
+    private Inspected contentsOf(String location, Observation now) throws Halt, UnusableCopy {
         Snapshot snapshot = now.facts().snapshots().get(location);
         Optional<Inspected> read =
                 snapshot == null ? Optional.empty() : readings.snapshot(snapshot);
-        return readings.member(
-                read.orElseThrow(() -> new UnusableCopy("Cannot read " + location + ".")));
+        return read.orElseThrow(() -> new UnusableCopy("Cannot read " + location + "."));
     }
 
     private static Halt refusal(String why) {

@@ -1,11 +1,11 @@
 package scripts.recovery.plan;
 
-import cluster.EtcdCluster;
 import cluster.Plan;
 import cluster.Problem;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.Causes;
+import scripts.recovery.state.Downtime;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
@@ -86,7 +86,7 @@ public record RecoveryPlan(
         return new RecoveryPlan(
                 repairs.now(),
                 expected,
-                strategy,
+                strategy.withRisks(repairs.risks()),
                 all,
                 recoveryPoints,
                 bumps,
@@ -150,17 +150,13 @@ public record RecoveryPlan(
                         .allMatch(rebuild -> rebuild.origin() == Rebuild.Origin.QUORUM);
     }
 
-    /** Whether a step stops etcd, and with it the API server, on a quorum of the nodes. */
-    public boolean stopsApi() {
-        return now.etcds().stream()
-                .anyMatch(etcd -> steps.stream().anyMatch(step -> stopsQuorum(step, etcd)));
+    public Downtime downtime() {
+        return new Forecast(this, steps).downtime();
     }
 
-    private boolean stopsQuorum(PlannedStep step, EtcdCluster etcd) {
-        List<String> left = new ArrayList<>(now.serving(etcd));
-        return step.action().has(Action.Effect.STOPS)
-                || left.removeAll(step.stops(etcd.etcd()))
-                        && left.size() < now.commits(etcd.etcd()).quorum();
+    /** What the operator accepts with this plan. Empty if it only says that the API is down. */
+    public Optional<Downtime> announcedDowntime() {
+        return Optional.of(downtime()).filter(downtime -> now.isApiUp() || downtime.stopsApi());
     }
 
     /** Whether it gives up writes that an earlier plan kept. */
@@ -275,6 +271,11 @@ public record RecoveryPlan(
         failedVolumes.forEach(
                 each -> lines.add(each.key() + (each.mayRecover() ? " remount" : " retire")));
         lines.addAll(stopKeys());
+        // Another fault can make the same steps stop the API, which the reviewed plan did not say.
+        if (steps.stream().noneMatch(step -> new Impact(step, this).isForSwitch())
+                && downtime().stopsApi()) {
+            lines.add("stops the API");
+        }
         if (rebuilds().isEmpty()) {
             lines.addAll(strategy.onNodes());
         }

@@ -8,12 +8,14 @@ import image.KeyCopy;
 import image.KubeSystem;
 import image.Revisions.Revision;
 
+import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Trashed;
+import scripts.recovery.state.UnusableCopy;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,26 +31,109 @@ import java.util.Optional;
  * and key counts would mistake later deletions for a gap.
  *
  * @param partial what an unfinished restore has copied; empty after a reset
+ * @param olderCopy what shows the reset if no trashcan does
  */
-record Reset(Trashcans trashcans, Optional<KeyCopy> partial) {
+record Reset(Trashcans trashcans, Optional<KeyCopy> partial, Optional<String> olderCopy) {
     static final String ETCD = ClusterIdentity.ETCD;
 
-    /** Empty also while the members have data and do not serve it, because only they can tell. */
     static Optional<Reset> find(RebuildSources sources, Observation now) throws Halt {
         if (now.store(ETCD).filter(store -> !store.waiting().isEmpty()).isPresent()) {
             return Optional.empty();
         }
-        Optional<KeyCopy> restored = unconfirmedRestore(sources.readings(), now);
-        Optional<ClusterIdentity> replacing = identityInDoubt(now);
+        Optional<Reset> shown = ofSurvivor(sources, now);
+        if (shown.isEmpty()) {
+            shown =
+                    of(
+                            unconfirmedRestore(sources.readings(), now),
+                            identityInDoubt(now),
+                            sources,
+                            now);
+        }
+        return shown.isPresent() ? shown : withoutTrashcan(sources, now);
+    }
+
+    /** A trashcan with this cluster's data shows a restore or an upgrade, which are on purpose. */
+    private static Optional<Reset> withoutTrashcan(RebuildSources sources, Observation now)
+            throws Halt {
+        Optional<ClusterIdentity> served = answering(now).map(node -> identity(node, now));
+        if (served.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Trashed> trashed = Trashed.of(ETCD, now);
+        if (trashed.stream().anyMatch(data -> needsNoComparison(served.get(), now.time(), data))) {
+            return Optional.empty();
+        }
+        Trashcans trashcans = Trashcans.of(sources, now);
+        if (trashcans.own().isPresent()) {
+            return Optional.empty();
+        }
+        return new OlderCopies(sources, now)
+                .before(served.get())
+                .map(evidence -> new Reset(trashcans, Optional.empty(), Optional.of(evidence)));
+    }
+
+    /**
+     * Without a quorum, a survivor's files answer, so that the question precedes the first step.
+     */
+    private static Optional<Reset> ofSurvivor(RebuildSources sources, Observation now) throws Halt {
+        List<Trashed> trashed = Trashed.of(ETCD, now);
+        boolean isRecent =
+                trashed.stream()
+                        .anyMatch(
+                                data ->
+                                        data.movedAt()
+                                                .plus(ClusterIdentity.KEPT_AFTER)
+                                                .isAfter(now.time()));
+        Optional<MemberDisk> survivor =
+                now.disks(ETCD).stream()
+                        .filter(
+                                disk ->
+                                        disk.is(Kind.MEMBER)
+                                                && !disk.trashed().isEmpty()
+                                                && !disk.isAccepted())
+                        .findFirst();
+        EtcdRecord record = now.record().of(ETCD);
+        if (!isRecent
+                || survivor.isEmpty()
+                || now.serves(ETCD)
+                || record.staged().isPresent()
+                || record.hasChanged()) {
+            return Optional.empty();
+        }
+        try {
+            Readings readings = sources.readings();
+            Readings.Salvaged data =
+                    readings.salvage(
+                            ETCD, survivor.get(), survivor.get().token(), Optional.empty());
+            ClusterIdentity identity =
+                    ClusterIdentity.of(
+                            readings.kubeSystem(data.files()),
+                            data.files().contents().revision() + data.writes());
+            return of(
+                    Optional.of(readings.keyCopy(data.files())).filter(KeyCopy::isUnconfirmed),
+                    Optional.of(identity).filter(present -> isInDoubt(present, now)),
+                    sources,
+                    now);
+        } catch (UnusableCopy damaged) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Reset> of(
+            Optional<KeyCopy> restored,
+            Optional<ClusterIdentity> replacing,
+            RebuildSources sources,
+            Observation now)
+            throws Halt {
         if (restored.isEmpty() && replacing.isEmpty()) {
             return Optional.empty();
         }
         Trashcans trashcans = Trashcans.of(sources, now);
         if (restored.isPresent() && trashcans.isPartial(restored.get())) {
-            return Optional.of(new Reset(trashcans, restored));
+            return Optional.of(new Reset(trashcans, restored, Optional.empty()));
         }
         if (replacing.isPresent() && !trashcans.areContinuedBy(replacing.get(), now.time())) {
-            return Optional.of(new Reset(trashcans, Optional.empty()));
+            return Optional.of(new Reset(trashcans, Optional.empty(), Optional.empty()));
         }
         return Optional.empty();
     }
@@ -109,14 +194,12 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial) {
         if (trashed.isEmpty()) {
             return Optional.empty();
         }
-        return current(now)
-                .filter(
-                        present ->
-                                !trashed.stream()
-                                        .allMatch(
-                                                data ->
-                                                        needsNoComparison(
-                                                                present, now.time(), data)));
+        return current(now).filter(present -> isInDoubt(present, now));
+    }
+
+    private static boolean isInDoubt(ClusterIdentity present, Observation now) {
+        return !Trashed.of(ETCD, now).stream()
+                .allMatch(data -> needsNoComparison(present, now.time(), data));
     }
 
     private static Optional<ClusterIdentity> current(Observation now) throws Halt {

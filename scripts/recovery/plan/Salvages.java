@@ -37,13 +37,38 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
      * @param stored the backups and snapshots
      */
     DataCopy best(MemberDisk disk, List<DataCopy> stored) throws Halt, UnusableCopy {
+        return best(base -> join(disk, base), trashed.isEmpty() ? disk.applied(etcd) : 0, stored);
+    }
+
+    /** The same for damaged files in a snapshot. If nothing fits, the result has a flaw. */
+    DataCopy ofSnapshot(DataCopy torn, List<DataCopy> stored) throws Halt {
+        try {
+            return best(base -> join(torn, base), torn.position().orElseThrow().index(), stored);
+        } catch (UnusableCopy impossible) {
+            return torn.withFlaw(impossible.getMessage());
+        }
+    }
+
+    private interface Join {
+        DataCopy with(Rebuild.Data base) throws Halt, UnusableCopy;
+    }
+
+    /**
+     * @param known the index that the files are known to reach. A WAL that was cut can still be
+     *     read to its end
+     */
+    private DataCopy best(Join join, long known, List<DataCopy> stored) throws Halt, UnusableCopy {
         Map<Rebuild.Data, String> bases = new LinkedHashMap<>();
         stored.stream()
                 .filter(copy -> copy.isRead() && copy.is(Kind.S3_BACKUP))
                 .forEach(copy -> bases.put(copy.data(), "the " + copy.description()));
         bases.put(Rebuild.Data.CURRENT, "its own database");
         stored.stream()
-                .filter(copy -> copy.isRead() && copy.is(Kind.SNAPSHOT))
+                .filter(
+                        copy ->
+                                copy.isRead()
+                                        && copy.is(Kind.SNAPSHOT)
+                                        && copy.data().salvage() == null)
                 .limit(MOST_SNAPSHOTS)
                 .forEach(copy -> bases.put(copy.data(), "the " + copy.description()));
 
@@ -51,11 +76,11 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
         List<String> reasons = new ArrayList<>();
         for (Rebuild.Data base : bases.keySet()) {
             try {
-                DataCopy copy = join(disk, base);
+                DataCopy copy = join.with(base);
                 best =
                         best.filter(earlier -> indexOf(earlier) >= indexOf(copy))
                                 .or(() -> Optional.of(copy));
-                boolean hasAll = copy.data().salvage().isWhole() && !isBehindDatabase(copy, disk);
+                boolean hasAll = copy.data().salvage().isWhole() && indexOf(copy) >= known;
                 if (hasAll || base.equals(Rebuild.Data.CURRENT)) {
                     break;
                 }
@@ -64,11 +89,6 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
             }
         }
         return best.orElseThrow(() -> new UnusableCopy(String.join(" ", reasons)));
-    }
-
-    /** A WAL that was cut can still be read to its end. */
-    private boolean isBehindDatabase(DataCopy copy, MemberDisk disk) {
-        return trashed.isEmpty() && indexOf(copy) < disk.applied(etcd);
     }
 
     private static long indexOf(DataCopy copy) {
@@ -98,10 +118,7 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
                         trashedAt);
         Rebuild.Data data =
                 salvage.asData(trashed.map(old -> old.nameOn(disk)).orElse(disk.volumeId()));
-        Optional<String> rejection = now.record().of(etcd).rejection(data);
-        if (rejection.isPresent()) {
-            throw new UnusableCopy(rejection.get());
-        }
+        checkNotRejected(data);
         Kind ofMember = salvage.usesOwnDatabase() ? Kind.MEMBER_DATABASE : Kind.ROLLED_FORWARD;
         Identity identity = trashed.map(Trashed::identity).orElse(disk.identity(etcd));
         return new DataCopy(
@@ -112,5 +129,28 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
                 identity.withPeers(found.files().contents().members()),
                 Optional.of(found.position()),
                 "");
+    }
+
+    private DataCopy join(DataCopy torn, Rebuild.Data base) throws Halt, UnusableCopy {
+        checkNotRejected(torn.data());
+        Readings.Salvaged found = sources.salvage(etcd, torn.name(), base, now);
+        Salvage salvage =
+                new Salvage(
+                        torn.member(),
+                        base,
+                        found.position().index(),
+                        found.writes(),
+                        found.isWhole(),
+                        0);
+        return torn.withData(new Rebuild.Data(torn.name(), torn.data().at(), torn.name(), salvage))
+                .at(found.position())
+                .withFlaw("");
+    }
+
+    private void checkNotRejected(Rebuild.Data data) throws UnusableCopy {
+        Optional<String> rejection = now.record().of(etcd).rejection(data);
+        if (rejection.isPresent()) {
+            throw new UnusableCopy(rejection.get());
+        }
     }
 }

@@ -38,6 +38,16 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
                         .isPresent();
     }
 
+    /** Whether a copy was read that no survivor is known to include. */
+    boolean maySurvivorsBeBehind() {
+        return ranking.copies().stream()
+                .filter(copy -> copy.isRead() && ranking.standing(copy) != Standing.OTHER_CLUSTER)
+                .anyMatch(
+                        copy ->
+                                ranking.survivors().stream()
+                                        .noneMatch(survivor -> survivor.includes(copy)));
+    }
+
     /** Whether an absent member could return with writes that the used copy lacks. */
     boolean hasUncomparedMember() {
         return leftBehind().stream().anyMatch(copy -> copy.is(Kind.ABSENT_MEMBER));

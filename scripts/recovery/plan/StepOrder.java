@@ -1,8 +1,11 @@
 package scripts.recovery.plan;
 
+import cluster.ProblemCode;
+
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Trashed;
 
 import steps.CommandStep;
 import steps.NodeStep;
@@ -56,6 +59,7 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
             others.add(replacement.map(step::before).orElse(step));
         }
         replacement.ifPresent(others::add);
+        others.addAll(disarming(!others.isEmpty()));
         List<String> restarted = new ArrayList<>(quorum.withoutQuorum());
         restarted.addAll(bumps);
         if (steps.isEmpty() && others.isEmpty() && !isUnfinished()) {
@@ -94,6 +98,39 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         return needed;
     }
 
+    /** While members are still to be added, the step only shows what the next plan has. */
+    private List<PlannedStep> disarming(boolean addsMembers) {
+        List<PlannedStep> steps = new ArrayList<>();
+        for (String etcd : now.etcdNames()) {
+            boolean isDue =
+                    strategy.rebuild(etcd)
+                            .filter(
+                                    each ->
+                                            each.origin() == Rebuild.Origin.AGREEMENT
+                                                    || addsMembers && each.keepsData())
+                            .isPresent();
+            if (isDue && now.commits(etcd).isCorrupt()) {
+                steps.add(
+                        Action.DISARM_CORRUPT.on(
+                                etcd,
+                                "disarm the alarm CORRUPT of " + etcd + ", if all members agree"));
+            }
+        }
+        return steps;
+    }
+
+    /** Whether --to names a member whose data a reset has left. */
+    private boolean keepsDataOfReset() {
+        List<String> replaced = Trashed.of(Reset.ETCD, now).stream().map(Trashed::token).toList();
+        return strategy.rebuild(Reset.ETCD)
+                .filter(
+                        each ->
+                                each.isGoBack()
+                                        && each.origin() == Rebuild.Origin.MEMBER_FILES
+                                        && !replaced.contains(each.token()))
+                .isPresent();
+    }
+
     /** A recovery that was interrupted can have healthy volumes and still lack its last steps. */
     private boolean isUnfinished() {
         return now.record().isOpen() || !now.emptyMembers().isEmpty() || ApiSteps.isOneMissing(now);
@@ -102,6 +139,12 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
     private List<PlannedStep> preparations() {
         List<PlannedStep> steps = new ArrayList<>();
         PlannedStep.stopping(now).ifPresent(steps::add);
+        boolean isReset =
+                strategy.doubts().stream()
+                        .anyMatch(doubt -> doubt.code() == ProblemCode.CLUSTER_RESET);
+        if (isReset && keepsDataOfReset() && !history.has(Action.ACCEPT_DATA)) {
+            steps.add(Action.ACCEPT_DATA.of("keep the new cluster, and set the trashcans aside"));
+        }
         // These copies are in addition to the snapshots, so a run tries them only once.
         List<String> uncopied =
                 now.etcdNames().stream()

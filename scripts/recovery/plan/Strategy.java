@@ -8,7 +8,6 @@ import cluster.Snapshot;
 
 import scripts.recovery.state.EtcdRecord.BackupLead;
 import scripts.recovery.state.ExpectedData;
-import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * From which data each etcd cluster gets its quorum, and what that may lose.
@@ -49,6 +49,15 @@ public record Strategy(
 
     Strategy with(List<Doubt> found) {
         return new Strategy(choices, onVolumes, risks, notes, found);
+    }
+
+    Strategy withRisks(List<Problem> more) {
+        return new Strategy(
+                choices,
+                onVolumes,
+                Stream.concat(risks.stream(), more.stream()).distinct().toList(),
+                notes,
+                doubts);
     }
 
     Strategy after(List<Step> first) {
@@ -82,12 +91,6 @@ public record Strategy(
     /** Whether the data of this etcd cluster comes from the best of its copies. */
     public boolean comparesCopies(String etcd) {
         return selection(etcd).isPresent();
-    }
-
-    public void haltOnDoubt() throws Halt {
-        if (!doubts.isEmpty()) {
-            throw doubts.get(0).toHalt();
-        }
     }
 
     /** Where the WALs of the members ended when the copies were ranked. Empty if they were not. */

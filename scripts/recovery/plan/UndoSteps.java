@@ -3,9 +3,11 @@ package scripts.recovery.plan;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
@@ -42,6 +44,11 @@ record UndoSteps(Observation now, History history) {
     private Optional<String> obstacle(String etcd) {
         EtcdRecord record = now.record().of(etcd);
         Optional<Switchover> switchover = Switchover.of(etcd, now);
+        boolean isUnchecked =
+                record.hasFailedVolume() && !now.serves(etcd) || Gate.missed(etcd, now).isPresent();
+        if (isUnchecked && etcd.equals("main") && now.record().hasStoppedApi()) {
+            return Optional.of("The API servers could start on data that lacks later writes.");
+        }
         if (record.rebuilt().or(record::begun).filter(this::hasRejoined).isPresent()) {
             return Optional.of("New members have joined " + etcd + ". No data was replaced.");
         }
@@ -156,6 +163,9 @@ record UndoSteps(Observation now, History history) {
     private void starting(String etcd, List<String> stopped, List<PlannedStep> steps) {
         Set<String> nodes = new TreeSet<>(now.record().of(etcd).isStopped() ? stopped : List.of());
         revertible(etcd).forEach(disk -> nodes.add(disk.nodeId()));
+        FailedVolume.in(now).stream()
+                .filter(failed -> failed.etcd().equals(etcd) && failed.mustNotBeMounted())
+                .forEach(failed -> failed.node().map(Node::id).ifPresent(nodes::remove));
         if (!nodes.isEmpty()) {
             String does = "start the stopped members of " + etcd + " on their old data";
             steps.add(Action.START_STOPPED.on(List.of(etcd), List.copyOf(nodes), does));

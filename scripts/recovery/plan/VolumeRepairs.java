@@ -1,6 +1,6 @@
 package scripts.recovery.plan;
 
-import cluster.EtcdCluster;
+import cluster.Problem;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.FailedVolume;
@@ -9,6 +9,7 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -30,8 +31,18 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
                         !offersRebuilds
                                 && each.node().isEmpty()
                                 && !now.record().of(each.etcd()).hasFailedVolume());
+        // Each repair that succeeds gives the next one a member more to spare.
+        failed.sort(
+                Comparator.comparing((FailedVolume each) -> history.stuck().contains(each.id()))
+                        .thenComparing(each -> !each.etcd().equals("main"))
+                        .thenComparing(FailedVolume::commits)
+                        .thenComparing(each -> !each.mayRecover()));
         return new VolumeRepairs(
                 history.has(Action.START_SERVING) ? List.of() : failed, now, history);
+    }
+
+    VolumeRepairs only(Predicate<FailedVolume> wanted) {
+        return new VolumeRepairs(failed.stream().filter(wanted).toList(), now, history);
     }
 
     Observation expected() {
@@ -44,9 +55,9 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
 
     /** These steps, followed by those of the expected state. */
     List<PlannedStep> before(List<PlannedStep> rest) {
-        List<PlannedStep> steps = new ArrayList<>(savingAndStopping());
-        retiring().ifPresent(steps::add);
-        remounting().ifPresent(steps::add);
+        List<PlannedStep> steps = new ArrayList<>(retrying());
+        steps.addAll(savingAndStopping());
+        steps.addAll(repairing(true));
         // The first step saves all volumes.
         rest.stream()
                 .filter(
@@ -60,19 +71,16 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
     /** The steps that give up no data, for a plan that cannot go further yet. */
     List<PlannedStep> harmless() {
         boolean isBlocked = obstacle().isPresent();
-        List<PlannedStep> steps = new ArrayList<>();
+        List<PlannedStep> steps = new ArrayList<>(isBlocked ? List.of() : retrying());
         // Saving alone is worth a plan only once. After that, the operator must see the obstacle.
         boolean isNew = failed.stream().anyMatch(each -> each.mayRecover() || !each.isRecorded());
         if (!isBlocked && isNew || !now.toStop().isEmpty()) {
             steps.addAll(savingAndStopping());
         }
         boolean hasStopped = !now.toStop().isEmpty() || history.has(Action.STOP_NODES);
-        if (hasStopped && !isBlocked) {
-            // The node would mount the volume again, and need another stop.
-            retiring().ifPresent(steps::add);
-        }
         if (!isBlocked) {
-            remounting().ifPresent(steps::add);
+            // A stopped node would mount the volume again, and need another stop.
+            steps.addAll(repairing(hasStopped));
         }
         PlannedStep launch = PlannedStep.launching(now.etcdNames(), now);
         if (hasStopped && !launch.zones().isEmpty()) {
@@ -86,15 +94,14 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
      */
     private List<PlannedStep> savingAndStopping() {
         List<PlannedStep> steps = new ArrayList<>();
-        step(Action.SAVE_FAILED, this::isUnsaved, "snapshot the failed %s, and all others")
-                .ifPresent(steps::add);
+        saving().ifPresent(steps::add);
         PlannedStep.stopping(now).ifPresent(steps::add);
         return steps;
     }
 
     /** After a remount, its member may have accepted writes again. */
     private boolean isUnsaved(FailedVolume volume) {
-        boolean isSaved = volume.repair().isUnderWay();
+        boolean isSaved = volume.repair().isUnderWay() && volume.savedIn().isPresent();
         for (PlannedStep step : history.steps()) {
             boolean isOfVolume = step.nodes().contains(volume.id());
             if (isOfVolume || step.action() == Action.STOP_NODES) {
@@ -104,66 +111,141 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
         return !isSaved;
     }
 
-    private Optional<PlannedStep> retiring() {
-        return step(
-                Action.RETIRE_FAILED,
-                each -> !each.mayRecover(),
-                "detach and retire the failed %s");
+    /** EBS may have recovered since an earlier run has decided to retire a volume. */
+    private List<PlannedStep> retrying() {
+        return failed.stream()
+                .filter(each -> each.mayWorkAgain() && !wasTried(each))
+                .map(
+                        each ->
+                                on(
+                                        each,
+                                        Action.REMOUNT_FAILED,
+                                        "check whether the volume of %s works again"))
+                .toList();
     }
 
-    /** The stop of its node remounts a volume too. */
-    private Optional<PlannedStep> remounting() {
-        return step(
-                Action.REMOUNT_FAILED,
-                each -> each.mayRecover() && !each.isOnNodeToStop(),
-                "remount the %s");
+    private boolean wasTried(FailedVolume volume) {
+        return history.stuck().contains(volume.id())
+                || history.has(Action.STOP_NODES)
+                || history.steps().stream().anyMatch(step -> step.nodes().contains(volume.id()));
     }
 
-    private Optional<PlannedStep> step(Action action, Predicate<FailedVolume> wanted, String does) {
-        List<FailedVolume> targets = failed.stream().filter(wanted).toList();
+    /** One step for each volume. The stop of its node remounts a volume too. */
+    private List<PlannedStep> repairing(boolean mayRetire) {
+        List<PlannedStep> steps = new ArrayList<>();
+        for (FailedVolume each : failed) {
+            if (each.mayRecover() && !each.isOnNodeToStop()) {
+                steps.add(on(each, Action.REMOUNT_FAILED, "remount the volume of %s"));
+            } else if (!each.mayRecover()
+                    && mayRetire) { // A new node could attach a volume that no running node holds,
+                // so that goes first.
+                boolean isUrgent = each.node().isEmpty() && !history.stuck().contains(each.id());
+                steps.add(
+                        isUrgent ? 0 : steps.size(),
+                        on(
+                                each,
+                                Action.RETIRE_FAILED,
+                                "detach and retire the failed volume of %s"));
+            }
+        }
+        return steps;
+    }
+
+    private static PlannedStep on(FailedVolume volume, Action action, String does) {
+        return action.on(
+                List.of(volume.etcd()), List.of(volume.id()), does.formatted(volume.name()));
+    }
+
+    private Optional<PlannedStep> saving() {
+        List<FailedVolume> targets = failed.stream().filter(this::isUnsaved).toList();
         if (targets.isEmpty()) {
             return Optional.empty();
         }
         String volumes = targets.size() == 1 ? "volume of " : "volumes of ";
         String names = String.join(" and ", targets.stream().map(FailedVolume::name).toList());
         return Optional.of(
-                action.on(
+                Action.SAVE_FAILED.on(
                         targets.stream().map(FailedVolume::etcd).distinct().toList(),
                         targets.stream().map(FailedVolume::id).toList(),
-                        does.formatted(volumes + names)));
+                        "snapshot the failed " + volumes + names + ", and all others"));
     }
 
     /** Why the members cannot be stopped as they are. */
     Optional<Halt> obstacle() {
-        for (FailedVolume each : failed) {
-            Optional<Node> blocked = each.blockedNode();
-            if (blocked.isPresent()) {
-                return Optional.of(
-                        new Halt(
-                                ProblemCode.VOLUME_UNUSABLE,
-                                "%s hangs, so etcd on %s cannot be killed. EC2 must stop the node."
-                                        .formatted(each.id(), blocked.get().id())));
-            }
-        }
-        return now.etcds().stream()
-                .filter(this::needsFailedMember)
-                .findFirst()
-                .map(
-                        etcd ->
-                                new Halt(
-                                        ProblemCode.QUORUM_ANSWERS,
-                                        "The quorum of "
-                                                + etcd.etcd()
-                                                + " still serves from a volume that EC2 reports as failed."));
+        return failed.stream().flatMap(each -> obstacleOf(each).stream()).findFirst();
     }
 
-    private boolean needsFailedMember(EtcdCluster etcd) {
-        List<String> left = new ArrayList<>(now.serving(etcd));
-        List<String> holders =
+    private Optional<Halt> obstacleOf(FailedVolume volume) {
+        boolean mayGetSpare =
                 failed.stream()
-                        .filter(each -> each.etcd().equals(etcd.etcd()))
-                        .flatMap(each -> each.node().map(Node::id).stream())
-                        .toList();
-        return left.removeAll(holders) && left.size() < etcd.quorum();
+                        .anyMatch(
+                                each ->
+                                        each.etcd().equals(volume.etcd())
+                                                && each.mayRecover()
+                                                && !each.commits());
+        if (!mayGetSpare
+                && volume.commits()
+                && !volume.mayRecover()
+                && now.commits(volume.etcd())
+                        .needs(volume.volume().attachedTo().stream().toList())) {
+            return Optional.of(
+                    new Halt(
+                            ProblemCode.QUORUM_ANSWERS,
+                            "The quorum of %s still serves from %s, which cannot be mounted again."
+                                    .formatted(volume.etcd(), volume.id())));
+        }
+        Optional<Node> node = volume.blockedNode();
+        if (node.isEmpty()) {
+            return Optional.empty();
+        }
+        String why =
+                node.get().hasFailedRoot()
+                        ? "The root volume has failed too"
+                        : volume.id() + " hangs";
+        return Optional.of(
+                new Halt(
+                        ProblemCode.VOLUME_UNUSABLE,
+                        "%s, so etcd on %s cannot be killed. EC2 must stop the node."
+                                .formatted(why, node.get().id())));
+    }
+
+    List<Problem> risks() {
+        List<Problem> risks = new ArrayList<>(ofUnsaved());
+        for (FailedVolume each : failed) {
+            each.lead()
+                    .ifPresent(
+                            lead ->
+                                    risks.add(
+                                            Problem.warning(
+                                                    ProblemCode.WRITES_NOT_SAVED,
+                                                    each.id(),
+                                                    each.name()
+                                                            + " may have writes that the plan does not keep. "
+                                                            + lead.evidence(),
+                                                    "To restore its data instead, add --to "
+                                                            + each.savedIn().orElseThrow().id())));
+        }
+        return risks;
+    }
+
+    /** The next node mounts a volume before anybody can look at it. */
+    private List<Problem> ofUnsaved() {
+        return failed.stream()
+                .filter(
+                        each ->
+                                each.etcd().equals("main")
+                                        && each.isOnNodeToStop()
+                                        && each.mayRecover()
+                                        && each.isOnlyCopy())
+                .filter(each -> each.isRecorded() && each.savedIn().isEmpty())
+                .map(
+                        each ->
+                                Problem.warning(
+                                        ProblemCode.VOLUME_NOT_SAVED,
+                                        each.id(),
+                                        "The volume of %s has no new snapshot, and no other member has the data. After the stop, etcd-manager formats it if its superblock is damaged."
+                                                .formatted(each.name()),
+                                        "See runbooks/volume-failed.md, A volume has no snapshot"))
+                .toList();
     }
 }

@@ -9,14 +9,17 @@
 //SOURCES Decision.java
 //SOURCES Doubt.java
 //SOURCES EtcdGuard.java
+//SOURCES Forecast.java
 //SOURCES FormerCluster.java
 //SOURCES Gate.java
 //SOURCES GoBacks.java
 //SOURCES History.java
+//SOURCES Impact.java
 //SOURCES Lineage.java
 //SOURCES MemberSteps.java
 //SOURCES Methods.java
 //SOURCES Notes.java
+//SOURCES OlderCopies.java
 //SOURCES PlannedStep.java
 //SOURCES Planner.java
 //SOURCES Ranking.java

@@ -2,6 +2,7 @@ package scripts.recovery.run;
 
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.ApiSteps;
+import scripts.recovery.plan.Gate;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Halt;
@@ -28,7 +29,9 @@ record AfterFailure(
     void run(RecoveryPlan failed) throws Halt {
         journal.save();
         observe.run();
-        if (failed.strategy().hasRebuilds() && seen.record().hasStoppedApi()) {
+        // What was stopped for a remount stays off until the members' data is compared.
+        boolean isUnchecked = !failed.failedVolumes().isEmpty();
+        if (failed.strategy().hasRebuilds() && seen.record().hasStoppedApi() && !isUnchecked) {
             restartOldData();
         }
         if (ApiSteps.areOwed(seen.plan())) {
@@ -45,7 +48,7 @@ record AfterFailure(
                     seen.restarts().stream()
                             .findFirst()
                             .filter(next -> RESTARTS.contains(next.action()));
-            if (step.isEmpty()) {
+            if (step.isEmpty() || Gate.missed("main", seen.now()).isPresent()) {
                 return;
             }
             take("Undo", step.get());

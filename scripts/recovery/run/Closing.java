@@ -124,7 +124,9 @@ final class Closing {
     }
 
     private void announceApi() {
-        progress.announce("Ready", "The Kubernetes API is back.");
+        if (!seen.now().commits("main").hasAlarm()) {
+            progress.announce("Ready", "The Kubernetes API is back.");
+        }
     }
 
     void awaitApiServers() throws Halt {

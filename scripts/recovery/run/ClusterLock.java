@@ -8,6 +8,7 @@ import report.TimeText;
 
 import scripts.recovery.nodes.NodeLocks;
 import scripts.recovery.state.Check;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LockHolder;
 import scripts.recovery.state.Node;
@@ -94,7 +95,14 @@ final class ClusterLock implements AutoCloseable {
     /** Locks the nodes that were launched or rebooted. Throws if another run has taken over. */
     void extendTo(Observation now) throws Halt, IOException {
         List<String> unlocked = new ArrayList<>();
-        for (Node node : now.reachable()) {
+        // A node that is to be stopped may first have to try its volume again.
+        List<Node> needed = new ArrayList<>(now.reachable());
+        FailedVolume.in(now).stream()
+                .filter(failed -> failed.isOnNodeToStop() && failed.mayWorkAgain())
+                .flatMap(failed -> failed.holder().stream())
+                .distinct()
+                .forEach(needed::add);
+        for (Node node : needed) {
             Optional<LockHolder> holder = node.lock();
             if (holder.filter(each -> each.run().equals(nodes.run())).isPresent()) {
                 continue;

@@ -10,9 +10,11 @@ import scripts.recovery.plan.Action;
 import scripts.recovery.plan.ConfirmedData;
 import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.EtcdGuard;
+import scripts.recovery.plan.Impact;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
@@ -23,8 +25,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -39,22 +43,38 @@ record ControlLoop(
     /** Saving and reading recur in one recovery, but no step is needed more often than this. */
     private static final int MOST_REPEATS = 4;
 
+    private static final Set<ProblemCode> OF_ONE_VOLUME =
+            Set.of(ProblemCode.VOLUME_IN_USE, ProblemCode.VOLUME_UNUSABLE);
+
     void run() throws Halt {
         progress.begin();
         RecoveryPlan previous = seen.plan();
         Set<String> tried = new HashSet<>();
+        Map<String, Halt> stuck = new HashMap<>();
         observe();
         try {
             while (seen.plan().hasWork()) {
                 RecoveryPlan plan = seen.plan();
+                PlannedStep step = plan.steps().get(0);
+                Optional<String> volume =
+                        new Impact(step, plan)
+                                .failedVolumes().stream().map(FailedVolume::id).findFirst();
+                if (volume.filter(stuck::containsKey).isPresent()) {
+                    throw stuck.get(volume.get());
+                }
                 check(plan, previous);
                 previous = plan;
                 tried.addAll(plan.keys());
                 try {
-                    take(plan, plan.steps().get(0));
+                    take(plan, step);
                 } catch (Halt failed) {
-                    continueWithOtherMethod(failed, tried);
-                    continue;
+                    if (volume.isEmpty() || !OF_ONE_VOLUME.contains(failed.code())) {
+                        continueWithOtherMethod(failed, tried);
+                        continue;
+                    }
+                    // The other volumes may still give a quorum.
+                    stuck.put(volume.get(), failed);
+                    seen.putOff(stuck.keySet());
                 }
                 observe();
             }
@@ -118,20 +138,19 @@ record ControlLoop(
         Preflight.checkBeforeStep(plan.now());
         List<String> covered = confirmed.covered(plan);
         seen.record().confirm(seen.record().confirmation().withRebuilds(covered));
+        // A volume that works again can make a rebuild needless.
         boolean hasChanged =
-                previous.rebuilds().stream().anyMatch(earlier -> isDropped(earlier, plan, covered));
+                previous.rebuilds().stream()
+                        .filter(earlier -> earlier.isGoBack() || previous.failedVolumes().isEmpty())
+                        .anyMatch(earlier -> isDropped(earlier, plan, covered));
         if (hasChanged || plan.isAbort() != previous.isAbort()) {
             throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
         }
         Optional<String> missing = new Consent(plan).missing();
-        if (missing.isPresent() && !plan.onlyLacksApi()) {
+        if (missing.isPresent() && !plan.onlyLacksApi() && !confirmed.awaitsLastWrites(plan)) {
             throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Review the plan.");
         }
-        if (confirmed.stopsApiUnasked(plan)) {
-            throw new Halt(
-                    ProblemCode.LOSS_NOT_CONFIRMED,
-                    "The next steps stop the Kubernetes API for a time. Review the plan.");
-        }
+
         checkProgress(plan.steps().get(0), previous);
     }
 
@@ -172,9 +191,11 @@ record ControlLoop(
     }
 
     private void take(RecoveryPlan plan, PlannedStep step) throws Halt {
-        if (!plan.isAbort() && plan.failedVolumes().isEmpty()) {
+        Progress.Work work = actions.of(step);
+        boolean awaitsRepairs = plan.isPreview() && !plan.failedVolumes().isEmpty();
+        if (!plan.isAbort() && !awaitsRepairs) {
             plan.now().etcdNames().forEach(etcd -> recordRebuild(etcd, plan, step));
-            plan.now().etcdNames().forEach(etcd -> recordGate(etcd, plan));
+
             plan.strategy().notes().stream()
                     .filter(note -> note.is(ProblemCode.GO_BACK_CANCELLED))
                     .forEach(seen.record()::followUp);
@@ -182,7 +203,7 @@ record ControlLoop(
         seen.record().confirm(new Consent(plan).carriedOver());
         journal.save();
         seen.beginStep();
-        progress.step(step, plan.steps().size() - 1, actions.of(step));
+        progress.step(step, plan.steps().size() - 1, work);
         seen.took(step);
     }
 
@@ -211,20 +232,6 @@ record ControlLoop(
         }
     }
 
-    /** The next plan may see a quorum, and then no longer reads the copies. */
-    private void recordGate(String etcd, RecoveryPlan plan) {
-        EtcdRecord record = seen.record().of(etcd);
-        boolean isGoBack = plan.strategy().rebuild(etcd).filter(Rebuild::isGoBack).isPresent();
-        if (plan.now().serves(etcd) || isGoBack) {
-            record.expect(Optional.empty());
-        } else if (plan.strategy().comparesCopies(etcd)) {
-            record.expect(plan.strategy().expected(etcd));
-        }
-        if (plan.strategy().leavesBackupBehind(etcd) && plan.bumps().contains(etcd)) {
-            record.bump(EtcdRecord.Bump.OWED);
-        }
-    }
-
     private void afterFailure(RecoveryPlan failed) {
         try {
             if (!progress.isInterrupted() && !hasOtherRecord()) {
@@ -249,7 +256,7 @@ record ControlLoop(
         }
         if (isAbort) {
             journal.end(Status.ABORTED);
-            seen.plan().strategy().haltOnDoubt();
+            Promises.beforeSuccess(seen.plan());
             return;
         }
         Preflight.checkStateStore(now);
@@ -268,7 +275,7 @@ record ControlLoop(
         } else {
             journal.end(Status.FINISHED);
         }
-        seen.plan().strategy().haltOnDoubt();
+        Promises.beforeSuccess(seen.plan());
         if (!absent.isEmpty()) {
             throw new Halt(
                     ProblemCode.MEMBER_ABSENT,

@@ -8,8 +8,10 @@ import cluster.VolumeHealth;
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.VolumeRepair;
@@ -26,6 +28,8 @@ record FailedVolumeActions(
     /** AWS does not document whether the snapshot of a failed volume ever completes. */
     private static final Duration LONGEST_SNAPSHOT = Duration.ofMinutes(3);
 
+    private static final Duration LONGEST_WHILE_SERVING = Duration.ofMinutes(30);
+    private static final Duration LONGEST_START = Duration.ofSeconds(90);
     private static final Duration LONGEST_MOUNT = Duration.ofMinutes(3);
 
     /** A snapshot that fails does not stop the recovery, because the volume itself is kept. */
@@ -34,8 +38,15 @@ record FailedVolumeActions(
         Optional<String> set = startSet();
         List<FailedVolume> compared = new ArrayList<>();
         for (FailedVolume failed : targets(step)) {
+            if (failed.commits()) {
+                copyDatabase(failed);
+            }
             record(failed, set.map(failed.repair()::savedIn).orElse(failed.repair()));
-            if (!failed.mayRecover() && plan.strategy().comparesCopies(failed.etcd())) {
+            boolean isAtStake =
+                    failed.isOnlyCopy() && (failed.commits() || failed.isOnNodeToStop());
+            if (isAtStake
+                    || failed.mayBeAheadOfQuorum()
+                    || !failed.mayRecover() && plan.strategy().comparesCopies(failed.etcd())) {
                 compared.add(failed);
             }
         }
@@ -47,8 +58,25 @@ record FailedVolumeActions(
         List<Snapshot> taken =
                 set.isEmpty() || ids.isEmpty()
                         ? List.of()
-                        : volumes.awaitSnapshots(set.get(), ids, LONGEST_SNAPSHOT);
-        compared.forEach(failed -> warnUnlessSaved(failed, taken));
+                        : volumes.awaitSnapshots(
+                                set.get(),
+                                ids,
+                                compared.stream().allMatch(FailedVolume::commits)
+                                        ? LONGEST_WHILE_SERVING
+                                        : LONGEST_SNAPSHOT);
+        compared.stream()
+                .filter(failed -> !failed.mayRecover())
+                .forEach(failed -> warnUnlessSaved(failed, taken));
+    }
+
+    /** The copy is in addition to the snapshot, so it may fail. */
+    private void copyDatabase(FailedVolume failed) throws Halt {
+        try {
+            nodes.saveMember(failed.etcd(), failed.holder().orElseThrow().id());
+        } catch (Halt unsaved) {
+            progress.haltIfInterrupted();
+            progress.detail("Continuing without this copy: " + unsaved.getMessage());
+        }
     }
 
     private Optional<String> startSet() throws Halt {
@@ -85,25 +113,54 @@ record FailedVolumeActions(
 
     /** etcd-manager runs fsck when it mounts a volume that is not mounted yet. */
     void remount(PlannedStep step) throws Halt {
-        List<FailedVolume> targets = targets(step);
-        withMembersStopped(targets, Stage.REMOUNTING, () -> {});
-        for (FailedVolume failed : targets) {
-            record(failed, failed.repair().in(Stage.REMOUNTED));
-            seen.forgetFileChecks(failed.id());
-        }
+        FailedVolume failed = targets(step).get(0);
+        withMemberStopped(failed, Stage.REMOUNTING, () -> {});
+        record(failed, failed.repair().in(Stage.REMOUNTED));
+        seen.forgetFileChecks(failed.id());
         journal.save();
         progress.poll(
                 LONGEST_MOUNT,
                 List.of(Duration.ofSeconds(2)),
-                () -> !isAnyMounting(targets, seen.look()));
+                () -> signOf(failed) != VolumeHealth.UNKNOWN);
+        if (failed.isOnNodeToStop() && signOf(failed) == VolumeHealth.WORKS) {
+            seen.record().spare(failed.holder().orElseThrow().id());
+        }
+        awaitMembers(failed);
     }
 
-    private static boolean isAnyMounting(List<FailedVolume> targets, Observation now) {
-        for (FailedVolume failed : targets) {
-            Optional<VolumeHealth> sign =
-                    now.holderOf(failed.volume())
-                            .map(node -> node.signOf(failed.etcd(), failed.volume()));
-            if (sign.equals(Optional.of(VolumeHealth.UNKNOWN))) {
+    private VolumeHealth signOf(FailedVolume failed) {
+        return seen.look().asked().stream()
+                .filter(node -> node.holds(failed.volume()))
+                .findFirst()
+                .map(node -> node.signOf(failed.etcd(), failed.volume()))
+                .orElse(VolumeHealth.PENDING);
+    }
+
+    /** The next repair can stop a member on another node, so those of this node must be back. */
+    private void awaitMembers(FailedVolume failed) throws Halt {
+        if (failed.holder().isPresent() && seen.plan().failedVolumes().size() > 1) {
+            List<Duration> pauses = List.of(Duration.ofSeconds(2), Duration.ofSeconds(5));
+            progress.poll(LONGEST_START, pauses, () -> !isAnyStarting(failed, seen.look()));
+        }
+    }
+
+    private static boolean isAnyStarting(FailedVolume failed, Observation now) {
+        Node before = failed.holder().orElseThrow();
+        for (String etcd : now.etcdNames()) {
+            List<MemberDisk> members =
+                    now.disks(etcd).stream()
+                            .filter(disk -> disk.is(MemberDisk.Kind.MEMBER))
+                            .toList();
+            boolean isAwaited = etcd.equals(failed.etcd()) || before.serves(etcd);
+            boolean isSilent =
+                    members.stream()
+                            .anyMatch(
+                                    disk ->
+                                            disk.nodeId().equals(before.id())
+                                                    && !disk.serves(etcd));
+            if (isAwaited
+                    && isSilent
+                    && (now.serves(etcd) || now.commits(etcd).canElect(members))) {
                 return true;
             }
         }
@@ -111,16 +168,17 @@ record FailedVolumeActions(
     }
 
     void retire(PlannedStep step) throws Halt {
-        List<FailedVolume> targets = targets(step);
-        withMembersStopped(
-                targets,
+        FailedVolume failed = targets(step).get(0);
+        withMemberStopped(
+                failed,
                 Stage.RETIRING,
                 () -> {
-                    for (FailedVolume failed : targets) {
-                        orStopNode(() -> nodes.forceDetach(failed.id()));
-                        volumes.retire(failed);
-                    }
+                    orStopNode(
+                            () -> nodes.forceDetach(failed.id()),
+                            () -> nodes.checkDetach(failed.id()));
+                    volumes.retire(failed);
                 });
+        awaitMembers(failed);
     }
 
     /** The stop of their nodes ends the evidence, so the record must know what follows it. */
@@ -136,45 +194,64 @@ record FailedVolumeActions(
         remounted.forEach(failed -> record(failed, failed.repair().in(Stage.REMOUNTED)));
     }
 
-    /** One node at a time, because each also restarts its other etcd clusters. */
-    private void withMembersStopped(List<FailedVolume> targets, Stage stage, Progress.Work work)
+    private void withMemberStopped(FailedVolume failed, Stage stage, Progress.Work work)
             throws Halt {
-        List<FailedVolume> held = targets.stream().filter(each -> each.node().isPresent()).toList();
-        List<String> running =
-                held.stream()
-                        .map(FailedVolume::etcd)
-                        .distinct()
-                        .filter(etcd -> !seen.record().of(etcd).isStopped())
-                        .toList();
-        targets.forEach(failed -> record(failed, failed.repair().in(stage)));
-        running.forEach(etcd -> seen.record().of(etcd).stopped(true));
+        VolumeRepair before = failed.repair();
+        EtcdRecord record = seen.record().of(failed.etcd());
+        boolean wereOthersStopped = record.isStopped();
+        record(failed, before.in(stage));
+        record.stopped(wereOthersStopped || failed.holder().isPresent());
         journal.save();
-        for (FailedVolume failed : held) {
+        if (failed.holder().isEmpty()) {
+            work.run();
+            return;
+        }
+        String node = failed.holder().get().id();
+        seen.stopped().stopping(node, failed.etcd());
+        try {
             orStopNode(
-                    () ->
-                            nodes.releaseFailed(
-                                    failed.etcd(), failed.node().orElseThrow().id(), failed.id()));
+                    () -> nodes.releaseFailed(failed.etcd(), node, failed.id()),
+                    () -> haltIfInUse(failed, node));
+        } catch (Halt stuck) {
+            if (stuck.code() == ProblemCode.VOLUME_IN_USE && failed.commits()) {
+                nodes.beginStartingEtcd(failed.etcd(), List.of(node));
+                record(failed, before);
+            }
+            throw stuck;
         }
         work.run();
-        for (String etcd : held.stream().map(FailedVolume::etcd).distinct().toList()) {
-            nodes.beginStartingEtcd(
-                    etcd,
-                    held.stream()
-                            .filter(each -> each.etcd().equals(etcd))
-                            .flatMap(each -> each.node().stream())
-                            .map(Node::id)
-                            .toList());
-        }
-        running.forEach(etcd -> seen.record().of(etcd).stopped(false));
+        nodes.beginStartingEtcd(failed.etcd(), List.of(node));
+        record.stopped(wereOthersStopped);
     }
 
-    /** The advice after this code is --stop-node. */
-    private static void orStopNode(Progress.Work work) throws Halt {
-        try {
-            work.run();
-        } catch (Halt failed) {
-            throw new Halt(ProblemCode.VOLUME_UNUSABLE, failed.getMessage());
+    private void haltIfInUse(FailedVolume failed, String node) throws Halt {
+        List<String> users = nodes.usersOf(failed.id(), node);
+        if (!users.isEmpty()) {
+            throw new Halt(
+                    ProblemCode.VOLUME_IN_USE,
+                    "%s is in use by %s on %s."
+                            .formatted(failed.id(), String.join(" and ", users), node));
         }
+    }
+
+    /**
+     * The advice after VOLUME_UNUSABLE is --stop-node, which a dropped connection must not lead to.
+     *
+     * @param ruleOutOtherCauses throws if it finds one
+     */
+    private static void orStopNode(Progress.Work work, Progress.Work ruleOutOtherCauses)
+            throws Halt {
+        String failure = "";
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try {
+                work.run();
+                return;
+            } catch (Halt failed) {
+                ruleOutOtherCauses.run();
+                failure = failed.getMessage();
+            }
+        }
+        throw new Halt(ProblemCode.VOLUME_UNUSABLE, failure);
     }
 
     private List<FailedVolume> targets(PlannedStep step) {

@@ -2,7 +2,6 @@ package scripts.recovery.run;
 
 import aws.AwsFailure;
 
-import cluster.EtcdCluster;
 import cluster.Instance;
 import cluster.ProblemCode;
 
@@ -10,6 +9,7 @@ import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
 import scripts.recovery.state.Check;
+import scripts.recovery.state.Commits;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
@@ -18,12 +18,16 @@ import scripts.recovery.state.Observation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Decides whether EC2 may stop nodes that hang or have a hanging volume, and stops them. */
 public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
-    /** EC2 forces the stop after a clean shutdown has timed out. */
+    /**
+     * A forced stop first tries a clean shutdown, which a hanging volume blocks (EC2 User Guide,
+     * "Methods for stopping an instance").
+     */
+    private static final Duration CLEAN_SHUTDOWN = Duration.ofMinutes(1);
+
     private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
 
     /**
@@ -65,33 +69,31 @@ public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
         return new Check("stop node", failure.stream().toList(), hint, true);
     }
 
+    /** The plan announces what another etcd cluster loses. */
     private Optional<String> objection(Observation now, List<String> ids) {
         String nodes = String.join(" and ", ids);
-        if (hasNoQuorumToLose(now)) {
+        Commits main = now.commits("main");
+        if (main.etcd().members().size() == 1 && !FailedVolume.in(now).isEmpty()) {
             return Optional.empty();
         }
-        for (EtcdCluster etcd : now.etcds()) {
-            long serving = now.serving(etcd).stream().filter(id -> !ids.contains(id)).count();
-            if (serving > 0 && serving < etcd.quorum()) {
-                return Optional.of("The quorum of " + etcd.etcd() + " needs " + nodes + ".");
-            }
-            boolean mayServeAlone = serving == 0 && ids.size() >= etcd.quorum();
-            if (mayServeAlone && !impaired(ids).containsAll(ids)) {
-                return Optional.of(
-                        "%s may be serving on %s, and EC2 does not report failed status checks."
-                                .formatted(etcd.etcd(), nodes));
-            }
+        if (main.needs(ids)) {
+            return Optional.of("The quorum of main needs " + nodes + ".");
+        }
+        List<String> silent =
+                now.asked().stream()
+                        .filter(node -> node.failure().isPresent())
+                        .map(Node::id)
+                        .filter(ids::contains)
+                        .toList();
+        if (!main.hasQuorum()
+                && silent.size() >= main.quorum()
+                && !impaired(silent).containsAll(silent)) {
+            return Optional.of(
+                    "main may be serving on "
+                            + nodes
+                            + ", and EC2 does not report failed status checks.");
         }
         return Optional.empty();
-    }
-
-    /** Whether a volume has failed, and the API is known to be down, or has only this one node. */
-    private static boolean hasNoQuorumToLose(Observation now) {
-        boolean isApiDown =
-                now.asked().stream()
-                        .noneMatch(node -> node.serves("main") || node.failure().isPresent());
-        return !FailedVolume.in(now).isEmpty()
-                && (isApiDown || now.etcd("main").members().size() == 1);
     }
 
     /** The read is optional, because deployed IAM policies lack it. */
@@ -114,14 +116,33 @@ public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
         } catch (AwsFailure failure) {
             throw new Halt(ProblemCode.STEP_FAILED, failure.getMessage());
         }
-        if (!progress.poll(
-                LONGEST_STOP, List.of(Duration.ofSeconds(3)), () -> areOff(ec2.instances(ids)))) {
+        if (!awaitOff(ids, CLEAN_SHUTDOWN, progress)) {
+            powerOff(ids, progress);
+        }
+        if (!awaitOff(ids, LONGEST_STOP, progress)) {
             throw new Halt(ProblemCode.STEP_FAILED, "EC2 has not stopped the node yet.");
         }
         ids.forEach(id -> progress.detail("Stopped " + id));
     }
 
-    private static boolean areOff(Map<String, Instance> instances) {
-        return instances.values().stream().allMatch(Instance::isOff);
+    /** If EC2 refuses this, the forced stop still goes on. */
+    private void powerOff(List<String> ids, Progress progress) {
+        for (Instance node : ec2.instances(ids).values()) {
+            try {
+                if (!node.isOff()) {
+                    progress.detail("Stopping " + node.id() + " without a shutdown");
+                    writer.stopWithoutShutdown(node.id());
+                }
+            } catch (AwsFailure failure) {
+                progress.detail(failure.getMessage());
+            }
+        }
+    }
+
+    private boolean awaitOff(List<String> ids, Duration longest, Progress progress) throws Halt {
+        return progress.poll(
+                longest,
+                List.of(Duration.ofSeconds(3)),
+                () -> ec2.instances(ids).values().stream().allMatch(Instance::isOff));
     }
 }

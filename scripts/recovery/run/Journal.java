@@ -48,7 +48,11 @@ final class Journal {
         }
         record.stamp(clock.instant());
         byte[] file = RecordFile.encode(record);
-        List<String> reachable = seen.now().reachable().stream().map(Node::id).toList();
+        List<String> reachable =
+                seen.now().reachable().stream()
+                        .filter(node -> !node.hasFailedRoot())
+                        .map(Node::id)
+                        .toList();
         try {
             if (reachable.isEmpty()) {
                 evidence.keepUnsaved(file);

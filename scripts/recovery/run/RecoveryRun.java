@@ -104,7 +104,7 @@ public final class RecoveryRun {
             throw plan().refusal().get();
         }
         if (!plan().hasWork() || plan().onlyCloses()) {
-            plan().strategy().haltOnDoubt();
+            Promises.beforeSuccess(plan());
         }
         checkStopNodes();
         try (ClusterLock lock =
@@ -142,6 +142,7 @@ public final class RecoveryRun {
         if (!record().isOpen()
                 || !plan().onlyCloses()
                 || !isUp
+                || new Consent(plan()).unacceptedRisk().isPresent()
                 || stored.formatCheck().isPresent()) {
             return false;
         }
@@ -246,6 +247,7 @@ public final class RecoveryRun {
     }
 
     private void confirm(Consent consent) {
+        record().announced(plan().announcedDowntime());
         record().confirm(consent.accepted(progress.clock().instant()));
         for (String etcd : now().etcdNames()) {
             now().revision(etcd).ifPresent(record().of(etcd)::sawRevision);

@@ -67,8 +67,12 @@ final class StepActions {
         return waits.isGivenUp(etcd, node, seen.now());
     }
 
-    Progress.Work of(PlannedStep step) {
+    /** Throws if the step would break a promise. */
+    Progress.Work of(PlannedStep step) throws Halt {
+        Promises promises = new Promises(seen, programs, progress);
+        promises.check(step);
         return () -> {
+            promises.beforeStart(step);
             if (step.action().has(Action.Effect.MAY_ADD_MEMBERS)) {
                 compareUnlessKnown();
             }
@@ -128,6 +132,8 @@ final class StepActions {
             case COMPACT -> () -> compaction(step).compact();
             case DEFRAGMENT -> () -> compaction(step).defragment();
             case DISARM -> () -> compaction(step).disarm();
+            case DISARM_CORRUPT -> () -> disarmCorrupt(rebuild(step));
+            case ACCEPT_DATA -> () -> nodes.acceptData(seen.now().nodeIds());
             case ON_VOLUMES -> () -> onVolumes(step.onVolumes().orElseThrow());
             case DECIDE -> throw new IllegalStateException("The guard halts before a decision.");
             case AWAIT_SNAPSHOTS -> volumes::awaitEarlierSnapshots;
@@ -217,6 +223,11 @@ final class StepActions {
         switches.saveReplacedData(step.etcds());
     }
 
+    private void disarmCorrupt(Rebuild agreed) throws Halt {
+        nodes.disarmCorrupt(agreed.etcd(), seen.now().serving(seen.etcd(agreed)).get(0));
+        seen.record().finish(agreed);
+    }
+
     private void stopNodes(List<String> ids) throws Halt {
         hungNodes.stop(seen.now(), progress);
         ids.forEach(seen.record()::forceStopped);
@@ -279,10 +290,7 @@ final class StepActions {
 
     private void onVolumes(Step step) throws Halt {
         List<String> bumps = seen.plan().bumps();
-        // A waiting node starts restored data by itself, and a running API server would read it.
-        if (bumps.stream().anyMatch(step::restoresQuorum)) {
-            programs.stopApiServers();
-        }
+
         if (!(step instanceof NodeStep onNodes)) {
             volumes.execute((CommandStep) step);
             return;

@@ -55,6 +55,11 @@ public final class StoppedPrograms {
         }
     }
 
+    /** The same for a member alone. */
+    void stopping(String node, String etcd) {
+        add(node, "etcd-" + etcd);
+    }
+
     private void add(String node, String program) {
         byNode.computeIfAbsent(node, id -> new TreeSet<>()).add(program);
     }

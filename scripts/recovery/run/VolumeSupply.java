@@ -38,9 +38,6 @@ record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Progra
             if (needed(etcd).mustDetach()) {
                 programs.stopAndDetach(etcd);
                 seen.recheck();
-            } else if (needed(etcd).restoresOnlyMember()) {
-                // It serves at once, and a running API server would read it before the bump.
-                programs.stopApiServers();
             }
         }
         // Empty volumes take their settings from a restored one, so that comes first.

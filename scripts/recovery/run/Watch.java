@@ -17,6 +17,7 @@ import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
 
 import java.util.List;
+import java.util.Set;
 
 /** The latest observation of a run, and the plan that follows from it. */
 public final class Watch {
@@ -82,6 +83,10 @@ public final class Watch {
 
     void took(PlannedStep step) {
         history = history.then(step, changes);
+    }
+
+    void putOff(Set<String> stuckVolumes) {
+        history = history.withStuck(stuckVolumes);
     }
 
     /** The steps of this run were undone, so they are due again. */

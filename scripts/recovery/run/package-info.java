@@ -16,6 +16,7 @@
 //SOURCES Preflight.java
 //SOURCES Programs.java
 //SOURCES Progress.java
+//SOURCES Promises.java
 //SOURCES RecoveryRun.java
 //SOURCES Rejoin.java
 //SOURCES Replacement.java

@@ -2,8 +2,12 @@ package scripts.recovery.state;
 
 import cluster.EtcdCluster;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Answers whether a quorum commits writes. It goes by a request through Raft on each node, and by
@@ -31,6 +35,10 @@ public record Commits(EtcdCluster etcd, Observation now) {
         return hasAlarm("NOSPACE") && !hasAlarm("CORRUPT");
     }
 
+    public boolean isCorrupt() {
+        return hasAlarm("CORRUPT");
+    }
+
     boolean hasAlarm(String alarm) {
         return now.nodes().stream().anyMatch(node -> node.hasAlarm(name(), alarm));
     }
@@ -50,6 +58,28 @@ public record Commits(EtcdCluster etcd, Observation now) {
                 .map(Commits::majorityOf)
                 .min(Integer::compare)
                 .orElse(etcd.quorum());
+    }
+
+    /** Includes the nodes that are to be stopped. */
+    public Set<String> committingNodes() {
+        return now.asked().stream()
+                .filter(node -> node.serves(name()))
+                .map(Node::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Whether a quorum commits, and would not without the members on these nodes. */
+    public boolean needs(Collection<String> nodes) {
+        return needs(nodes, committingNodes());
+    }
+
+    /** The same once other nodes are up. A node that cannot be asked may be part of the quorum. */
+    public boolean needs(Collection<String> nodes, Set<String> up) {
+        long left = up.stream().filter(node -> !nodes.contains(node)).count();
+        boolean isOneUnknown =
+                now.asked().stream()
+                        .anyMatch(node -> nodes.contains(node.id()) && node.failure().isPresent());
+        return !up.isEmpty() && (left < up.size() || isOneUnknown) && left < quorum();
     }
 
     /** Whether a quorum is known to commit, and does not rest on members that were not asked. */

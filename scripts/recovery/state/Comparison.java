@@ -95,10 +95,14 @@ public record Comparison(
      * a majority has served for long is the cluster's own.
      */
     private boolean mayBeCopy(Node member, List<Node> dissenters) {
+        return member.hasRaftSnapshot(etcd) && hasJoinedLately(etcd, member, dissenters);
+    }
+
+    /** Whether it has got its data directory in the last days, and after one of the others. */
+    static boolean hasJoinedLately(String etcd, Node member, List<Node> others) {
         Instant joined = member.joinedAt(etcd).orElse(Instant.MIN);
-        return member.hasRaftSnapshot(etcd)
-                && joined.isAfter(member.time().minus(ClusterIdentity.KEPT_AFTER))
-                && dissenters.stream()
+        return joined.isAfter(member.time().minus(ClusterIdentity.KEPT_AFTER))
+                && others.stream()
                         .flatMap(node -> node.joinedAt(etcd).stream())
                         .anyMatch(at -> at.plus(TOGETHER).isBefore(joined));
     }

@@ -137,6 +137,7 @@ public final class EtcdRecord {
             rebuilt = rebuild;
             returnSet = savedSet;
             rejected.clear();
+            expected = rebuild.isGoBack() ? null : expected;
             failedRejoin = null;
         }
         isStopped = false;

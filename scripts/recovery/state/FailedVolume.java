@@ -3,6 +3,8 @@ package scripts.recovery.state;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Reason;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
 import cluster.Volume;
 import cluster.VolumeHealth;
 
@@ -48,6 +50,11 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         return now.holderOf(volume);
     }
 
+    /** The same, also if it is to be stopped. */
+    public Optional<Node> holder() {
+        return now.asked().stream().filter(node -> node.holds(volume)).findFirst();
+    }
+
     /** Whether --stop-node names the node that holds it. */
     public boolean isOnNodeToStop() {
         return now.toStop().stream().anyMatch(node -> node.holds(volume));
@@ -69,6 +76,9 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     /** Whether it gets a remount. Otherwise it is retired, and its member counts as lost. */
     public boolean mayRecover() {
+        if (mustNotBeMounted()) {
+            return false;
+        }
         return switch (repair().stage()) {
             case FOUND -> !isBeyondRemount();
             case REMOUNTING -> !volume.isInError();
@@ -76,10 +86,73 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         };
     }
 
+    /** Whether a remount of an earlier run is all that speaks for retiring it. */
+    public boolean mayWorkAgain() {
+        boolean canBeTried =
+                holder().filter(
+                                node ->
+                                        node.failure().isEmpty()
+                                                && !node.hasFailedRoot()
+                                                && node.hangingMounts().isEmpty())
+                        .filter(node -> node.signOf(etcd, volume) != VolumeHealth.HANGS)
+                        .isPresent();
+        return canBeTried
+                && !mayRecover()
+                && !commits()
+                && !mustNotBeMounted()
+                && !isBeyondRemount();
+    }
+
+    /** Whether etcd-manager would format it, or the leader would overwrite its later writes. */
+    public boolean mustNotBeMounted() {
+        return holder().filter(node -> node.lacksFileSystem(volume)).isPresent()
+                || lead().isPresent();
+    }
+
+    /** What its snapshot has, and the serving quorum lacks. */
+    public Optional<Lead> lead() {
+        return Optional.ofNullable(now.leads().get(id()))
+                .filter(lead -> lead.kind() != Lead.Kind.TOO_OLD);
+    }
+
+    /** A member that was wiped can have given a stale one the quorum. */
+    public boolean mayBeAheadOfQuorum() {
+        List<Node> serving = now.nodes().stream().filter(node -> node.serves(etcd)).toList();
+        return etcd.equals("main")
+                && !commits()
+                && serving.stream()
+                        .anyMatch(node -> Comparison.hasJoinedLately(etcd, node, serving));
+    }
+
+    /** Whether its member still serves, because etcd does not use what has failed. */
+    public boolean commits() {
+        return holder().filter(node -> node.serves(etcd)).isPresent();
+    }
+
+    /** Whether no member on a working volume can stand in for it. */
+    public boolean isOnlyCopy() {
+        return now.disks(etcd).stream()
+                .noneMatch(disk -> commits() ? disk.serves(etcd) : disk.is(MemberDisk.Kind.MEMBER));
+    }
+
+    /** The latest snapshot that this recovery has taken of it, if that has completed. */
+    public Optional<Snapshot> savedIn() {
+        Optional<String> latest = repair().sets().stream().reduce((earlier, later) -> later);
+        return now.facts().snapshots().values().stream()
+                .filter(
+                        each ->
+                                latest.isPresent()
+                                        && each.volume().equals(id())
+                                        && each.isCompleted())
+                .filter(each -> SnapshotRecord.of(each).set().equals(latest))
+                .findFirst();
+    }
+
     /** etcd-manager itself tries every minute to mount a volume that is not mounted. */
     private boolean isBeyondRemount() {
         boolean failsToMount =
                 node().filter(node -> node.findsFault(etcd, volume) && !node.mounts(volume))
+                        .flatMap(node -> node.manager(etcd))
                         .isPresent();
         return volume.isInError()
                 || isIoDisabled()
@@ -93,7 +166,7 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     /** The node that must be stopped first, because neither etcd nor the mount would end. */
     public Optional<Node> blockedNode() {
-        return node().filter(node -> node.hangingMounts().contains(id()));
+        return node().filter(node -> node.hangingMounts().contains(id()) || node.hasFailedRoot());
     }
 
     /** What {@code fix-tags --retire --failed} does once the volume is detached. */

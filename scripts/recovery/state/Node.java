@@ -208,6 +208,16 @@ public record Node(
         };
     }
 
+    /** Whether etcd-manager would not recognise the volume at its next mount, and format it. */
+    boolean lacksFileSystem(Volume volume) {
+        return value(volume.id() + ".no_file_system").isPresent();
+    }
+
+    /** The node can then move no manifest, and may have no place for the record. */
+    public boolean hasFailedRoot() {
+        return value("root_failed").isPresent();
+    }
+
     public boolean findsFault(String etcd, Volume volume) {
         return signOf(etcd, volume).fails();
     }
@@ -358,7 +368,7 @@ public record Node(
     }
 
     /** When the running member's data directory was created. Empty if the node cannot tell. */
-    Optional<Instant> joinedAt(String etcd) {
+    public Optional<Instant> joinedAt(String etcd) {
         return Optional.of(number(etcd + ".created"))
                 .filter(seconds -> seconds > 0)
                 .map(Instant::ofEpochSecond);

@@ -255,7 +255,9 @@ public record Observation(
             String otherwise =
                     FailedVolume.in(this).isEmpty()
                             ? "has members with different data"
-                            : "lacks a member";
+                            : FailedVolume.in(this).stream().allMatch(FailedVolume::commits)
+                                    ? "still serves from it"
+                                    : "lacks a member";
             parts.add(hasAlarm() ? "refuses writes" : otherwise);
         }
         String volumes =
@@ -277,6 +279,10 @@ public record Observation(
 
     public boolean runsAllApiServers() {
         return allNodes().stream().allMatch(Node::runsApiServer);
+    }
+
+    public boolean isApiUp() {
+        return Stream.concat(allNodes().stream(), toStop.stream()).anyMatch(Node::isApiServerReady);
     }
 
     public boolean areApiServersReady() {
@@ -337,7 +343,16 @@ public record Observation(
         boolean expectsPods = serves(etcd) && !record.of(etcd).isStopped();
         for (MemberHealth.Finding found : new Causes(this, false).of(etcd)) {
             boolean isOff = found.cause() == Cause.POD_NOT_RUNNING && expectsPods;
-            if (isOff || found.cause().keepsMemberOut()) {
+            // The alarm CORRUPT can name any member, or all. Their hashes decide.
+            boolean isOnlyNamed =
+                    found.cause() == Cause.DAMAGED
+                            && node(found.node())
+                                    .filter(
+                                            node ->
+                                                    node.serves(etcd)
+                                                            && node.difference(etcd).isEmpty())
+                                    .isPresent();
+            if (isOff || found.cause().keepsMemberOut() && !isOnlyNamed) {
                 voters.remove(found.node());
             }
         }

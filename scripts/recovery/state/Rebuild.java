@@ -44,6 +44,8 @@ public record Rebuild(
         QUORUM,
         /** The cluster's own data, without its history, so that it fits the quota. */
         COMPACTION,
+        /** The cluster's own data, on which all members agree, without the alarm CORRUPT. */
+        AGREEMENT,
         /** Data that is staged on the members, and whose record is missing or damaged. */
         STAGED
     }
@@ -170,7 +172,8 @@ public record Rebuild(
 
     Optional<Source> source() {
         return switch (origin) {
-            case SURVIVORS, RUNNING_CLUSTER, QUORUM, COMPACTION, STAGED -> Optional.empty();
+            case SURVIVORS, RUNNING_CLUSTER, QUORUM, COMPACTION, AGREEMENT, STAGED ->
+                    Optional.empty();
             case MEMBER_FILES ->
                     data.salvage().isFromTrashcan()
                             ? source(Source.Kind.TRASHCAN)

@@ -58,6 +58,7 @@ public final class RecoveryRecord {
     private final List<Problem> followUps = new ArrayList<>();
     private final List<FailedLaunch> failedLaunches = new ArrayList<>();
     private String safetySet = "";
+    private Downtime downtime;
     private boolean hasStoppedApi;
     private boolean hasChangedVolumes;
     private boolean isUnrecorded;
@@ -155,6 +156,15 @@ public final class RecoveryRecord {
         confirmation = given;
     }
 
+    /** What the confirmed plan takes down. Empty if the API was down, and in older records. */
+    public Optional<Downtime> downtime() {
+        return Optional.ofNullable(downtime);
+    }
+
+    public void announced(Optional<Downtime> planned) {
+        downtime = planned.orElse(null);
+    }
+
     public EtcdRecord of(String etcd) {
         return etcds.computeIfAbsent(etcd, name -> new EtcdRecord());
     }
@@ -220,6 +230,11 @@ public final class RecoveryRecord {
 
     public void forceStopped(String node) {
         forceStopped.add(node);
+    }
+
+    /** The reason for --stop-node is gone, so the node is treated as if it had been stopped. */
+    public void spare(String node) {
+        forceStopped(node);
     }
 
     List<FailedLaunch> failedLaunches() {

@@ -7,6 +7,7 @@
 //SOURCES Confirmation.java
 //SOURCES Damage.java
 //SOURCES DataCopy.java
+//SOURCES Downtime.java
 //SOURCES EtcdRecord.java
 //SOURCES EtcdVersions.java
 //SOURCES EtcdctlError.java

@@ -19,7 +19,9 @@ import report.Outcome;
 import report.Report;
 
 import scripts.recovery.nodes.NodeCommands;
+import scripts.recovery.plan.Action;
 import scripts.recovery.plan.Doubt;
+import scripts.recovery.plan.Gate;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Selection;
 import scripts.recovery.plan.Strategy;
@@ -91,6 +93,11 @@ public record Advice(
         run.plan().backupAhead().ifPresent(name -> report.next(recover("--to", name)));
         report.next(confirmation());
         suggestBestCopies();
+        if (hasDoubt(ProblemCode.CLUSTER_RESET) && !run.now().serves("main")
+                || Gate.missed("main", run.now()).isPresent()
+                        && run.plan().strategy().hasRebuilds()) {
+            suggestSurvivors();
+        }
         offerAbort();
         if (hasDoubt(ProblemCode.CLUSTER_RESET)) {
             report.next(read(DoubtView.RESET_RUNBOOK, "Keep the new cluster (as an alternative)"));
@@ -201,7 +208,7 @@ public record Advice(
 
     public Foreseen halted(Halt halt) {
         suggestEnablingIo();
-        suggestAfter(halt.code());
+        suggestAfter(halt);
         if (halt.code() == ProblemCode.ETCD_SILENT || halt.code() == ProblemCode.STEP_FAILED) {
             suggestBestCopies();
         }
@@ -235,11 +242,26 @@ public record Advice(
         return new Foreseen(outcome, problem, error, report.next().get(0));
     }
 
-    private void suggestAfter(ProblemCode code) {
-        switch (code) {
+    private void suggestAfter(Halt halt) {
+        switch (halt.code()) {
             case DECISION_NEEDED -> suggestDecision();
             case LOSS_NOT_CONFIRMED -> report.next(confirmation());
-            case QUORUM_ANSWERS -> report.next("kubectl get namespaces");
+            case QUORUM_ANSWERS -> {
+                report.next("kubectl get namespaces");
+                if (!run.plan().failedVolumes().isEmpty()) {
+                    report.next(read("volume-failed.md", "The member still serves"));
+                }
+            }
+            case VOLUME_IN_USE -> {
+                report.next(
+                        "# End this first: " + halt.getMessage().replaceFirst(".* in use by ", ""));
+                report.next(commands.same(List.of()));
+            }
+            case STEP_FAILED -> {
+                suggestStopOf(nodeIds(run.now().nodes().stream().filter(Node::hasFailedRoot)));
+                suggestRemovingCause();
+                report.next(commands.same(List.of()));
+            }
             case NO_SNAPSHOT -> report.next(listing());
             case QUOTA_TOO_SMALL -> report.next(read("quota-exceeded.md", "Raise the quota"));
             case ETCD_SILENT, CHECK_FAILED -> {
@@ -253,6 +275,7 @@ public record Advice(
             case COPY_UNREAD -> {
                 report.next(commands.same(List.of()));
                 report.next(read("restore-troubleshooting.md", "A copy was not read"));
+                suggestSurvivors();
             }
             case MEMBER_ABSENT -> {
                 report.next("kubectl get --raw /readyz");
@@ -267,6 +290,23 @@ public record Advice(
             }
             default -> report.next(commands.same(List.of()));
         }
+    }
+
+    /** The same wait fails again for as long as its members cannot start. */
+    private void suggestRemovingCause() {
+        boolean hasWaited =
+                !run.taken().isEmpty()
+                        && run.taken().get(run.taken().size() - 1).step().action()
+                                == Action.AWAIT_LEADER;
+        run.plan().causes().findings().stream()
+                .map(MemberHealth.Finding::cause)
+                .filter(cause -> hasWaited && !cause.isRepairable() && !cause.isUnknown())
+                .findFirst()
+                .ifPresent(
+                        cause ->
+                                report.next(
+                                        Launcher.readLine(
+                                                cause.runbook(), cause.heading(), console.env())));
     }
 
     /** If the copy after --to is unusable, the way on is another one. */
@@ -316,6 +356,19 @@ public record Advice(
                 && found.stream().noneMatch(each -> each.cause().liesOutsideData());
     }
 
+    /** Each command only shows its plan. */
+    private void suggestSurvivors() {
+        for (MemberDisk disk : run.now().disks("main")) {
+            if (disk.is(MemberDisk.Kind.MEMBER) && run.request().target().isEmpty()) {
+                report.next(
+                        "# To plan with the data of main/"
+                                + disk.member()
+                                + " alone, which may be older");
+                report.next(recover("--to", disk.volumeId()));
+            }
+        }
+    }
+
     private void suggestCopies() {
         report.next(read("restore-troubleshooting.md", "Copies of several etcd clusters"));
         for (Selection selection : run.plan().strategy().selections()) {
@@ -347,9 +400,14 @@ public record Advice(
 
     /** It comes first, because the volume may then work again with all its data. */
     private void suggestEnablingIo() {
-        FailedVolume.in(run.now()).stream()
-                .filter(FailedVolume::isIoDisabled)
-                .forEach(failed -> report.next(RecoverReport.enablingIo(failed, commands)));
+        withDisabledIo().forEach(failed -> report.next(RecoverReport.enablingIo(failed, commands)));
+        if (!withDisabledIo().isEmpty()) {
+            report.next(recover());
+        }
+    }
+
+    private List<FailedVolume> withDisabledIo() {
+        return FailedVolume.in(run.now()).stream().filter(FailedVolume::isIoDisabled).toList();
     }
 
     /** For the nodes on which a volume hangs, or that a step could not free of a failed one. */
@@ -361,15 +419,21 @@ public record Advice(
                         failed.stream()
                                 .filter(each -> each.repair().isUnderWay())
                                 .flatMap(each -> each.node().stream()));
+        if (withDisabledIo().isEmpty()) {
+            suggestStopOf(hung.isEmpty() ? stuck : hung);
+        }
+        report.next(read("volume-failed.md", "A volume hangs"));
+    }
+
+    private void suggestStopOf(List<String> candidates) {
         List<String> options = new ArrayList<>();
         run.hungNodes()
-                .stoppable(run.now(), hung.isEmpty() ? stuck : hung)
+                .stoppable(run.now(), candidates)
                 .forEach(node -> options.addAll(List.of("--stop-node", node)));
         if (!options.isEmpty()) {
             run.request().target().ifPresent(name -> options.addAll(List.of("--to", name)));
             report.next(recover(options.toArray(String[]::new)));
         }
-        report.next(read("volume-failed.md", "A volume hangs"));
     }
 
     private static List<String> nodeIds(Stream<Node> nodes) {

@@ -51,6 +51,14 @@ public record LastLines(RecoveryRun run) {
                             "WARNING", "Read " + String.join(" and ", risks) + " above first."));
         }
         rows.add(Row.labelled("Kubernetes API", apiInPlan()));
+        List<String> quorums = run.plan().downtime().quorums();
+        if (!quorums.isEmpty() && plannedApi() != PlannedApi.STOPS) {
+            rows.add(
+                    Row.labelled(
+                            "etcd",
+                            String.join(" and ", quorums)
+                                    + ": up. These steps can STOP it for a time."));
+        }
         blocks.add(new Rows("", rows));
         return blocks;
     }
@@ -64,10 +72,10 @@ public record LastLines(RecoveryRun run) {
     }
 
     PlannedApi plannedApi() {
-        if (readyApiServers() == 0) {
+        if (!run.now().isApiUp()) {
             return unknownNodes() == 0 ? PlannedApi.DOWN : PlannedApi.UNKNOWN;
         }
-        return run.plan().stopsApi() ? PlannedApi.STOPS : PlannedApi.STAYS_UP;
+        return run.plan().downtime().stopsApi() ? PlannedApi.STOPS : PlannedApi.STAYS_UP;
     }
 
     private String apiInPlan() {
@@ -130,6 +138,7 @@ public record LastLines(RecoveryRun run) {
                         node ->
                                 node.isApiServerReady()
                                         && !run.stopped().isApiServerStopped(node.id()))
+                .filter(node -> !run.stopped().isEtcdStopped(node.id(), "main"))
                 .count();
     }
 

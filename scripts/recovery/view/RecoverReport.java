@@ -3,6 +3,7 @@ package scripts.recovery.view;
 import cluster.EtcdCluster;
 import cluster.Problem;
 import cluster.Reason;
+import cluster.VolumeHealth;
 import cluster.VolumeSummary;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -86,6 +87,13 @@ public record RecoverReport(RecoveryRun run) {
                                 Reason.Code.IMPAIRED,
                                 failed.id(),
                                 "EBS has disabled its I/O. Enable that first, and run recover again. The volume may still have all its data.",
+                                enablingIo(failed, steps.commands())));
+            } else if (now.facts().health(failed.volume()) == VolumeHealth.HANGS) {
+                report.add(
+                        Problem.warning(
+                                Reason.Code.IMPAIRED,
+                                failed.id(),
+                                "EBS reports disabled I/O up to five minutes late. If the hang has just begun, try this before you stop the node.",
                                 enablingIo(failed, steps.commands())));
             }
         }

@@ -88,7 +88,7 @@ final class Actions {
         add("RunInstances", lifecycle::run, MADE_TAGS, "ImageId", "InstanceType", "MinCount", "MaxCount", "ClientToken",
                 "Placement.AvailabilityZone", "IamInstanceProfile.Name", "IamInstanceProfile.Arn", "UserData");
         add("StartInstances", lifecycle::start, List.of("DryRun"), "InstanceId.N");
-        add("StopInstances", lifecycle::stop, List.of("DryRun"), "InstanceId.N", "Force");
+        add("StopInstances", lifecycle::stop, List.of("DryRun"), "InstanceId.N", "Force", "SkipOsShutdown");
         add("TerminateInstances", lifecycle::terminate, List.of("DryRun"), "InstanceId.N", "Force");
         autoScaling = new AutoScaling(account, lifecycle);
         addAutoScaling("CreateAutoScalingGroup", autoScaling::create, AutoScaling.GROUP, "InstanceId", "MinSize", "MaxSize",
