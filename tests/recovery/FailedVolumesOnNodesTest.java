@@ -59,4 +59,40 @@ class FailedVolumesOnNodesTest extends OnNodesFixture {
         shell("fail_volumes hangs,seconds=10 main b c");
         assertFalse(recover().texts("causes", "code").contains("VOLUME_UNUSABLE"));
     }
+
+    @Test
+    void main_keeps_its_quorum_while_a_volume_of_events_is_remounted() throws Exception {
+        start("three-masters");
+        // After a restart, the etcd-manager of main has a copy of the mount of events.
+        shell("on_node $(holder b) restart_here etcd && wait_until 120 same_data $(nodes)");
+        shell("fail_volumes read_only main c && fail_volumes read_only events b && try_to_write");
+
+        Harness.Ran plan = recover();
+        assertEquals("stays_up", plan.json().get("planned_api").asText());
+        recover("--yes", "--plan", plan.planId()).mustEnd("done", 0);
+
+        assertRecovered(ALL_KEYS);
+    }
+
+    @Test
+    void a_volume_without_a_superblock_is_kept_although_its_node_must_be_stopped()
+            throws Exception {
+        start("single-master");
+        takeSet("night-2");
+        shell(
+                """
+    fail_volumes io_errors main a && on_node $(nodes) 'device=$(device_of %s) &&
+        [ "$(stat -Lc %%t $device)" = 7 ] &&
+        dd if=/dev/zero of=$device bs=4096 count=1 conv=fsync &&
+        mount --bind $MANIFESTS $MANIFESTS && mount -o remount,bind,ro $MANIFESTS'
+    """
+                        .formatted(RecoverFixture.main("a")));
+
+        Harness.Ran ran = new Session(this::recover).follow().mustEnd("done", 0);
+
+        assertEquals(
+                List.of("save_failed", "stop_nodes", "retire_failed"),
+                ran.texts("steps", "action").subList(0, 3));
+        assertRecovered(ALL_KEYS);
+    }
 }

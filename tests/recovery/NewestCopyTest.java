@@ -39,6 +39,7 @@ class NewestCopyTest extends ModelFixture {
     @ValueSource(strings = {"main", "restored-under-a-new-token"})
     void a_go_back_is_not_undone_by_the_snapshots_from_before_it(String token) {
         start(ALL_LOST, "NEWER", "MISSING");
+        outage.nodes.watcher().assumeGoBack();
         backUp(outage.data(token, "", 1), ModelOutage.timeOf(9));
         assertRecovers(1);
     }

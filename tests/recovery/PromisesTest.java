@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import nodes.Host;
 import nodes.Member;
 
 import org.junit.jupiter.api.Tag;
@@ -265,5 +266,54 @@ class PromisesTest extends ModelFixture {
         outage.nodes.fail(RecoverFixture.main("c"), "hangs,snapshot=fails");
 
         assertAdviceRecovers(5);
+    }
+
+    @Test
+    void an_API_server_that_only_reads_does_not_count_as_up() throws Exception {
+        begin("FAILED", "hangs");
+        Host host = member("a").host();
+        host.reported.addAll(List.of("api_ready=yes", "main.only_reads=yes"));
+        outage.nodes.on("request_nodes").before(call -> host.reported.clear());
+
+        assertAdviceRecovers(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"works", "fails"})
+    void a_volume_that_may_be_ahead_is_named_before_a_remount_or_the_API(String snapshot) {
+        begin("FAILED BEHIND CURRENT", "read_only,snapshot=" + snapshot);
+        add(Complication.WIPED, "c");
+        outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
+
+        assertTrue(confirm().mustEnd("partial", 21).warnings().contains("WRITES_NOT_SAVED"));
+        assertEquals(List.of(), outage.nodes.changes);
+    }
+
+    @Test
+    void a_quorum_keeps_a_member_whose_volume_would_not_mount_again() {
+        begin("CURRENT CURRENT NO_VOLUME", "read_only");
+        add(Complication.BAD_INODE, "b");
+        disk("b").lacksSuperblock = true;
+
+        assertTrue(outage.recover("--yes").next().toString().contains("The member still serves"));
+        assertServes(7);
+    }
+
+    @Test
+    void a_volume_that_cannot_be_tried_again_does_not_block_the_stop_of_its_node() {
+        begin("CURRENT CURRENT FAILED", "io_errors,permanent,detach=refused");
+        String[] stop = Session.stopNodes(confirm());
+        outage.nodes.on("release_failed").times(2).fail("the pod is still running after SIGKILL");
+
+        confirm(stop).mustEnd("done", 0);
+        assertServes(7);
+    }
+
+    @Test
+    void a_current_member_that_two_wiped_ones_join_keeps_its_data() throws Exception {
+        begin("CURRENT CURRENT FAILED", "read_only");
+        add(Complication.WIPED, "a", "b");
+
+        assertAdviceRecovers(7);
     }
 }

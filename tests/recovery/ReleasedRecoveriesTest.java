@@ -150,6 +150,9 @@ class ReleasedRecoveriesTest extends RebuildFixture {
                 nodes, state.get("stopped_managers"), state.get("stopped_api_servers"));
         Path folder = Files.createDirectory(home.resolve(state.get("folder").asText()));
         JSON.writeValue(folder.resolve("recover-state.json").toFile(), state.get("incident"));
+        if (kind.equals("go-back")) {
+            nodes.watcher().assumeGoBack();
+        }
         return JSON.treeToValue(state.get("command"), String[].class);
     }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public final class RecoveryRules {
     private static final Pattern OPEN_QUESTION =
             Pattern.compile(
-                    "CLUSTER_RESET|MEMBERS_DISAGREE|DIFFERENT DATA|DECISION_NEEDED|QUORUM_ANSWERS|MARKER_MISSING|COMMAND_WAITING|the quorum is only at");
+                    "CLUSTER_RESET|MEMBERS_DISAGREE|DIFFERENT DATA|DECISION_NEEDED|QUORUM_ANSWERS|MARKER_MISSING|COMMAND_WAITING|the quorum is only at|Newer data may exist");
 
     /** The run has lost AWS or its lock, so it may change nothing more. */
     private static final Pattern CUT_OFF =

@@ -1,5 +1,7 @@
 package scripts.recovery.observe;
 
+import cluster.Snapshot;
+
 import image.Inspected;
 import image.Member;
 
@@ -59,16 +61,20 @@ final class WalComparisons {
 
     /** No node can read a failed volume, so its snapshot answers. */
     private Optional<Lead> leadInSnapshot(FailedVolume failed) {
-        if (!failed.mayBeAheadOfQuorum() || failed.savedIn().isEmpty()) {
+        if (!failed.mayBeAheadOfQuorum() || !failed.isRecorded()) {
             return Optional.empty();
         }
         String etcd = failed.etcd();
         try {
+            Optional<Snapshot> saved = failed.savedIn();
             Optional<Member> data =
-                    readings.snapshot(failed.savedIn().get())
-                            .map(Inspected::data)
-                            .filter(read -> read.lastIndex() > 0);
+                    saved.isEmpty()
+                            ? Optional.empty()
+                            : readings.snapshot(saved.get()).map(Inspected::data);
             if (data.isEmpty()) {
+                return Optional.of(notCompared("It has no readable new snapshot."));
+            }
+            if (data.get().lastIndex() == 0) {
                 return Optional.empty();
             }
             List<MemberDisk> serving =
@@ -83,14 +89,12 @@ final class WalComparisons {
                             "");
             return compare(etcd, failed.member(), List.of(last), serving);
         } catch (Halt unread) {
-            return Optional.of(notCompared(unread));
+            return Optional.of(notCompared(unread.getMessage()));
         }
     }
 
-    private static Lead notCompared(Halt why) {
-        return new Lead(
-                Lead.Kind.POSSIBLE,
-                "Its WAL was not compared with the quorum's. " + why.getMessage());
+    private static Lead notCompared(String why) {
+        return new Lead(Lead.Kind.POSSIBLE, "Its WAL was not compared with the quorum's. " + why);
     }
 
     private static boolean isOfSameCluster(MemberDisk disk, List<MemberDisk> serving) {
@@ -108,7 +112,7 @@ final class WalComparisons {
             }
             return results.getOrDefault(data, Optional.empty());
         } catch (Halt failed) {
-            return Optional.of(notCompared(failed));
+            return Optional.of(notCompared(failed.getMessage()));
         }
     }
 

@@ -89,10 +89,13 @@ public final class ApiSteps {
                         .anyMatch(each -> each.isUnderWay() && !each.isServed());
         boolean mayBeOutdated =
                 new Consent(plan).unacceptedRisk().isPresent()
-                        || Gate.missed("main", now).isPresent() && !strategy.mayLeaveWrites()
+                        || Gate.missed("main", now).isPresent() && !strategy.mayLeaveWrites("main")
                         || now.etcdNames().stream().anyMatch(strategy::restoresQuorum);
         boolean asks = !strategy.doubts().isEmpty() || strategy.endsWithQuestion();
-        return mayBeReset || isSwitching || mayBeOutdated || asks;
+        boolean awaitsComparison =
+                plan.failedVolumes().stream()
+                        .anyMatch(each -> each.mayBeAheadOfQuorum() && !each.isRecorded());
+        return mayBeReset || awaitsComparison || isSwitching || mayBeOutdated || asks;
     }
 
     /** The steps of a bump, which is made on the quorum alone if the other members have failed. */

@@ -129,7 +129,8 @@ record Decision(
         Commits commits = now.commits(etcd);
         EtcdRecord record = record(etcd);
         boolean hasShrunk = commits.quorum() < now.etcd(etcd).quorum();
-        boolean isUnknownToEc2 = record.hasNewQuorum() || hasShrunk && mayRebuild();
+        boolean isUnknownToEc2 =
+                record.hasNewQuorum() || servesAfterRemount(etcd) || hasShrunk && mayRebuild();
         if (usual.restoresQuorum(etcd) && !isUnknownToEc2) {
             return Choice.onVolumes(etcd); // EtcdGuard asks whether this quorum has the right data.
         }
@@ -150,6 +151,15 @@ record Decision(
                         || hasLostSeveral(etcd)
                         || !now.placement(etcd).leftOut().isEmpty();
         return needsNodes ? Choice.onNodes(etcd) : Choice.onVolumes(etcd);
+    }
+
+    /** The snapshots from before the remount do not show the members that have joined it since. */
+    private boolean servesAfterRemount(String etcd) {
+        return now.disks(etcd).stream()
+                .anyMatch(
+                        disk ->
+                                disk.serves(etcd)
+                                        && record(etcd).volumeRepair(disk.volumeId()).isPresent());
     }
 
     /** A single member has nothing to be compared with. */

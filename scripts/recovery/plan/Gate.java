@@ -27,8 +27,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Answers whether the result holds the best copy's writes, for every plan and before every step.
@@ -50,21 +52,43 @@ public record Gate(Observation now, Strategy usual) {
                 .orElse(choice);
     }
 
-    List<Problem> risks(Choice choice) {
-        List<Problem> risks = new ArrayList<>();
-        ahead(choice).forEach(copy -> risks.add(leftBehind(copy, choice)));
+    /**
+     * @param steps those on volumes that the plan takes
+     */
+    Verdict judge(Choice choice, List<Step> steps) {
+        String etcd = choice.etcd();
+        List<DataCopy> ahead = ahead(choice);
+        List<Problem> risks = new ArrayList<>(newerBackups(etcd, steps));
+        boolean leavesBackup = !risks.isEmpty() || hasBackup(ahead);
+        ahead.forEach(copy -> risks.add(leftBehind(copy, choice)));
+        if (choice.rebuild().filter(Rebuild::replacesDatabase).isEmpty()) {
+            risks.addAll(ofReplacedMembers(choice, Lead.Kind.POSSIBLE));
+            missedByQuorum(etcd).ifPresent(risks::add);
+            leavesBackup |= missed(etcd, now).filter(ExpectedData::isBackup).isPresent();
+        }
+        Set<Verdict.Finding> findings = EnumSet.noneOf(Verdict.Finding.class);
+        if (!risks.isEmpty()) {
+            findings.add(Verdict.Finding.LEAVES_WRITES);
+        }
+        if (leavesBackup) {
+            findings.add(Verdict.Finding.LEAVES_BACKUP);
+        }
+        if (!onlyStarts(choice)
+                && hasBackup(choice.selection().map(Selection::uncompared).orElse(List.of()))) {
+            findings.add(Verdict.Finding.BACKUP_NOT_COMPARED);
+        }
         if (choice.rebuild().isPresent()) {
             risks.addAll(inRecycleBin());
         }
-        if (choice.rebuild().filter(Rebuild::replacesDatabase).isEmpty()) {
-            risks.addAll(ofReplacedMembers(choice, Lead.Kind.POSSIBLE));
-            missedByQuorum(choice.etcd()).ifPresent(risks::add);
-        }
-        return risks;
+        return new Verdict(etcd, findings, risks, notes(choice));
+    }
+
+    private static boolean hasBackup(List<DataCopy> copies) {
+        return copies.stream().anyMatch(copy -> copy.is(DataCopy.Kind.S3_BACKUP));
     }
 
     /** The copies that could not be compared. */
-    List<Problem> notes(Choice choice) {
+    private List<Problem> notes(Choice choice) {
         List<Problem> notes = new ArrayList<>(ofReplacedMembers(choice, Lead.Kind.TOO_OLD));
         if (choice.rebuild().filter(Rebuild::replacesDatabase).isPresent()) {
             missedByQuorum(choice.etcd())
@@ -225,7 +249,6 @@ public record Gate(Observation now, Strategy usual) {
                 if (point.loss() != DataLoss.NONE && step instanceof CommandStep.Change change) {
                     risks.addAll(leftBehind(change.proposal(), point));
                     risks.addAll(inRecycleBin());
-                    now.stores().forEach(store -> newerBackup(store, point).ifPresent(risks::add));
                 }
             }
         }
@@ -251,6 +274,19 @@ public record Gate(Observation now, Strategy usual) {
                         SnapshotSets.withOtherTools(now.cluster(), facts, Optional.empty()));
         String source = point.source().orElseThrow().name();
         return warnings(proposals.givenUp(source), ProblemCode.NEWEST_SET);
+    }
+
+    private List<Problem> newerBackups(String etcd, List<Step> steps) {
+        return steps.stream()
+                .flatMap(step -> step.recoveryPoints().stream())
+                .filter(point -> point.loss() != DataLoss.NONE)
+                .flatMap(
+                        point ->
+                                now
+                                        .store(etcd)
+                                        .flatMap(store -> newerBackup(store, point))
+                                        .stream())
+                .toList();
     }
 
     /** Only main counts, because nothing depends on the contents of events. */

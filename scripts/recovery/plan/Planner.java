@@ -208,7 +208,13 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
                 new RecoveryPlan(
                         now,
                         now,
-                        new Strategy(List.of(), none, List.of(), now.damagedRecords(), doubts),
+                        new Strategy(
+                                List.of(),
+                                List.of(),
+                                none,
+                                List.of(),
+                                now.damagedRecords(),
+                                doubts),
                         undo.ofAbort(),
                         List.of(),
                         List.of(),
@@ -281,9 +287,12 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
         List<Problem> risks = new ArrayList<>();
         List<Problem> notes = new ArrayList<>();
         Gate gate = new Gate(now, usual);
+        List<Verdict> verdicts = new ArrayList<>();
         for (Choice choice : choices) {
-            risks.addAll(gate.risks(choice));
-            notes.addAll(gate.notes(choice));
+            Verdict verdict = gate.judge(choice, rest.volumeSteps());
+            verdicts.add(verdict);
+            risks.addAll(verdict.risks());
+            notes.addAll(verdict.notes());
             notes.addAll(new Notes(sources, now).of(choice));
         }
         risks.addAll(gate.risks(rest.volumeSteps()));
@@ -296,6 +305,7 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
         (mayHideFacts ? risks : notes).addAll(now.damagedRecords());
         return new Strategy(
                 choices,
+                verdicts,
                 rest.onVolumes(),
                 risks.stream().distinct().toList(),
                 notes.stream().distinct().toList(),

@@ -2,7 +2,6 @@ package scripts.recovery.plan;
 
 import cluster.Plan;
 import cluster.Problem;
-import cluster.ProblemCode;
 
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Downtime;
@@ -238,13 +237,19 @@ public record RecoveryPlan(
                 : store.newestUntil(reset.get()).flatMap(BackupStore::time);
     }
 
+    public boolean mayLeaveWrites() {
+        return now.etcdNames().stream().anyMatch(strategy::mayLeaveWrites)
+                || failedVolumes.stream().anyMatch(each -> each.lead().isPresent());
+    }
+
     /** The S3 backup that is known to be ahead of the survivors. */
     public Optional<String> backupAhead() {
-        return strategy.risks().stream()
-                .filter(risk -> risk.is(ProblemCode.BACKUP_NEWER))
-                .filter(risk -> strategy.comparesCopies(risk.resource()))
+        return now.etcdNames().stream()
+                .filter(strategy::leavesBackupBehind)
+                .filter(strategy::comparesCopies)
                 .findFirst()
-                .flatMap(risk -> now.store(risk.resource()).flatMap(BackupStore::newest));
+                .flatMap(now::store)
+                .flatMap(BackupStore::newest);
     }
 
     /** With the launch time, a confirmation does not apply to the node's next boot. */

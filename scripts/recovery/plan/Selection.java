@@ -76,6 +76,13 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
                                                         + copy.description()
                                                         + " has writes that the surviving data lacks.",
                                                 "It is restored instead.")));
+        uncompared().forEach(copy -> notes.add(doubt(copy)));
+        return notes;
+    }
+
+    /** One of each kind and member. */
+    List<DataCopy> uncompared() {
+        List<DataCopy> copies = new ArrayList<>();
         Set<String> named = new HashSet<>();
         for (DataCopy copy : leftBehind()) {
             boolean isOlder =
@@ -85,10 +92,10 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
                     && !isOlder
                     && !isSalvaged
                     && named.add(copy.kind() + copy.member())) {
-                notes.add(doubt(copy));
+                copies.add(copy);
             }
         }
-        return notes;
+        return copies;
     }
 
     private Problem doubt(DataCopy copy) {

@@ -39,21 +39,23 @@ import java.util.stream.Stream;
  */
 public record Strategy(
         List<Choice> choices,
+        List<Verdict> verdicts,
         Recovery onVolumes,
         List<Problem> risks,
         List<Problem> notes,
         List<Doubt> doubts) {
     static Strategy of(Recovery onVolumes) {
-        return new Strategy(List.of(), onVolumes, List.of(), List.of(), List.of());
+        return new Strategy(List.of(), List.of(), onVolumes, List.of(), List.of(), List.of());
     }
 
     Strategy with(List<Doubt> found) {
-        return new Strategy(choices, onVolumes, risks, notes, found);
+        return new Strategy(choices, verdicts, onVolumes, risks, notes, found);
     }
 
     Strategy withRisks(List<Problem> more) {
         return new Strategy(
                 choices,
+                verdicts,
                 onVolumes,
                 Stream.concat(risks.stream(), more.stream()).distinct().toList(),
                 notes,
@@ -66,7 +68,7 @@ public record Strategy(
         Recovery steps =
                 new Recovery(
                         all, onVolumes.recheck(), onVolumes.aid(), onVolumes.followUp(), List.of());
-        return new Strategy(choices, steps, risks, notes, doubts);
+        return new Strategy(choices, verdicts, steps, risks, notes, doubts);
     }
 
     /** Keeps the copies that were compared, and plans nothing. */
@@ -85,7 +87,7 @@ public record Strategy(
                         .toList();
         List<Problem> all = new ArrayList<>(why);
         notes.stream().filter(note -> note.is(ProblemCode.NO_READABLE_COPY)).forEach(all::add);
-        return new Strategy(open, onVolumes.withoutSteps(), List.of(), all, doubts);
+        return new Strategy(open, List.of(), onVolumes.withoutSteps(), List.of(), all, doubts);
     }
 
     /** Whether the data of this etcd cluster comes from the best of its copies. */
@@ -104,16 +106,20 @@ public record Strategy(
     }
 
     /** Whether the gate has found a copy that is ahead, or may be. */
-    public boolean mayLeaveWrites() {
-        return risks.stream()
-                .anyMatch(risk -> risk.is(ProblemCode.BACKUP_NEWER, ProblemCode.WRITES_NOT_SAVED));
+    public boolean mayLeaveWrites(String etcd) {
+        return etcdsWith(Verdict.Finding.LEAVES_WRITES).contains(etcd);
+    }
+
+    private List<String> etcdsWith(Verdict.Finding finding) {
+        return verdicts.stream()
+                .filter(each -> each.findings().contains(finding))
+                .map(Verdict::etcd)
+                .toList();
     }
 
     /** Whether the quorum lacks writes of the S3 backup, so that its revision goes back. */
     public boolean leavesBackupBehind(String etcd) {
-        return risks.stream()
-                .anyMatch(
-                        risk -> risk.is(ProblemCode.BACKUP_NEWER) && risk.resource().equals(etcd));
+        return etcdsWith(Verdict.Finding.LEAVES_BACKUP).contains(etcd);
     }
 
     Optional<Selection> selection(String etcd) {
@@ -192,10 +198,7 @@ public record Strategy(
 
     /** The etcd clusters whose survivors could not be compared with the S3 backup. */
     public List<String> notCompared() {
-        return notes.stream()
-                .filter(note -> note.is(ProblemCode.BACKUP_NOT_COMPARED))
-                .map(Problem::resource)
-                .toList();
+        return etcdsWith(Verdict.Finding.BACKUP_NOT_COMPARED);
     }
 
     /** The latest comparison of the S3 backup with the survivors, in this plan or before it. */

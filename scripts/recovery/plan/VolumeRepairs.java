@@ -5,6 +5,7 @@ import cluster.ProblemCode;
 
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Lead;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
@@ -211,21 +212,21 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
 
     List<Problem> risks() {
         List<Problem> risks = new ArrayList<>(ofUnsaved());
-        for (FailedVolume each : failed) {
-            each.lead()
-                    .ifPresent(
-                            lead ->
-                                    risks.add(
-                                            Problem.warning(
-                                                    ProblemCode.WRITES_NOT_SAVED,
-                                                    each.id(),
-                                                    each.name()
-                                                            + " may have writes that the plan does not keep. "
-                                                            + lead.evidence(),
-                                                    "To restore its data instead, add --to "
-                                                            + each.savedIn().orElseThrow().id())));
-        }
+        failed.forEach(each -> each.lead().ifPresent(lead -> risks.add(leftBehind(each, lead))));
         return risks;
+    }
+
+    private static Problem leftBehind(FailedVolume volume, Lead lead) {
+        String hint =
+                volume.savedIn()
+                        .map(snapshot -> "To restore its data instead, add --to " + snapshot.id())
+                        .orElse(
+                                "If its snapshot is pending, wait for that, and run recover again.");
+        return Problem.warning(
+                ProblemCode.WRITES_NOT_SAVED,
+                volume.id(),
+                volume.name() + " may have writes that the plan does not keep. " + lead.evidence(),
+                hint);
     }
 
     /** The next node mounts a volume before anybody can look at it. */
@@ -235,7 +236,7 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
                         each ->
                                 each.etcd().equals("main")
                                         && each.isOnNodeToStop()
-                                        && each.mayRecover()
+                                        && (each.mayRecover() || each.mustNotBeMounted())
                                         && each.isOnlyCopy())
                 .filter(each -> each.isRecorded() && each.savedIn().isEmpty())
                 .map(

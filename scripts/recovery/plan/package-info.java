@@ -41,6 +41,7 @@
 //SOURCES SwitchSteps.java
 //SOURCES Trashcans.java
 //SOURCES UndoSteps.java
+//SOURCES Verdict.java
 //SOURCES VolumeRepairs.java
 
 /**

@@ -58,7 +58,10 @@ record ControlLoop(
                 PlannedStep step = plan.steps().get(0);
                 Optional<String> volume =
                         new Impact(step, plan)
-                                .failedVolumes().stream().map(FailedVolume::id).findFirst();
+                                .failedVolumes().stream()
+                                        .map(FailedVolume::id)
+                                        .filter(step.nodes()::contains)
+                                        .findFirst();
                 if (volume.filter(stuck::containsKey).isPresent()) {
                     throw stuck.get(volume.get());
                 }
@@ -74,14 +77,19 @@ record ControlLoop(
                     }
                     // The other volumes may still give a quorum.
                     stuck.put(volume.get(), failed);
-                    seen.putOff(stuck.keySet());
                 }
+                if (step.action() == Action.STOP_NODES) {
+                    stuck.clear();
+                }
+                seen.putOff(stuck.keySet());
                 observe();
             }
             EtcdGuard.check(seen.plan());
         } catch (Halt failed) {
             afterFailure(previous);
-            throw failed;
+            // The next run tries a stuck volume first, so its plan is not the one that is open now.
+            boolean isMoot = failed.code() == ProblemCode.LOSS_NOT_CONFIRMED && !stuck.isEmpty();
+            throw isMoot ? stuck.values().iterator().next() : failed;
         }
         end();
     }

@@ -196,6 +196,9 @@ record FailedVolumeActions(
 
     private void withMemberStopped(FailedVolume failed, Stage stage, Progress.Work work)
             throws Halt {
+        if (failed.commits()) {
+            haltIfInUse(failed, failed.holder().orElseThrow().id());
+        }
         VolumeRepair before = failed.repair();
         EtcdRecord record = seen.record().of(failed.etcd());
         boolean wereOthersStopped = record.isStopped();
@@ -215,6 +218,9 @@ record FailedVolumeActions(
         } catch (Halt stuck) {
             if (stuck.code() == ProblemCode.VOLUME_IN_USE && failed.commits()) {
                 nodes.beginStartingEtcd(failed.etcd(), List.of(node));
+                record(failed, before);
+            }
+            if (before.stage() == Stage.RETIRING) {
                 record(failed, before);
             }
             throw stuck;

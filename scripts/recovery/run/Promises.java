@@ -149,7 +149,8 @@ record Promises(Watch seen, Programs programs, Progress progress) {
         EtcdRecord record = seen.record().of(etcd);
         Strategy strategy = plan.strategy();
 
-        boolean isMissed = Gate.missed(etcd, plan.now()).isPresent() && !strategy.mayLeaveWrites();
+        boolean isMissed =
+                Gate.missed(etcd, plan.now()).isPresent() && !strategy.mayLeaveWrites(etcd);
         if (plan.now().serves(etcd) && plan.now().revision(etcd).isPresent() && !isMissed) {
             record.expect(Optional.empty());
         } else if (strategy.comparesCopies(etcd)) {

@@ -281,8 +281,11 @@ public record Observation(
         return allNodes().stream().allMatch(Node::runsApiServer);
     }
 
+    /** /readyz only reads, so it also passes while main commits nothing. */
     public boolean isApiUp() {
-        return Stream.concat(allNodes().stream(), toStop.stream()).anyMatch(Node::isApiServerReady);
+        return asked().stream().anyMatch(node -> node.serves("main"))
+                && Stream.concat(allNodes().stream(), toStop.stream())
+                        .anyMatch(Node::isApiServerReady);
     }
 
     public boolean areApiServersReady() {

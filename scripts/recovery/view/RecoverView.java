@@ -199,11 +199,11 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         if (rebuilds.stream().anyMatch(Rebuild::replacesDatabase)) {
             return "Unknown. The staged data replaces the old data, and its origin is not recorded.";
         }
-        if (run.plan().strategy().mayLeaveWrites()) {
+        if (run.plan().mayLeaveWrites()) {
             return "Possible. Another copy may have writes that the quorum lacks.";
         }
         if (run.plan().has(Action.REMOUNT_FAILED) && !run.plan().strategy().endsWithQuestion()) {
-            return "None. If a remount fails and data could be lost, you are asked again.";
+            return "None. If a remount fails or shows older data, you are asked before any loss.";
         }
         return run.plan().strategy().endsWithQuestion()
                 ? "Unknown. It depends on your decision."
