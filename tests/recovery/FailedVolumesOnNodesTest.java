@@ -81,10 +81,12 @@ class FailedVolumesOnNodesTest extends OnNodesFixture {
         takeSet("night-2");
         shell(
                 """
-    fail_volumes io_errors main a && on_node $(nodes) 'device=$(device_of %s) &&
-        [ "$(stat -Lc %%t $device)" = 7 ] &&
-        dd if=/dev/zero of=$device bs=4096 count=1 conv=fsync &&
-        mount --bind $MANIFESTS $MANIFESTS && mount -o remount,bind,ro $MANIFESTS'
+    volume=%s && fail_volumes io_errors main a &&
+                device=$(on_node $(nodes) "stat -Lc %%t:%%T \\$(device_of $volume)") &&
+                [ ${device%%:*} = 7 ] &&
+                image=$(grep "/pool/.*$volume" /sys/block/loop$((0x${device#*:}))/loop/backing_file) &&
+                dd if=/dev/zero of="$image" bs=4096 count=1 conv=notrunc,fsync &&
+                on_node $(nodes) 'mount --bind $MANIFESTS $MANIFESTS && mount -o remount,bind,ro $MANIFESTS'
     """
                         .formatted(RecoverFixture.main("a")));
 

@@ -181,6 +181,8 @@ public final class ClusterWatcher {
                         .path("problems")
                         .valueStream()
                         .filter(problem -> problem.get("severity").asText().equals("warning"))
+                        // The copy can be read, so it must be compared in the end.
+                        .filter(problem -> !problem.get("code").asText().endsWith("_NOT_COMPARED"))
                         .toList()
                         .toString();
         return new Plan(ran.json().path("planned_api").asText().equals("stays_up"), warnings);

@@ -6,8 +6,6 @@ import cluster.SnapshotRecord;
 import image.ClusterIdentity;
 import image.KubeSystem;
 
-import report.TimeText;
-
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
@@ -58,7 +56,7 @@ record OlderCopies(RebuildSources sources, Observation now) {
                         .filter(time -> time.plus(ClusterIdentity.KEPT_AFTER).isAfter(now.time()));
         Optional<String> older = born.flatMap(this::before);
         boolean isUndated = served.namespace().isPresent() && namespace.isEmpty();
-        return older.isPresent() && isUndated && isInCopy(served, born.get())
+        return older.isPresent() && isUndated && isInCopy(served, born.get().minusSeconds(1))
                 ? Optional.empty()
                 : older;
     }
@@ -99,9 +97,6 @@ record OlderCopies(RebuildSources sources, Observation now) {
             }
         }
         return Optional.ofNullable(copies.lowerEntry(born))
-                .map(
-                        copy ->
-                                "Its data begins at %s UTC, after the %s."
-                                        .formatted(TimeText.minute(born), copy.getValue()));
+                .map(copy -> "The serving cluster is younger than the " + copy.getValue() + ".");
     }
 }
