@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.state.Node;
 import cluster.PlannedChange;
 import cluster.Problem;
 
@@ -74,20 +75,11 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
      */
     private Optional<RecoveryPlan> withMainFirst(
             RecoveryPlan usual, VolumeRepairs repairs, List<Doubt> doubts) {
-        Observation now = repairs.now();
         VolumeRepairs later =
                 repairs.only(each -> !each.etcd().equals("main") && each.node().isPresent());
         boolean isMainAtRisk =
                 usual.downtime().stopsMain()
-                        || later.failed().stream()
-                                .anyMatch(
-                                        each ->
-                                                now.commits("main")
-                                                        .needs(
-                                                                List.of(
-                                                                        each.node()
-                                                                                .orElseThrow()
-                                                                                .id())));
+                        || later.failed().stream().anyMatch(Planner::wouldInterruptMain);
         if (later.failed().isEmpty() || !isMainAtRisk || request.target().isPresent()) {
             return Optional.empty();
         }
@@ -110,7 +102,13 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
         return Optional.of(first.after(repairs, steps));
     }
 
-    private RecoveryPlan onUsableVolumes(Observation now, History history, List<Doubt> doubts) {
+    /** Whether it belongs to another etcd cluster, on a node that the quorum of main needs. */
+private static boolean wouldInterruptMain(FailedVolume volume) {
+List<String> nodes = volume.node().map(Node::id).stream().toList();
+return !volume.etcd().equals("main") && volume.now().commits("main").needs(nodes);
+}
+
+private RecoveryPlan onUsableVolumes(Observation now, History history, List<Doubt> doubts) {
         RecoveryPlan plan = recovery(now, history, doubts);
         return withRebuildsAfterRetagging(plan, history).orElse(plan);
     }
@@ -127,7 +125,8 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
         }
         // A remount or a snapshot may still yield the data that is missing now.
         boolean isWrongTarget = request.target().isPresent() && then.refusal().isPresent();
-        List<PlannedStep> harmless = isWrongTarget ? List.of() : repairs.harmless();
+        // The next plan may give main a member to spare, or stop it anyway.
+List<PlannedStep> harmless = isWrongTarget ? List.of() : repairs.only(each -> !wouldInterruptMain(each)).harmless();
         if (harmless.isEmpty()) {
             return then.withoutRebuilds(List.of()).after(repairs, harmless).refused(obstacle.get());
         }
