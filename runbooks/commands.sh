@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Shell functions for the runbooks, to run on your workstation. In bash, zsh or sh: . runbooks/commands.sh
 # Nodes are identified by instance ID. node-access.md explains how to set up ssh access to the control-plane nodes.
 # The functions act on etcd main. For another etcd cluster, set ETCD first: ETCD=events
@@ -215,7 +216,8 @@ one_line() { # text
     printf %s "$1" | tr -s '\r\n' '  ' | sed 's/^ //; s/ $//'
 }
 
-# A login leaves the functions in the node's /run, and prints their path. Later commands on that connection only name it.
+# A login leaves the functions in the node's /run, and prints their path. Later commands on that connection only name it. `recover` sets
+# ETCD_OPS_FRAMED for a question whose answer must be complete.
 node_script() ( # instance, command...
     case $1 in i-*) echo "EXPECTED_INSTANCE=$1" ;; esac
     echo "INSTANCE=$1 KEEP_OTHER_ETCDS=${keep_other_etcds:-} RUN=${ETCD_OPS_RUN:-}" && shift
@@ -230,7 +232,7 @@ node_script() ( # instance, command...
         echo "(umask 077 && mkdir -p ${stored%/*} && cat >$stored.\$\$ && mv $stored.\$\$ $stored && echo $stored) 2>/dev/null <<'FUNCTIONS'"
         cat runbooks/on-a-node.sh && echo FUNCTIONS
     fi
-    printf '%s\n' "ETCD=${ETCD:-main}; $*"
+    printf '%s\n' "ETCD=${ETCD:-main}; ${ETCD_OPS_FRAMED:+framed }$*"
 )
 
 # Runs a command of on-a-node.sh, or any other command, as root on a node.

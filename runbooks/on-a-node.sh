@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Commands that run on a control-plane node, as root. `on_node` of commands.sh sends this file to the node with one command.
 # Without ssh, log in to the node another way, become root, paste this file, and run the functions there.
 # The functions act on etcd main. For another etcd cluster, set ETCD first: ETCD=events
@@ -19,13 +20,64 @@ fail() { # reason
     return 1
 }
 
+# Runs a command that reads, and fails if one of these programs does, even in a pipeline or a substitution. Otherwise its missing output
+# would pass for an empty answer. Call a program with `command` if its failure is an answer. Sets $failed_programs.
+strictly() { # command...
+    {
+        failed_programs=$(
+            exec 7>&1 >&6 6>&-
+            unalias -a && export LC_ALL=C && reads_strictly=yes
+            for each in awk base64 cat cut date dd df du find getconf grep head ls mktemp od paste sed sha256sum sort stat tail tr xargs; do
+                eval "$each() { command $each \"\$@\" || report_failure $each \$?; }"
+            done
+            "$@"
+        )
+        set -- $?
+    } 6>&1
+    [ -n "$failed_programs" ] || return "$1"
+    failed_programs=${failed_programs%%;*}
+    fail "the answer is unknown, because $failed_programs"
+}
+
+is_strict() {
+    [ -n "${reads_strictly:-}" ]
+}
+
+# grep exits 1 if nothing matches. 141 is SIGPIPE: the reader has had enough.
+report_failure() { # program, exit status
+    case $1:$2 in grep:1 | *:141) ;; *) ! is_strict || printf '%s failed with exit status %s;' "$1" "$2" >&7 ;; esac
+    return "$2"
+}
+
+briefly() { # program, argument...
+    timeout 10 "$@" || report_failure "$1" $?
+}
+
+# Runs a command on those of the paths that exist, if there are any.
+on_existing() ( # command, path...
+    program=$1 && shift
+    for path; do shift && [ ! -e "$path" ] || set -- "$@" "$path"; done
+    [ $# = 0 ] || $program "$@"
+)
+
+exists() { # the matches of a pattern
+    [ -e "$1" ]
+}
+
+# Lets `recover` tell an answer from what a login prints, and from an attempt that was cut short.
+framed() { # command...
+    printf '\n%s\n' '--- answer'
+    "$@"
+    set -- $? && echo '--- end' && return "$1"
+}
+
 # Prints the instance id of this machine, as cloud-init or the Nitro system reports it. On Xen without cloud-init, only the metadata
 # service knows it (EC2 User Guide, "Detect whether a host is an EC2 instance").
 own_instance() (
     for file in /var/lib/cloud/data/instance-id /sys/devices/virtual/dmi/id/board_asset_tag; do
-        ! grep -sx 'i-[0-9a-z]*' $file || exit 0
+        ! command grep -sx 'i-[0-9a-z]*' $file || exit 0
     done
-    grep -qsi '^ec2' /sys/hypervisor/uuid /sys/devices/virtual/dmi/id/product_uuid || exit
+    command grep -qsi '^ec2' /sys/hypervisor/uuid /sys/devices/virtual/dmi/id/product_uuid || exit
     metadata() { curl --silent --fail --max-time 2 --noproxy '*' "$@"; }
     token=$(metadata -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 10' http://169.254.169.254/latest/api/token)
     metadata -H "X-aws-ec2-metadata-token: $token" http://169.254.169.254/latest/meta-data/instance-id
@@ -53,7 +105,7 @@ within() ( # seconds, command...
 
 # Like pgrep, but finding nothing is not a failure.
 processes() { # option...
-    pgrep "$@" || [ $? = 1 ]
+    pgrep "$@" || { set -- $? && [ "$1" = 1 ]; } || report_failure pgrep "$1"
 }
 
 variable_of() { # process, name
@@ -68,6 +120,7 @@ etcd_ports() {
 
 # Prints the process of etcd $ETCD, or nothing if it is not running.
 etcd_process() (
+    is_strict || { strictly etcd_process; exit; }
     all=$(processes -x etcd) || exit
     for pid in $all; do
         for port in $(etcd_ports); do
@@ -138,7 +191,15 @@ save_data() ( # [filter, such as gzip]
 # Prints the files of this member as an archive. Only for a member without a leader, whose files stand still.
 save_files() {
     find_etcd || return
-    tar -cf - -C "/proc/$PID/root$(variable_of "$PID" ETCD_DATA_DIR)" .
+    data=$(data_of "$PID") && refuse_hanging "$(volume_of "$data")" && tar -cf - -C "$data" .
+}
+
+data_of() ( # process of etcd
+    folder=$(variable_of "$1" ETCD_DATA_DIR) && [ -n "$folder" ] && echo "/proc/$1/root$folder"
+)
+
+volume_of() { # path
+    set -- "${1##*/master-}" && echo "${1%%/*}"
 }
 
 # Prints a hash of what this member holds at a revision, in the form of `etcdctl endpoint hashkv`, which came with etcd 3.3.
@@ -157,12 +218,14 @@ hash_data() ( # revision
 
 # sh has no pipefail, so a failure of etcdctl is reported on a separate file descriptor.
 hash_keys() ( # revision
+    is_strict || { strictly hash_keys "$@"; exit; }
     sum=$({ { etcdctl get --prefix --consistency=s --rev "$1" '' || echo FAILED >&3; } | sha256sum; } 3>&1) || exit
     case $sum in *FAILED*) fail "cannot read the keys of $ETCD" ;; *) printf '[{"HashKV":{"hash":"%s"}}]' "${sum%% *}" ;; esac
 )
 
 # Prints the first key of every 500, in Base64, and a checksum of those keys and their values. The first page has an empty name.
 page_checksums() ( # revision
+    is_strict || { strictly page_checksums "$@"; exit; }
     from=
     while page=$(read_page "$1" "$(printf %s "$from" | base64 -d)" 501); do
         echo "$from $(printf '%s\n' "$page" | head -n 500 | sha256sum | cut -d ' ' -f 1)"
@@ -174,11 +237,13 @@ page_checksums() ( # revision
 
 # Prints a checksum of all keys and values. Unlike hash_data, it does not depend on the history.
 hash_pages() ( # revision
+    is_strict || { strictly hash_pages "$@"; exit; }
     pages=$(page_checksums "$1") && sum=$(printf %s "$pages" | sha256sum) && echo "${sum%% *}"
 )
 
 # Prints each key of one such page, in Base64, and a checksum of its value.
 key_checksums() ( # revision, first key
+    is_strict || { strictly key_checksums "$@"; exit; }
     page=$(read_page "$1" "$2" 500) || exit
     printf '%s\n' "$page" | while IFS= read -r pair; do
         key=${pair#'"key":"'} && sum=$(printf %s "$pair" | sha256sum) && echo "${key%%'"'*} ${sum%% *}"
@@ -187,6 +252,7 @@ key_checksums() ( # revision, first key
 
 # Prints a line of JSON fields for each key, without its value, and then the revision. An empty first key means all.
 list_keys() ( # first key
+    is_strict || { strictly list_keys "$@"; exit; }
     revision=$(etcdctl get --write-out json -- / | sed -n 's/.*"revision":\([0-9]*\).*/\1/p') from=$1
     while [ -n "$revision" ] && page=$(read_page "$revision" "$from" 2001 --keys-only); do
         printf '%s\n' "$page" | head -n 2000
@@ -208,6 +274,7 @@ mount_points() { # volume, or a pattern
 
 # Prints a line for each etcd volume that this node has mounted, or has tried to mount: its id, and the result of probe_volume.
 probe_volumes() (
+    is_strict || { strictly probe_volumes; exit; }
     for volume in $({ mount_points 'vol-[^ /]*' && printf '%s\n' /mnt/master-vol-* /mnt/disks/master-vol-*; } |
         sed -n 's|.*/master-\(vol-[0-9a-z]*\)$|\1|p' | sort -u); do
         { result=$(probe_volume "$volume") && echo "$volume $result"; } &
@@ -222,13 +289,18 @@ probe_volume() ( # volume
     folder=$(mount_points "$1" | head -n 1) && device=$(device_of "$1") && [ -n "$folder$device" ] || exit
     probe=$PROBES/$1
     mkdir -p "$PROBES" 2>/dev/null && exec 9>"$probe.lock" || { echo unknown && exit; }
-    if flock -n 9; then
-        echo "$(uptime_seconds) $(uptime_seconds) $(completed_io "$device")" >"$probe.progress"
-        start_probe "$device" "$folder" >"$probe.said"
-    fi
+    flock -n -E 75 9
+    case $? in
+        0)
+            echo "$(uptime_seconds) $(uptime_seconds) $(completed_io "$device")" >"$probe.progress"
+            start_probe "$device" "$folder" >"$probe.said"
+            ;;
+        75) ;;
+        *) echo unknown && exit ;;
+    esac
     exec 9>&-
     asked=$(uptime_seconds)
-    until said=$(flock -w 1 "$probe.lock" cat "$probe.said"); do
+    until said=$(flock -w 1 -E 75 "$probe.lock" cat "$probe.said") || [ $? != 75 ]; do
         ! report_delay "$probe.progress" "$device" "$asked" || exit 0
     done
     case $said in
@@ -245,7 +317,7 @@ start_probe() { # device or '', mount point or ''
     LC_ALL=C setsid sh -c '[ -z "$1" ] || dd if="$1" of=/dev/null bs=4096 count=1 iflag=direct || exit
         [ -z "$2" ] || { cd "$2" && touch -c . && sync -d .; } || exit
         [ -z "$2" ] || { ls -lR data pki; cat state; } >/dev/null
-        echo succeeded' sh "$1" "$2" </dev/null 2>&1 &
+        echo succeeded' sh "$1" "$2" </dev/null 2>&1 7>&- &
 }
 
 # Succeeds once a probe has had its time. A volume that still completes requests is only slow, or is loading from its snapshot.
@@ -268,8 +340,9 @@ device_of() ( # volume
 
 # Prints the MiB that were read and the sectors that were written. A few reads may still succeed while all writes hang.
 completed_io() ( # device
-    numbers=$(stat -Lc '0x%t 0x%T' "$1" 2>/dev/null) || exit
-    awk '{ print int($3 / 2048) "+" $7 }' "/sys/dev/block/$(printf %d:%d $numbers)/stat"
+    [ -n "$1" ] && numbers=$(stat -Lc '0x%t 0x%T' "$1") || exit
+    counters=/sys/dev/block/$(printf %d:%d $numbers)/stat
+    [ -e "$counters" ] && awk '{ print int($3 / 2048) "+" $7 }' "$counters"
 )
 
 # Succeeds if etcd-manager would format this volume at its next mount, because blkid exits 2 (mount-utils 0.35.3, mount_linux.go).
@@ -277,11 +350,12 @@ completed_io() ( # device
 lacks_file_system() ( # volume
     device=$(device_of "$1") && [ -n "$device" ] && start=$(mktemp "$PROBES/start.XXXXXX") || exit
     trap 'rm "$start"' EXIT
-    if ! said=$(LC_ALL=C dd if="$device" of="$start" bs=65536 count=1 iflag=direct 2>&1); then
+    if ! said=$(LC_ALL=C command dd if="$device" of="$start" bs=65536 count=1 iflag=direct 2>&1); then
         case $said in *'Input/output error'*) exit 0 ;; *) exit 1 ;; esac
     fi
     blkid -p "$start" >/dev/null 2>&1
-    [ $? = 2 ]
+    code=$?
+    case $code in 2) ;; 0 | 8) false ;; *) report_failure blkid $code ;; esac # 8: it has found several
 )
 
 has_failed_root() {
@@ -307,8 +381,18 @@ usable_mount_points() (
     for folder in $folders; do is_on_failed_volume "$folder" || echo "$folder"; done
 )
 
+# Fails if a volume was skipped. `recover` has its own steps for that one.
+report_skipped_volumes() (
+    result=0
+    for folder in $(mount_points 'vol-[^ /]*'); do
+        ! is_on_failed_volume "$folder" || fail "$(volume_of "$folder") has failed, and was skipped" || [ -n "${RUN:-}" ] || result=1
+    done
+    exit $result
+)
+
 # Prints the ids of the mounted etcd volumes that hold no member. They can belong to any etcd cluster.
 empty_volumes() (
+    is_strict || { strictly empty_volumes; exit; }
     probe_once && folders=$(usable_mount_points) || exit
     for folder in $folders; do
         if is_empty_volume "$folder"; then echo "${folder##*/master-}"; fi
@@ -317,7 +401,7 @@ empty_volumes() (
 
 # The rule of etcd-manager (v3.0.20260707, pkg/etcd/etcdserver.go, isDiskEmpty). A volume that cannot be read is not empty.
 is_empty_volume() ( # mount point
-    cd "$1" && found=$(timeout 10 find . -maxdepth 2 '(' -path ./state -o -path './data/*' -o -path './data-trashcan/*' ')') &&
+    cd "$1" && found=$(briefly find . -maxdepth 2 '(' -path ./state -o -path './data/*' -o -path './data-trashcan/*' ')') &&
         [ -z "$found" ]
 )
 
@@ -343,11 +427,12 @@ api_ready() (
 )
 
 # Prints the versions of etcd that etcd-manager has here. It starts data of exactly these, and reads backups of the same minor version.
-etcd_versions() {
-    for PID in $(pgrep -x etcd-manager); do
-        ls "/proc/$PID/root/opt"
-    done | sed -n 's/^etcd-v\([0-9]*\.[0-9]*\.[0-9]*\).*/\1/p' | sort -uV
-}
+etcd_versions() (
+    is_strict || { strictly etcd_versions; exit; }
+    for pid in $(processes -x etcd-manager); do
+        printf '%s\n' "/proc/$pid/root/opt"/*
+    done | sed -n 's|.*/etcd-v\([0-9]*\.[0-9]*\.[0-9]*\).*|\1|p' | sort -uV
+)
 
 # Succeeds if etcd-manager has the program that restores a backup of this minor version: etcdctl, or etcdutl from etcd 3.6 on
 # (v3.0.20260512, pkg/etcd/etcdprocess.go). kops provides etcdutl only with image volumes (v1.36.2, etcdmanager/model.go).
@@ -372,10 +457,13 @@ restore_program_name() { # minor version
 # Removes the keys and certificates that a snapshot caught before they were on the disk, always both of a pair. etcd-manager makes
 # new ones. It starts with neither an empty key nor an empty certificate (v3.0.20260707, pkg/pki/fs.go).
 remove_empty_keys() (
-    files=$(find /mnt -path '*master-vol-*/pki/*' '(' -name '*.key' -o -name '*.crt' ')' -empty)
-    result=$?
-    for file in $files; do echo "$file" && rm -f "${file%.*}.key" "${file%.*}.crt" || exit; done
-    exit $result
+    probe_once && folders=$(usable_mount_points) || exit
+    result=0
+    for folder in $folders; do
+        files=$(find "$folder" -path '*master-vol-*/pki/*' '(' -name '*.key' -o -name '*.crt' ')' -empty) || result=1
+        for file in $files; do echo "$file" && rm -f "${file%.*}.key" "${file%.*}.crt" || exit; done
+    done
+    report_skipped_volumes && exit $result
 )
 
 # Sets RUNTIME to the client that manages the pods of this node. kops 1.34 and newer install only ctr. A node can have several
@@ -453,9 +541,15 @@ end_pods() ( # prefix...
     done
 )
 
-has_booted() {
-    [ "$(systemctl is-active kops-configuration.service)" != activating ]
-}
+has_booted() (
+    state=$(unit_state kops-configuration.service) && [ "$state" != activating ]
+)
+
+# systemctl also fails for a unit that is not active, but it then prints the state.
+unit_state() ( # unit
+    state=$(systemctl is-active "$1") || { code=$? && [ -n "$state" ]; } || report_failure systemctl $code || exit
+    echo "$state"
+)
 
 # nodeup writes the manifests and starts the kubelet at every boot (kops v1.34.3, nodeup/pkg/model/manifests.go). Until it has
 # finished, it can start etcd on a node that was reported as stopped.
@@ -468,7 +562,7 @@ check_manifest() { # name
 }
 
 has_manifest() { # folder, name
-    ls "$1/$2"*.manifest >/dev/null 2>&1
+    exists "$1/$2"*.manifest
 }
 
 move_manifests() { # name, from, to
@@ -516,7 +610,7 @@ remove_manager() {
     mkdir -p $ASIDE && move_manifests "etcd-$ETCD" $MANIFESTS $ASIDE && end_pods "etcd-manager-$ETCD" >/dev/null
 }
 
-# umount would hang too.
+# Whatever touches such a volume hangs too.
 refuse_hanging() ( # volume...
     for volume; do
         [ -z "$(mount_points "$volume")" ] || [ "$(probe_volume "$volume")" != hangs ] ||
@@ -631,15 +725,18 @@ keeps_running() { # command that prints processes
     first=$("$@" | head -n 1) && [ -n "$first" ] && sleep 2 && [ -e "/proc/$first" ]
 }
 
-# Prints the state of this node for `recover`, one NAME=VALUE per line. A value is empty if there is no answer. It changes no data.
+# Prints the state of this node for `recover`, one NAME=VALUE per line. It changes no data. It fails if a fact cannot be read,
+# unless that concerns only one volume or one log: see describe_part.
 # With --no-wait, a member that reports no leader is not given time to elect one.
 describe_here() ( # [--no-wait], etcd cluster...
+    # With a failed root volume, the answer says so, and has whatever can still be read.
+    is_strict || has_failed_root || { strictly describe_here "$@"; exit; }
     waits=yes
     [ "${1:-}" != --no-wait ] || { waits=no && shift; }
     echo "identified=$(check_identity 2>/dev/null && echo yes)"
     echo "booted=$(has_booted && echo yes)"
     echo "time=$(date +%s)"
-    echo "kubelet=$(systemctl is-active kubelet 2>/dev/null)"
+    echo "kubelet=$(unit_state kubelet)"
     echo "runtime=$(find_runtime 2>/dev/null && echo "$RUNTIME")"
     echo "etcd_versions=$(etcd_versions 2>/dev/null | xargs)"
     command -v curl >/dev/null || echo "lacks_curl=yes"
@@ -651,8 +748,13 @@ describe_here() ( # [--no-wait], etcd cluster...
         ! lacks_file_system "$volume" || echo "$volume.no_file_system=yes"
     done
     ! has_failed_root || echo "root_failed=yes"
-    echo "empty_volumes=$(empty_volumes | xargs)"
-    for folder in $(usable_mount_points); do describe_volume "$folder"; done
+    empty=
+    for folder in $(usable_mount_points); do
+        volume=${folder##*/master-}
+        if describe_part "$volume" is_empty_volume "$folder"; then empty="$empty $volume"; fi
+        describe_part "$volume" describe_volume "$folder"
+    done
+    echo "empty_volumes=${empty# }"
     servers=$(pod_processes kube-apiserver) || exit
     echo "api_server=$(echo "$servers" | head -n 1)"
     # Without a quorum, each of these questions takes seconds to time out, so they are asked at the same time.
@@ -665,6 +767,14 @@ describe_here() ( # [--no-wait], etcd cluster...
     for pid in $asking; do wait "$pid" || exit; done
 )
 
+# If the command cannot read something, this adds PART.unread, which invalidates the other lines on that part.
+describe_part() { # a volume or ETCD.diagnostics, command...
+    part=$1 && shift
+    strictly "$@" && return
+    [ -z "$failed_programs" ] || echo "$part.unread=$failed_programs"
+    return 1
+}
+
 # Next to a member without a leader, an API server takes 2 s to report that it is not ready.
 describe_api_server() (
     ETCD=main
@@ -675,31 +785,36 @@ describe_api_server() (
 # Prints nothing for a volume that cannot be read.
 describe_volume() ( # mount point
     volume=${1##*/master-} state=
-    cd "$1" && space=$(timeout 10 df -Pk . | tail -n 1) || exit 0
-    [ ! -e state ] || state=$(timeout 10 base64 -w 0 state) || exit 0
+    cd "$1" && space=$(briefly df -Pk . | tail -n 1) || exit 0
+    [ ! -e state ] || state=$(briefly base64 -w 0 state) || exit 0
     echo "$volume.state=$state"
     echo "$space" | awk -v volume="$volume" '{ print volume ".used_kib=" $3; print volume ".free_kib=" $4 }'
-    echo "$volume.tokens=$(timeout 10 find data etcd-ops/staged -mindepth 1 -maxdepth 1 2>/dev/null | sed 's|.*/||' | xargs)"
-    echo "$volume.started=$(timeout 10 ls pki 2>/dev/null | xargs)"
-    last=$(for folder in pki data data-trashcan; do timeout 10 ls -t $folder; done 2>/dev/null | head -n 1)
+    echo "$volume.tokens=$(for folder in data etcd-ops/staged; do names_in $folder -A; done | paste -sd ' ')"
+    echo "$volume.started=$(names_in pki | paste -sd ' ')"
+    last=$(for folder in pki data data-trashcan; do names_in $folder -t; done | sed -n 1p)
     echo "$volume.last_started=$last"
     [ -z "$last" ] || [ ! -d "data-trashcan/$last" ] || echo "$volume.was_reset=yes"
-    echo "$volume.inodes=$(timeout 10 stat -c %i data/* data/*/member/wal 2>/dev/null | xargs)"
-    echo "$volume.staged_kib=$(timeout 10 du -skc etcd-ops/staged etcd-ops/inbox 2>/dev/null | tail -n 1 | cut -f 1)"
+    echo "$volume.inodes=$(on_existing 'briefly stat -c %i' data/* data/*/member/wal | xargs)"
+    staged=$(on_existing 'briefly du -skc' etcd-ops/staged etcd-ops/inbox | tail -n 1 | cut -f 1)
+    echo "$volume.staged_kib=${staged:-0}"
     for file in etcd-ops/state-before-*; do
-        [ ! -e "$file" ] || echo "$volume.${file#*/}=$(timeout 10 base64 -w 0 "$file")"
+        [ ! -e "$file" ] || echo "$volume.${file#*/}=$(briefly base64 -w 0 "$file")"
     done
-    [ ! -e etcd-ops/accepted ] || echo "$volume.accepted=$(timeout 10 xargs <etcd-ops/accepted)"
-    [ ! -e "etcd-ops/recovery-$volume" ] || echo "$volume.record=$(timeout 10 base64 -w 0 "etcd-ops/recovery-$volume")"
+    [ ! -e etcd-ops/accepted ] || echo "$volume.accepted=$(briefly paste -sd ' ' etcd-ops/accepted)"
+    [ ! -e "etcd-ops/recovery-$volume" ] || echo "$volume.record=$(briefly base64 -w 0 "etcd-ops/recovery-$volume")"
     describe_trashcan "$volume"
     describe_certificates "$volume" pki/*/peers/me.crt pki/*/clients/server.crt
 )
 
+names_in() { # folder, [option of ls]
+    [ ! -d "$1" ] || briefly ls ${2:-} "$1"
+}
+
 # Prints when etcd-manager moved each data directory to its trashcan, and when etcd last wrote to it.
 describe_trashcan() ( # volume
     for folder in data-trashcan/*; do
-        [ -d "$folder" ] && ! is_unused "$folder" || continue
-        written=$(stat -c %Y "$folder" "$folder/member/snap/db" "$folder"/member/wal/*.wal 2>/dev/null | sort -n | tail -n 1)
+        [ -d "$folder" ] && ! strictly is_unused "$folder" || continue
+        written=$(on_existing 'stat -c %Y' "$folder" "$folder/member/snap/db" "$folder"/member/wal/*.wal | sort -n | tail -n 1)
         echo "$1.trashed.${folder#*/}=$(stat -c %Z "$folder") $written"
     done
 )
@@ -708,8 +823,8 @@ describe_trashcan() ( # volume
 # `recover` would copy each. Without a Raft snapshot, the first WAL file begins with the members and then has every write.
 is_unused() ( # data directory
     wal=$1/member/wal/0000000000000000-0000000000000000.wal
-    begins_with() { head -c 1048576 "$1" 2>/dev/null | grep -aF "$2" >/dev/null; }
-    ! ls "$1"/member/snap/*.snap >/dev/null 2>&1 && begins_with "$wal" peerURLs &&
+    begins_with() { [ -e "$1" ] && head -c 1048576 "$1" | grep -aF "$2" >/dev/null; }
+    ! exists "$1"/member/snap/*.snap && begins_with "$wal" peerURLs &&
         ! begins_with "$wal" /registry/ && ! begins_with "$1/member/snap/db" /registry/
 )
 
@@ -717,7 +832,7 @@ is_unused() ( # data directory
 describe_certificates() ( # prefix, file...
     prefix=$1 && shift
     for file; do
-        [ ! -s "$file" ] || echo "$prefix.certificate.$file=$(sed -n '/^-----END/q; /^-----/!p' "$file" | tr -cd 'A-Za-z0-9+/=')"
+        ! is_readable "$file" || echo "$prefix.certificate.$file=$(sed -n '/^-----END/q; /^-----/!p' "$file" | tr -cd 'A-Za-z0-9+/=')"
     done
 )
 
@@ -730,7 +845,7 @@ describe_lines() { # name
 # so for an etcd that is only seconds old, the start before it is included.
 latest_start() (
     age=$(for pid in $(etcd_process); do ps -o etimes= -p "$pid"; done | head -n 1)
-    tail -c 4000000 "$(log_file)" 2>/dev/null | tr -d '\000' | awk -v age="${age:-0}" '
+    on_existing 'tail -c 4000000' "$(log_file)" | tr -d '\000' | awk -v age="${age:-0}" '
         /^etcd-manager$/ { first = previous = count; has_ended = 0; next }
         /] starting etcd with state / { previous = has_ended ? first : count; first = count; has_ended = 0; next }
         /] etcd process exited .datadir|error running etcd: / { has_ended = 1; lines[++count] = $0; next }
@@ -754,7 +869,7 @@ memory_kills() {
 
 # Prints why the leading etcd-manager could not store its latest backup (v3.0.20260707, pkg/etcd/backup.go).
 failed_upload() {
-    tail -c 200000 "$(log_file)" 2>/dev/null | tr -d '\000' | awk '
+    on_existing 'tail -c 200000' "$(log_file)" | tr -d '\000' | awk '
         /^etcd-manager$|] took backup: |] backup response: / { failure = "" }
         /error copying backup to storage/ { failure = substr($0, index($0, "error copying")) }
         END { if (failure != "") print failure }'
@@ -763,6 +878,7 @@ failed_upload() {
 # Prints each pair of key and certificate, without the extension, from which etcd-manager cannot start etcd. It replaces only
 # missing files, and keeps the certificate of a missing key (v3.0.20260707, pkg/pki/fs.go and certs.go).
 damaged_keys() ( # mount point
+    is_strict || { strictly damaged_keys "$@"; exit; }
     cd "$1" || exit
     for token in pki/*; do
         for pair in "$token/peers/me" "$token/clients/server"; do is_usable_pair "$pair" || echo "$pair"; done
@@ -777,13 +893,23 @@ is_usable_pair() ( # path without the extension
     case $certificate in *"$(printf %s "$key" | cut -c 101-164)"*) ;; *) false ;; esac
 )
 
+# It starts no program, so a failure is that of the file.
+is_readable() { # text file
+    [ -f "$1" ] && read -r _ <"$1"
+}
+
 pem_in_hex() ( # file
-    head -n 1 "$1" | grep -qx -e '-----BEGIN [A-Z ]*-----' && tail -n 1 "$1" | grep -qx -e '-----END [A-Z ]*-----' &&
-        sed '1d; $d' "$1" | base64 -d >/dev/null 2>&1 && sed '1d; $d' "$1" | base64 -d | od -An -v -t x1 | tr -d ' \n'
+    is_readable "$1" && head -n 1 "$1" | grep -qx -e '-----BEGIN [A-Z ]*-----' && tail -n 1 "$1" | grep -qx -e '-----END [A-Z ]*-----' &&
+        sed '1d; $d' "$1" | is_base64 && sed '1d; $d' "$1" | base64 -d | od -An -v -t x1 | tr -d ' \n'
 )
 
+# base64 exits 1 for invalid input and for its own failure. A second call tells them apart.
+is_base64() {
+    command base64 -d >/dev/null 2>&1 || { base64 -d </dev/null && false; }
+}
+
 manager_flag() { # name
-    grep -hos -e "--$1=[^ ]*" $MANIFESTS/etcd-"$ETCD"*.manifest $ASIDE/etcd-"$ETCD"*.manifest | sed -n '1s/^[^=]*=//p'
+    on_existing cat $MANIFESTS/etcd-"$ETCD"*.manifest $ASIDE/etcd-"$ETCD"*.manifest | grep -o -e "--$1=[^ ]*" | sed -n '1s/^[^=]*=//p'
 }
 
 describe_member() (
@@ -796,28 +922,42 @@ describe_member() (
     echo "$ETCD.process=$(echo "$process" | head -n 1)"
     echo "$ETCD.manifest=$(has_manifest $MANIFESTS "etcd-$ETCD" && echo yes)"
     for pid in $process; do describe_process "$pid"; done
+    describe_part "$ETCD.diagnostics" describe_warning_signs
+    describe_service || describe_failure
+)
+
+describe_warning_signs() {
     find_client_certificate
     describe_certificates "$ETCD" "$pki/$client.crt" /etc/kubernetes/pki/etcd-manager-"$ETCD"/*-ca.crt
     failed_upload | describe_lines "$ETCD.failed_upload"
-    describe_service && exit
-    describe_failure
-    [ -n "$process" ] || memory_kills | describe_lines "$ETCD.memory_kill"
-    [ -n "$managers" ] || kubelet_errors | describe_lines "$ETCD.kubelet_log"
-)
+}
 
 describe_failure() (
-    latest_start | describe_lines "$ETCD.log"
-    for folder in $(usable_mount_points); do echo "${folder##*/master-}.damaged_keys=$(damaged_keys "$folder" | xargs)"; done
+    describe_part "$ETCD.diagnostics" describe_logs
+    for folder in $(usable_mount_points); do describe_part "${folder##*/master-}" describe_keys "$folder" || :; done
 )
+
+describe_logs() {
+    latest_start | describe_lines "$ETCD.log"
+    [ -n "$process" ] || memory_kills | describe_lines "$ETCD.memory_kill"
+    [ -n "$managers" ] || kubelet_errors | describe_lines "$ETCD.kubelet_log"
+}
+
+describe_keys() { # mount point
+    echo "${1##*/master-}.damaged_keys=$(damaged_keys "$1" | paste -sd ' ')"
+}
 
 describe_process() ( # process of etcd
     echo "$ETCD.quota=$(variable_of "$1" ETCD_QUOTA_BACKEND_BYTES)"
-    data=/proc/$1/root$(variable_of "$1" ETCD_DATA_DIR)
-    ! is_on_failed_volume "$data" || exit 0
+    data=$(data_of "$1") && ! is_on_failed_volume "$data" || exit 0
     echo "$ETCD.members=$(listed_members "$1" 2>/dev/null)"
-    echo "$ETCD.created=$(timeout 10 stat -c %W "$data" 2>/dev/null)"
-    echo "$ETCD.raft_snapshot=$(timeout 10 ls "$data/member/snap" 2>/dev/null | grep -m 1 '\.snap$')"
+    describe_part "$(volume_of "$data")" describe_data "$data"
 )
+
+describe_data() { # data directory
+    echo "$ETCD.created=$(on_existing 'briefly stat -c %W' "$1")"
+    echo "$ETCD.raft_snapshot=$(names_in "$1/member/snap" | grep -m 1 '\.snap$')"
+}
 
 # Prints the member list of a running etcd, as JSON. Its peer port answers even if there is no quorum.
 listed_members() ( # process of etcd
@@ -841,6 +981,8 @@ describe_service() (
     echo "$ETCD.status=$reported"
     case $waits:$reported in no:*'"etcdserver: no leader"'*) echo "$ETCD.read_skipped=yes" && exit 1 ;; esac
     if error=$(answers_read 2>&1); then
+        # A member that has only just started did not answer before.
+        case $reported in *'"Status"'*) ;; *) echo "$ETCD.status=$(etcdctl endpoint status --write-out json 2>/dev/null)" ;; esac
         describe_commits && echo "$ETCD.serves=yes" && describe_identity && exit
         echo "$ETCD.serves=" && exit 1
     fi
@@ -856,7 +998,7 @@ describe_service() (
 # whose WAL was cut drops them. Otherwise the second attempt outlasts an election or a slow write.
 describe_commits() (
     commits 2s 2>/dev/null && exit
-    applied=$(check_database "$(database_file)" 2>/dev/null | sed -n 's/^applied=//p')
+    applied=$(file=$(database_file) && ! is_on_failed_volume "$file" && strictly check_database "$file" | sed -n 's/^applied=//p')
     logged=$(etcdctl endpoint status --write-out json 2>/dev/null | sed -n 's/.*"raftIndex":\([0-9]*\).*/\1/p')
     if [ -n "$logged" ] && [ "${applied:-0}" -gt "$logged" ]; then
         echo "$ETCD.database_ahead=$applied"
@@ -867,7 +1009,7 @@ describe_commits() (
 )
 
 database_file() {
-    find_etcd && echo "/proc/$PID/root$(variable_of "$PID" ETCD_DATA_DIR)/member/snap/db"
+    find_etcd && echo "$(data_of "$PID")/member/snap/db"
 }
 
 # Prints a line if etcd is not serving yet and has read at least 1 MiB from disk within ten seconds.
@@ -915,7 +1057,7 @@ lock_holder() (
 )
 
 uptime_seconds() {
-    cut -d . -f 1 /proc/uptime
+    read -r uptime _ </proc/uptime && echo "${uptime%.*}"
 }
 
 # Takes or renews the lock. With 0 seconds, it releases the lock. A machine has one run at a time, so it may replace its own lock.
@@ -960,6 +1102,8 @@ write_file() { # path, contents in Base64
 
 enter_volume() { # volume
     folder=$(mount_points "$1") && [ -n "$folder" ] || fail "$1 is not mounted" || return
+    # The probe of a volume that hangs is still running.
+    [ ! -e "$PROBES/$1.lock" ] || flock -n "$PROBES/$1.lock" true || refuse_hanging "$1" || return
     check_identity && cd "$folder" && umask 077
 }
 
@@ -989,12 +1133,19 @@ restore_program() { # version
 
 # Prints what this node can do with a database for this etcd version: bump, restore, nothing, or unknown.
 restore_support() ( # version
+    is_strict || { strictly restore_support "$@"; exit; }
     manager=$(manager_processes | head -n 1)
     [ -n "$manager" ] || { echo unknown && exit; }
-    bundled=$(find "/proc/$manager/root/opt/" -maxdepth 1 '(' -name "etcd-v$1" -o -name "etcd-v$1-*" ')' 2>/dev/null)
+    bundled=$(for path in "/proc/$manager/root/opt/etcd-v$1" "/proc/$manager/root/opt/etcd-v$1"-*; do
+        if [ -e "$path" ] || [ -L "$path" ]; then echo "$path"; fi
+    done)
     support=nothing
     if [ -n "$bundled" ] && program=$(restore_program "$1" 2>/dev/null); then
-        case $(ETCDCTL_API=3 "$program" snapshot restore --help 2>&1) in *--bump-revision*) support=bump ;; *) support=restore ;; esac
+        case $(ETCDCTL_API=3 "$program" snapshot restore --help 2>&1 || echo FAILED) in
+            *--bump-revision*) support=bump ;;
+            *FAILED) support=unknown ;;
+            *) support=restore ;;
+        esac
     fi
     # If etcd-manager has exited meanwhile, its programs were out of sight.
     [ $support = bump ] || manager_processes | grep -qx "$manager" || support=unknown
@@ -1061,7 +1212,7 @@ failure_of_node() ( # exit status
     errors='no space left|input/output error|too many open files|read-only file system|resource temporarily unavailable'
     [ -n "${has_ample_memory:-}" ] || errors="$errors|out of memory|cannot allocate memory"
     [ "$1" -le 2 ] || { echo "etcd was killed, or could not be run (exit status $1)" && exit; }
-    [ "$(df -Pk . | awk 'NR == 2 { print $4 }')" -gt 1024 ] || { echo 'no space left' && exit; }
+    [ "$(free_space)" -gt 1024 ] || { echo 'no space left' && exit; }
     grep -aEio -m 1 "$errors" log | head -n 1
 )
 
@@ -1072,6 +1223,7 @@ fatal_error() {
 
 # Decides whether the data of a member that does not serve is intact. Exits 65 if it is damaged, and 1 if that remains unknown.
 check_files() ( # volume, token, version
+    is_strict || { strictly check_files "$@"; exit; }
     enter_volume "$1" && files=$(data_files "$2") || exit
     member=$PWD/data/$2/member
     if [ -s "$member/snap/db" ]; then
@@ -1079,7 +1231,10 @@ check_files() ( # volume, token, version
     else
         case $files in *.snap*) echo 'the database is missing or empty' && exit 65 ;; esac
     fi
-    case $files in *.wal*) ;; *) echo "data/$2 has no WAL" && exit 65 ;; esac
+    if ! exists "$member"/wal/*.wal; then
+        ! is_new_and_blank "$member" || echo "blank=yes"
+        echo "data/$2 has no WAL" && exit 65
+    fi
     server=$(any_etcd_program etcd "$3") && client=$(any_etcd_program etcdctl "$3") || exit
     # One trial at a time, so that those of main and events do not count on the same memory.
     exec 9<.. && flock -w 1800 9 || fail "another trial is still running" || exit
@@ -1095,29 +1250,53 @@ check_files() ( # volume, token, version
     exit $code
 )
 
+# A member that joins creates its database, then asks its peers, and only then creates its WAL (seen with etcd 3.5.35).
+is_new_and_blank() { # folder member
+    [ -s "$1/snap/db" ] && is_blank "$1" && [ -n "$(find "${1%/*}" -maxdepth 0 -mmin -10)" ]
+}
+
+# Succeeds if no file of this member has held an entry.
+is_blank() ( # folder member
+    ! exists "$1"/wal/*.wal && ! exists "$1"/snap/*.snap || exit
+    [ -s "$1/snap/db" ] || exit 0
+    position=$(check_database "$1/snap/db") || exit 1
+    case $position in *applied=[1-9]*) false ;; *) ! grep -aqF /registry/ "$1/snap/db" ;; esac
+)
+
 file_times() { # folder
     find "$1" -type f '(' -name db -o -name '*.wal' ')' -printf '%p %s %T@\n'
 }
 
 # Prints the Raft index and term up to which the database has the log. Exits 65 if the file cannot be a database of bbolt (v1.4.3,
-# internal/common/meta.go). Each of its first two pages has a magic number, the page size, the root, the page count and a counter.
+# internal/common/meta.go). Each of its first two pages has a magic number, the page size, the root, the page count, a counter
+# and a checksum.
 check_database() ( # file
+    is_strict || { strictly check_database "$@"; exit; }
     file=$1 newest=
-    number_at() { od -An -t "u$2" -j "$1" -N "$2" --endian="${3:-little}" "$file" 2>/dev/null | tr -d ' '; }
-    head -c 1 "$file" >/dev/null || exit
-    for at in 0 "$(getconf PAGESIZE)"; do
-        [ "$(number_at $((at + 16)) 4)" = $((0xED0CDAED)) ] || continue
+    number_at() { od -An -t "u$2" -j "$1" -N "$2" --endian="${3:-little}" "$file" | tr -d ' '; }
+    size=$(stat -c %s "$file") && page=$(getconf PAGESIZE) || exit
+    for at in 0 "$page"; do
+        [ $((at + 80)) -le "$size" ] && is_meta_page "$file" $at || continue
         [ -n "$newest" ] && [ "$(number_at $((at + 64)) 4)" -lt "$(number_at $((newest + 64)) 4)" ] || newest=$at
-    done 2>/dev/null
+    done
     [ -n "$newest" ] || { echo 'the database has no valid meta page' && exit 65; }
     page=$(number_at $((newest + 24)) 4) root=$(number_at $((newest + 32)) 4) pages=$(number_at $((newest + 56)) 4)
-    size=$(stat -c %s "$file") || exit
-    [ -n "$pages" ] && [ "$size" -ge $((pages * page)) ] || { echo "the database is truncated to $size bytes" && exit 65; }
-    for key in $(dd if="$file" bs="$page" skip="$root" count=1 2>/dev/null | LC_ALL=C grep -aboE 'consistent_index|term' |
+    [ "$size" -ge $((pages * page)) ] || { echo "the database is truncated to $size bytes" && exit 65; }
+    for key in $(dd if="$file" bs="$page" skip="$root" count=1 status=none | grep -aboE 'consistent_index|term' |
         sed -n '/index/,/term/p'); do
         name=${key#*:} && value=$(number_at $((root * page + ${key%:*} + ${#name})) 8 big)
         case $name in term) echo "term=$value" ;; *) echo "applied=$value" ;; esac
     done
+)
+
+# Compares the lower half of the FNV-1a checksum, which fits into the shell's numbers.
+is_meta_page() ( # file, offset
+    sum=$((0x84222325))
+    # shellcheck disable=SC2046 # one argument per byte
+    set -- $(od -An -v -t u1 -j $(($2 + 16)) -N 60 "$1")
+    [ $# = 60 ] && [ $(($4 << 24 | $3 << 16 | $2 << 8 | $1)) = $((0xED0CDAED)) ] || exit
+    while [ $# -gt 4 ]; do sum=$(((sum ^ $1) * 0x1B3 & 0xFFFFFFFF)) && shift; done
+    [ $(($4 << 24 | $3 << 16 | $2 << 8 | $1)) = $sum ]
 )
 
 # The etcd-manager of this etcd cluster may be off, and that of another one has the same programs.
@@ -1130,7 +1309,7 @@ any_etcd_program() ( # name, version
 # unused. If the connection drops, it still ends and deletes the copy.
 try_copy() ( # folder member, [locked]
     trial=$PWD/etcd-ops/trial
-    rm -rf "$trial" && size=$(du -sk "$1" | cut -f 1) && free=$(df -Pk . | awk 'NR == 2 { print $4 }') || exit
+    rm -rf "$trial" && size=$(du -sk "$1" | cut -f 1) && free=$(free_space) || exit
     # The database can grow by what the WAL holds, and etcd allocates two WAL files.
     needed=$((2 * size + (128 + 256) * 1024))
     [ "$free" -ge $needed ] || fail "a trial needs $((needed / 1024)) MiB on the volume, and $((free / 1024)) MiB are free" || exit
@@ -1149,6 +1328,10 @@ try_copy() ( # folder member, [locked]
     rm -r data && start_copy 60 confined $memory "$server" 2>/dev/null 9>&- || fail "etcd does not start here even without data" || exit
     exit 65
 )
+
+free_space() { # in KiB
+    df -Pk . | awk 'NR == 2 { print $4 }'
+}
 
 available_memory() { # in KiB
     awk '$1 == "MemAvailable:" { print $2 }' /proc/meminfo
@@ -1263,6 +1446,7 @@ write_state() { # state in Base64
 # Prints a compressed WAL file, or no data if there are fewer files. A member that starts without a quorum answers nobody, so only its
 # WAL shows which writes it has.
 wal_file() ( # volume, token, 1 for the newest file
+    is_strict || { strictly wal_file "$@"; exit; }
     enter_volume "$1" && files=$(data_files "$2") || exit
     file=$(newest_wals_first "$files" | sed -n "$3p")
     gzip -1 <"${file:-/dev/null}"
@@ -1274,84 +1458,136 @@ newest_wals_first() { # output of data_files
 
 # Prints the last entries that a stopped member holds, as "committed" or "logged", the index, the term, and a checksum: that of its
 # database, which has no checksum, then the last committed request in its WAL, and the last one. No data leaves the node.
+# Exits 65 if the WAL is damaged, so that the member may have had later entries.
 last_entries() ( # volume, token
-    enter_volume "$1" && files=$(data_files "$2") || exit
-    check_database "$(data_folder "$2")/member/snap/db" 2>/dev/null |
-        awk -F = '{ of[$1] = $2 } END { if (of["applied"] > 0) print "committed", of["applied"], of["term"] == "" ? 0 : of["term"] }'
+    is_strict || { strictly last_entries "$@"; exit; }
+    enter_volume "$1" && files=$(data_files "$2") && member=$(data_folder "$2")/member || exit
+    applied=$(on_existing check_database "$member/snap/db" |
+        awk -F = '{ of[$1] = $2 } END { if (of["applied"] > 0) print of["applied"], of["term"] == "" ? 0 : of["term"] }')
+    [ -z "$applied" ] || echo "committed $applied"
+    exists "$member"/wal/*.wal || is_blank "$member" || fail "the WAL is missing" || exit 65
+    result=0 newest=newest reached=${applied% *}
     for file in $(newest_wals_first "$files" | head -n 2); do
-        last=$(scan_wal "$file" | awk '
-            $1 == "commit" { commit = $2 + 0 }
-            $1 == "entry" { while (n && at[n] >= $2 + 0) n--; if ($6) { at[++n] = $2 + 0; line[n] = $2 " " $3 " " $4 " " $5 } }
-            END {
-                if (n && at[n] > commit) print "logged", line[n]
-                while (n && at[n] > commit) n--
-                if (n) print "committed", line[n]
-            }') && printf %s "$last" | with_checksums "$file" || exit
+        [ ! -e "$file.broken" ] || newest= # etcd has cut off a torn write, and the zeros with it
+        records=$(scan_wal "$file" $newest) || result=$?
+        last=$(printf '%s\n' "$records" | last_requests) && printf %s "$last" | with_checksums "$file" || exit
+        [ -z "$(printf '%s\n' "$records" | awk -v at="$reached" '$2 + 0 >= at + 0 { n++ } END { print n }')" ] || reached=
         case $last in *committed*) break ;; esac
+        newest=
     done
+    [ $result = 0 ] || fail "the WAL cannot be read to its end" || exit $result
+    [ -z "$reached" ] || fail "the WAL ends before the database" || exit 65
 )
 
+last_requests() { # reads the output of scan_wal
+    awk '
+        $1 == "commit" { commit = $2 + 0 }
+        $1 == "entry" { while (n && at[n] >= $2 + 0) n--; if ($6) { at[++n] = $2 + 0; line[n] = $2 " " $3 " " $4 " " $5 } }
+        END {
+            if (n && at[n] > commit) print "logged", line[n]
+            while (n && at[n] > commit) n--
+            if (n) print "committed", line[n]
+        }'
+}
+
 # Prints the entries with these indexes as "found", the index, the term and a checksum, or as "missing" and the index if the WAL ends
-# before it. It prints nothing for an entry that is older than the WAL.
+# before it. It prints nothing for an entry that is older than the WAL. Exits 65 if damage may hide one.
 find_entries() ( # volume, token, index...
+    is_strict || { strictly find_entries "$@"; exit; }
     enter_volume "$1" && files=$(data_files "$2") && shift 2 || exit
     is_newest=1
     for file in $(newest_wals_first "$files"); do
         first=${file##*-} && first=$((0x${first%.wal})) wanted=$* && set --
         here=$(for index in $wanted; do [ "$index" -lt $first ] || echo "$index"; done | xargs)
         for index in $wanted; do [ "$index" -ge $first ] || set -- "$@" "$index"; done
-        [ -z "$here" ] || scan_wal "$file" | awk -v wanted=" $here " -v is_newest=$is_newest '
-            $1 == "entry" { last = $2 + 0; if (index(wanted, " " $2 " ")) line[$2] = $2 " " $3 " " $4 " " $5 }
-            END {
-                for (n = split(wanted, all, " "); n > 0; n--)
-                    if (is_newest && all[n] + 0 > last) print "missing", all[n]; else if (all[n] in line) print "found", line[all[n]]
-            }' | with_checksums "$file" || exit
+        if [ -n "$here" ]; then
+            # A serving member appends while it is read, which looks like damage. That is unlikely to happen three times.
+            within 3 find_in_wal "$file" "$here" $is_newest || fail "the WAL cannot be read to its end" || exit 65
+        fi
         is_newest=0
     done
+)
+
+find_in_wal() ( # file, indexes, 1 if it is the newest file
+    records=$(scan_wal "$1")
+    code=$?
+    found=$(printf '%s\n' "$records" | awk -v is_damaged=$code -v wanted=" $2 " -v is_newest="$3" '
+        $1 == "entry" { last = $2 + 0; if (index(wanted, " " $2 " ")) line[$2] = $2 " " $3 " " $4 " " $5 }
+        END {
+            for (n = split(wanted, all, " "); n > 0; n--) {
+                if (all[n] + 0 <= last) { if (all[n] in line) print "found", line[all[n]] }
+                else if (is_damaged) print "hidden"
+                else if (is_newest) print "missing", all[n]
+            }
+        }')
+    case $found in *hidden*) false ;; *) printf %s "$found" | with_checksums "$1" ;; esac
 )
 
 # Replaces the offset and the size in each line with a checksum of those bytes.
 with_checksums() ( # WAL file
     while read -r label index term offset size || [ -n "$label" ]; do
-        sum=$([ -z "$size" ] || tail -c "+$((offset + 1))" "$1" | head -c "$size" | sha256sum)
+        sum=$([ -z "$size" ] || dd if="$1" iflag=skip_bytes,count_bytes skip="$offset" count="$size" status=none | sha256sum)
         echo "$label $index${term:+ $term ${sum%% *}}"
     done
 )
 
 # Prints "commit INDEX" and "entry INDEX TERM OFFSET SIZE IS_REQUEST" for the records of a WAL file, up to the first damage. A record
-# has a length of 8 bytes, and a padded protobuf message (etcd 3.5.35, server/wal/encoder.go and walpb/record.proto). Without
-# checking its CRC, a record counts as whole if it does not end in zeros, and the next one or the end follows.
-scan_wal() { # file
-    od -An -v -w8 -t x8 --endian=little "$1" | awk '
+# has a length of 8 bytes, and a padded protobuf message (etcd 3.5.35, server/wal/encoder.go and walpb/record.proto). The CRC
+# would take minutes, so it checks the form of each record, the order of the entries, and that only zeros follow the last one. etcd
+# allocates its newest file in advance, so that one must end in zeros. Exits 65 after damage.
+scan_wal() ( # file, [newest]
+    is_strict || { strictly scan_wal "$@"; exit; }
+    od -Ad -w8 -t x8 --endian=little "$1" | command awk -v is_newest="${2:-}" '
         function byte(at, word) {
             word = head[int(at / 8) + 1]; at = 15 - at % 8 * 2
             return digit[substr(word, at, 1)] * 16 + digit[substr(word, at + 1, 1)]
         }
         function field(tag, value, factor) {
-            if (byte(cursor) != tag) return -1
+            if (cursor >= bytes || byte(cursor) != tag) return -1
             for (factor = 1; byte(++cursor) >= 128; factor *= 128) value += (byte(cursor) - 128) * factor
             return value + byte(cursor++) * factor
         }
-        function decode(type, size, start, kind, term, number) {
+        # Types: 1 metadata, 2 entry, 3 state, 4 CRC, 5 Raft snapshot. Returns whether the record is well-formed.
+        function decode(type, size, start, first, term, number, is_request) {
             cursor = 0; type = field(8); field(16); size = field(26); start = cursor
-            if (type < 1 || type > 5 || $1 "" == zero && type == 2) exit
-            if (type != 2 && type != 3) return
-            kind = field(8); term = field(16); number = field(24)
-            if (number < 0) exit
-            if (type == 3) held = sprintf("commit %.0f", number)
-            else held = sprintf("entry %.0f %.0f %d %d %d", number, term, begin + start, size, kind <= 0 && field(34) > 0)
+            if (start + (size > 0 ? size : 0) != bytes) return 0
+            if (++records <= 2) return type == (records == 1 ? 4 : 1)
+            first = field(8); term = field(16); number = field(24)
+            if (type == 5) { if (first > last) last = first; return number < 0 }
+            if (type == 3) { held = sprintf("commit %.0f", number > 0 ? number : 0); return cursor == bytes }
+            is_request = field(34) > 0
+            if (type != 2 || number < 1 || first > 2 || !is_request && cursor != bytes) return 0
+            if (last_term && number != last + 1 && (number > last || term == last_term)) return 0
+            last = number; last_term = term; may_be_torn = word == zero
+            held = sprintf("entry %.0f %.0f %d %d %d", number, term, begin + start, size, first <= 0 && is_request)
+            return 1
+        }
+        function begin_record() {
+            if (word !~ /^[08][0-7]000000/ || word == zero && may_be_torn) { is_damaged = 1; return }
+            if (held != "") print held
+            held = ""; head[1] = word; words = may_be_torn = 0; begin = at + 8
+            bytes = byte(0) + 256 * (byte(1) + 256 * (byte(2) + 256 * byte(3)))
+            end = begin + int((bytes + 7) / 8) * 8
+            has_ended = bytes == 0
+        }
+        function continue_record() {
+            if (words < 6) head[++words] = word
+            if (at + 8 == end) is_damaged = !decode()
+            else if (words == 6) at = end - 16
         }
         BEGIN { zero = "0000000000000000"; for (n = 0; n < 16; n++) digit[sprintf("%x", n)] = n }
-        left > 0 { if (words < 6) head[++words] = $1; if (--left == 0) decode(); next }
-        $1 !~ /^[08][0-7]000000/ { held = ""; exit }
+        $1 == "*" { next }
         {
-            if (held != "") print held
-            held = ""; head[1] = $1; words = 0; begin = NR * 8
-            left = int((byte(0) + 256 * (byte(1) + 256 * (byte(2) + 256 * byte(3))) + 7) / 8)
-            if (left == 0) exit
+            # od leaves out repeated words, so a word lasts until the offset of the next line.
+            for (; at < $1 + 0 && !has_ended && !is_damaged; at += 8) if (at < end) continue_record(); else begin_record()
+            word = $2 ""
+            if (has_ended && word ~ /[1-9a-f]/) is_damaged = 1
         }
-        END { if (held != "") print held }'
-}
+        END {
+            if (held != "" && !is_damaged) print held
+            if (is_damaged || at < end || records < 3 || is_newest && !has_ended) exit 65
+        }' || { code=$? && [ $code = 65 ] && exit 65; } || report_failure awk $code
+)
 
 data_folder() { # token
     if [ -d "data-trashcan/$1" ]; then echo "data-trashcan/$1"; else echo "data/$1"; fi
@@ -1366,6 +1602,7 @@ data_files() ( # token
 
 # Prints the database, the Raft snapshots and the WAL of a member without a quorum, as a compressed archive.
 member_files() ( # volume, token
+    is_strict || { strictly member_files "$@"; exit; }
     enter_volume "$1" && files=$(data_files "$2") || exit
     [ -z "$files" ] || cd "$(data_folder "$2")" || exit
     # An etcd that keeps restarting touches its files, which tar reports with status 1.
@@ -1402,8 +1639,8 @@ set_files_aside() ( # volume, file...
 
 # Moves the trashcan of each etcd volume to where `recover` does not look, so that it accepts the cluster that serves now.
 set_trashcan_aside() (
-    check_identity || exit
-    for folder in $(mount_points 'vol-[^ /]*'); do
+    check_identity && probe_once && folders=$(usable_mount_points) || exit
+    for folder in $folders; do
         # The keys alone show an unfinished restore, so moving the trashcan does not accept one.
         (umask 077 && cd "$folder" && mkdir -p etcd-ops && { ls data 2>/dev/null || true; } >etcd-ops/accepted && sync -f .) || exit
         [ -e "$folder/data-trashcan" ] || continue
@@ -1411,6 +1648,7 @@ set_trashcan_aside() (
         mv -T "$folder/data-trashcan" "$kept" && sync -f "$folder" || exit
         echo "$INSTANCE: the old data is kept in $kept"
     done
+    report_skipped_volumes
 )
 
 # Discards the history before a revision. Current keys stay.

@@ -339,7 +339,15 @@ public final class Recover extends OpsCommand {
         Map<String, String> env = new HashMap<>(console().env());
         store.ifPresent(url -> env.put("KOPS_STATE_STORE", url));
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
-        Console around = new Console(nowhere, progress, false, false, env, console().time());
+        Console around =
+                new Console(
+                        nowhere,
+                        progress,
+                        false,
+                        false,
+                        env,
+                        console().time(),
+                        Console.Verbosity.WITHOUT_ROUTINE);
         return command.runWithin(session(), arguments, around);
     }
 

@@ -136,7 +136,12 @@ public abstract class OpsCommand extends ReportingCommand {
         if (names == null) {
             names =
                     new NameResolver(
-                            scope(), session(), commands(), report(), this::say, this::refuse);
+                            scope(),
+                            session(),
+                            commands(),
+                            report(),
+                            console()::routine,
+                            this::refuse);
         }
         return names;
     }

@@ -3,7 +3,6 @@ package data;
 import cluster.RaftPosition;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 
 import image.DatabaseFile;
 import image.Flaw;
@@ -20,7 +19,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +37,6 @@ import java.util.stream.Stream;
 final class CopiedWal {
     private static final String NUMBERED = "[0-9a-f]{16}-[0-9a-f]{16}\\.";
 
-    /** Enough for a record's frame, type, checksum and data length. */
-    private static final int RECORD_HEAD = 32;
-
     private final Path folder;
     private final long applied;
 
@@ -58,6 +53,7 @@ final class CopiedWal {
     private boolean hasState;
     private boolean hasCleanEnd;
     private boolean hasTornEnd;
+    private boolean hasHole;
     private String damage = "";
 
     /**
@@ -110,8 +106,10 @@ final class CopiedWal {
                 records.read(bytes, isLast);
                 boolean isEndOfWal = isLast && hasState;
                 boolean isIntactToEnd = isEndOfWal && !isDamaged();
-                hasCleanEnd = isEndOfWal && isUnwrittenFrom(bytes, records.end());
-                hasTornEnd = isIntactToEnd && isLastRecord(bytes, records.end());
+                WalEnd end = WalEnd.at(bytes, records.end());
+                hasCleanEnd = isEndOfWal && end == WalEnd.CLEAN;
+                hasTornEnd = isIntactToEnd && end == WalEnd.TORN;
+                hasHole |= end == WalEnd.HOLE;
             } catch (Flaw flaw) {
                 damage = flaw.getMessage();
             }
@@ -121,40 +119,6 @@ final class CopiedWal {
             if (isDamaged()) {
                 return;
             }
-        }
-    }
-
-    /**
-     * etcd allocates its newest segment in advance. A hole or a truncation only looks like the end.
-     */
-    private static boolean isUnwrittenFrom(Image segment, long end) {
-        for (long at = end; at < segment.size(); at += Image.BLOCK) {
-            int length = (int) Math.min(Image.BLOCK, segment.size() - at);
-            if (!Arrays.equals(segment.read(at, length), new byte[length])) {
-                return false;
-            }
-        }
-        return end < segment.size();
-    }
-
-    /**
-     * Whether one record begins here, and nothing follows it. A damaged length could hide many
-     * records, so it must agree with the length of the record's data.
-     */
-    private static boolean isLastRecord(Image segment, long at) {
-        if (at + RECORD_HEAD > segment.size()) {
-            return false;
-        }
-        try {
-            CodedInputStream head = CodedInputStream.newInstance(segment.read(at, RECORD_HEAD));
-            long length = head.readFixed64() & 0xFFFFFFFFFFFFFFL;
-            head.skipField(head.readTag());
-            head.skipField(head.readTag());
-            head.readTag();
-            long end = head.readUInt32() + (long) head.getTotalBytesRead();
-            return end == Long.BYTES + length && isUnwrittenFrom(segment, at + end);
-        } catch (IOException malformed) {
-            return false;
         }
     }
 
@@ -237,6 +201,11 @@ final class CopiedWal {
     /** Whether it has every record that was written in full. A torn one was never acknowledged. */
     boolean endsAsWritten() {
         return hasCleanEnd || hasTornEnd;
+    }
+
+    /** etcd starts from such a WAL, without the entries after the hole. */
+    boolean hasHole() {
+        return hasHole;
     }
 
     /** Why etcd cannot start from the database with this WAL. */

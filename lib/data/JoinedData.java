@@ -46,7 +46,10 @@ public final class JoinedData {
         if (copy.hasDatabase()) {
             Path database =
                     folder.resolve(MemberFiles.DATA).resolve("member").resolve(copy.database());
-            new JoinedData(folder, database, folder, copy.applied());
+            CopiedWal wal = new JoinedData(folder, database, folder, copy.applied()).wal;
+            if (wal.hasHole()) {
+                throw Flaw.damaged("the WAL has a hole after entry " + wal.last());
+            }
         }
     }
 

@@ -7,6 +7,7 @@
 //SOURCES MemberFiles.java
 //SOURCES OpenedBackup.java
 //SOURCES RaftSnapshot.java
+//SOURCES WalEnd.java
 //SOURCES WalEntry.java
 //SOURCES WalFile.java
 //SOURCES Workplace.java

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
@@ -30,6 +31,16 @@ public final class KeyCopy implements Consumer<Revision> {
     /** The last object that every Kubernetes cluster has. */
     private static final String API_SERVICE = "/registry/services/specs/default/kubernetes";
 
+    /**
+     * What Kubernetes creates again if it is missing, from the namespaces on. All but the service
+     * accounts were seen with kube-apiserver 1.34.3.
+     */
+    private static final Pattern RECREATED =
+            Pattern.compile(
+                    "/registry/(priorityclasses/system-.*|prioritylevelconfigurations/.*|ranges/.*"
+                            + "|(roles|rolebindings)/kube-(system|public)/.*|serviceaccounts/(kube-system/.*|.*/default)"
+                            + "|servicecidrs/kubernetes|services/(specs|endpoints)/default/kubernetes)");
+
     private static final long COMPACTIONS_OF_KEPT_DATA = ClusterIdentity.KEPT_AFTER.toMinutes() / 5;
     private static final long FIRST_REVISION = 2;
     private static final long NEVER = Long.MAX_VALUE;
@@ -43,6 +54,12 @@ public final class KeyCopy implements Consumer<Revision> {
     private long[] copied = {};
     private String lastKey = "";
     private long lastCopyAt = 1;
+
+    /** The ascending keys after this one may have been created by Kubernetes. */
+    private String lastCertainKey = "";
+
+    private long lastCertainAt = 1;
+    private long uncertainKeys;
     private long firstOtherWriteAt = NEVER;
     private long kubeSystemAt = NEVER;
     private long kubePublicAt = NEVER;
@@ -104,6 +121,13 @@ public final class KeyCopy implements Consumer<Revision> {
         }
         lastKey = key;
         lastCopyAt = createdAt;
+        if (RECREATED.matcher(key).matches()) {
+            uncertainKeys++;
+        } else {
+            lastCertainKey = key;
+            lastCertainAt = createdAt;
+            uncertainKeys = 0;
+        }
         hashes.add(Revisions.hash(key));
         return true;
     }
@@ -127,11 +151,12 @@ public final class KeyCopy implements Consumer<Revision> {
     }
 
     public long lastRevision() {
-        return lastCopyAt;
+        return lastCertainAt;
     }
 
+    /** The last copied key that Kubernetes does not create by itself. */
     public String lastKey() {
-        return lastKey.replaceAll("\\p{C}", "?");
+        return lastCertainKey.replaceAll("\\p{C}", "?");
     }
 
     /** Takes the revisions of the data that this copy has replaced, oldest first. */
@@ -155,10 +180,11 @@ public final class KeyCopy implements Consumer<Revision> {
             long hash = Revisions.hash(write.key());
             if (write.isDeletion()) {
                 beyond.remove(hash);
-            } else if (write.key().compareTo(lastKey) > 0) {
-                beyond.put(hash, write.createdAt());
-            } else if (Arrays.binarySearch(copied, hash) >= 0) {
+            } else if (Arrays.binarySearch(copied, hash) >= 0
+                    && write.key().compareTo(lastKey) <= 0) {
                 shared.putIfAbsent(hash, write.createdAt());
+            } else if (write.key().compareTo(lastCertainKey) > 0) {
+                beyond.put(hash, write.createdAt());
             }
         }
 
@@ -177,7 +203,7 @@ public final class KeyCopy implements Consumer<Revision> {
                 missing--;
             }
             // A key that was copied and later deleted has left its revision unused.
-            return missing > Math.max(0, firstOtherWriteAt - lastCopyAt - 1);
+            return missing > Math.max(0, firstOtherWriteAt - lastCertainAt - uncertainKeys - 1);
         }
 
         /** The newest tenth is ignored, because some names are used again, as by a StatefulSet. */

@@ -111,7 +111,7 @@ public final class SnapshotReader implements AutoCloseable {
             }
         }
         bar.done();
-        console.progress("Read " + snapshot.id() + ": " + Plural.of(fetched, "block"));
+        console.routine("Read " + snapshot.id() + ": " + Plural.of(fetched, "block"));
         SnapshotRecord record = SnapshotRecord.of(snapshot);
         return new Inspected(snapshot.id(), record.etcd(), record.member(), found.member(), found.copies(), all, fetched);
     }

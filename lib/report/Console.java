@@ -25,7 +25,10 @@ import process.Stop;
 /** What a command has around it: its streams, whether they are terminals, the environment and the time. */
 public record Console(
         PrintStream out, PrintStream err, boolean outIsTerminal, boolean errIsTerminal, Map<String, String> env,
-        InstantSource time, boolean isQuiet) {
+        InstantSource time, Verbosity verbosity) {
+    /** Which progress messages are printed. */
+    public enum Verbosity { ALL, WITHOUT_ROUTINE, NONE }
+
     private static final int TEXT_WIDTH = 80;
     /** A terminal that nobody sees may say that it has no columns. */
     private static final int LEAST_WIDTH = 40;
@@ -36,16 +39,27 @@ public record Console(
 
     public Console(PrintStream out, PrintStream err, boolean outIsTerminal, boolean errIsTerminal, Map<String, String> env,
                    InstantSource time) {
-        this(out, err, outIsTerminal, errIsTerminal, env, time, false);
+        this(out, err, outIsTerminal, errIsTerminal, env, time, Verbosity.ALL);
     }
 
     /** The same without progress messages. */
     public Console quiet() {
-        return new Console(out, err, outIsTerminal, errIsTerminal, env, time, true);
+        return new Console(out, err, outIsTerminal, errIsTerminal, env, time, Verbosity.NONE);
+    }
+
+    public boolean isQuiet() {
+        return verbosity == Verbosity.NONE;
+    }
+
+    /** Progress that every step of a recovery would repeat. */
+    public void routine(String step) {
+        if (verbosity == Verbosity.ALL) {
+            err.println(step);
+        }
     }
 
     public void progress(String step) {
-        if (!isQuiet) {
+        if (!isQuiet()) {
             err.println(step);
         }
     }
@@ -58,7 +72,7 @@ public record Console(
 
     /** The same with another environment. */
     public Console with(Map<String, String> otherEnv) {
-        return new Console(out, err, outIsTerminal, errIsTerminal, otherEnv, time, isQuiet);
+        return new Console(out, err, outIsTerminal, errIsTerminal, otherEnv, time, verbosity);
     }
 
     /** Remembers why it could not be written, which PrintStream does not. */

@@ -85,7 +85,7 @@ public class RepositoryTest {
             "scripts/recovery/state", List.of("java.", "com.google.protobuf.", "restore.", "cluster.", "sets.", "store.", "report.", "image.", "com.fasterxml.jackson."),
             "scripts/recovery/plan", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "store.", "image.",
                     "scripts.recovery.state."),
-            "scripts/recovery/nodes", List.of("java.", "cluster.", "steps.", "process.", "report.", "aws.", "ec2.", "store.",
+            "scripts/recovery/nodes", List.of("java.", "image.", "cluster.", "steps.", "process.", "report.", "aws.", "ec2.", "store.",
                     "com.fasterxml.jackson.", "scripts.recovery.state."),
             "scripts/recovery/observe", List.of("java.", "cluster.", "sets.", "restore.", "report.", "aws.", "ec2.", "store.", "image.",
                     "command.", "etcd.", "software.amazon.awssdk.services.autoscaling.", "data.", "com.fasterxml.jackson.", "scripts.recovery.state.",

@@ -63,7 +63,8 @@ class KeyCopyTest {
                     cut before the Services | system public service secret pod  | public system pod                                  | true
                     cut after them          | system public service volume pod  | public system pod service                          | true
                     cut before the last key | system public compact service pod | public system pod service                          | true
-                    then used               | system public service secret pod  | public system pod lease service !                  | true
+                    a key was created again | system public service secret pod  | public system pod service                          | true
+            then used               | system public service secret pod  | public system pod lease service !                  | true
                     then used for long      | system public compact service pod | public system pod service a a a a -a b compact !   | true
                     then only compacted     | system public service v w x pod   | public system pod service pod compact pod !        | true
                     the second restore      | public system pod service compact | public system pod                                  | true
@@ -102,5 +103,15 @@ class KeyCopyTest {
     void a_part_that_API_servers_have_used_for_a_week_is_kept() {
         assertFalse(
                 copy("public system pod lease" + " compact".repeat(7 * 24 * 12)).isUnconfirmed());
+    }
+
+    @Test
+    void keys_that_an_API_server_creates_again_do_not_move_the_end() {
+        KeyCopy copy =
+                copy(
+                        "public system pod ranges/servicenodeports servicecidrs/kubernetes prioritylevelconfigurations/system");
+
+        assertEquals("/registry/pod", copy.lastKey());
+        assertEquals(4, copy.lastRevision());
     }
 }

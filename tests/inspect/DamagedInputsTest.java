@@ -88,7 +88,7 @@ class DamagedInputsTest {
         }
     }
 
-    /** The restore test shows what etcd serves, and etcd takes a hole for the end of its WAL. */
+    /** A truncated WAL looks like one that etcd has repaired, so the restore test accepts it. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -100,7 +100,7 @@ class DamagedInputsTest {
             OTHER_MEMBERS    | refused  | refused | refused
             NO_META_PAGE     | refused  | refused | refused
             WAL_CHECKSUM     | 15 part  | refused | 15 part
-            WAL_HOLE         | 15 part  | 15      | 15 part
+            WAL_HOLE         | 15 part  | refused | 15 part
             WAL_TRUNCATED    | 15 part  | 15      | 15 part
             WAL_TORN         | 19 whole | 19      | 19 part
             """)

@@ -13,14 +13,16 @@ import java.util.function.Consumer;
  * One call of a shell function, without the functions that only repeat it or send it to a node.
  *
  * @param arguments all but the nodes
- * @param output gets each line that the function prints
+ * @param output gets each line of stdout
+ * @param messages gets each line of stderr
  */
 public record Call(
         String function,
         List<String> nodes,
         List<String> arguments,
         Map<String, String> variables,
-        Consumer<String> output) {
+        Consumer<String> output,
+        Consumer<String> messages) {
     private static final Set<String> CHANGING =
             Set.of(
                     "save_members",
@@ -52,7 +54,11 @@ public record Call(
                     "set_trashcan_aside",
                     "disarm_here");
 
-    static Call parse(Map<String, String> variables, List<String> line, Consumer<String> output) {
+    static Call parse(
+            Map<String, String> variables,
+            List<String> line,
+            Consumer<String> output,
+            Consumer<String> messages) {
         List<String> words =
                 new ArrayList<>(
                         line.subList(line.get(0).equals("wait_until") ? 2 : 0, line.size()));
@@ -60,7 +66,7 @@ public record Call(
         List<String> nodes = words.stream().filter(word -> word.startsWith("i-")).toList();
         words.removeAll(nodes);
         words.addAll(0, List.of(words.remove(0).split(" ")));
-        return new Call(words.remove(0), nodes, words, variables, output);
+        return new Call(words.remove(0), nodes, words, variables, output, messages);
     }
 
     public boolean is(String... functions) {
@@ -90,7 +96,7 @@ public record Call(
     }
 
     Exit fail(String reason) {
-        output.accept(reason);
+        messages.accept(reason);
         return Exit.FAILURE;
     }
 }

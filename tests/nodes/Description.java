@@ -33,6 +33,8 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
 
     private void ofNode(String node, Host host, Consumer<String> out) {
         List.of("identified=yes", "booted=yes", "runtime=ctr", "kubelet=active").forEach(out);
+        // Shortly after the data directories that have no time of their own.
+        List.of("time=3000", "etcd_versions=", "temporary_key_user=").forEach(out);
         out.accept("api_server=" + (host.isApiStopped ? "" : "12"));
         out.accept("api_ready=" + (plane.isApiReady(node) ? "yes" : ""));
         out.accept("lock=" + stored.holder(node));
@@ -70,6 +72,7 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         out.accept("empty_volumes=" + String.join(" ", empty));
         for (String etcd : SimulatedNodes.ETCDS) {
             Consumer<String> ofEtcd = line -> out.accept(etcd + "." + line);
+            List.of("manager=", "manifest=", "store=", "process=", "serves=").forEach(ofEtcd);
             ofManager(etcd, host.pod(etcd), ofEtcd);
             machines.member(etcd, node).ifPresent(member -> ofMember(member, ofEtcd));
         }
@@ -99,6 +102,7 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         String plain = disk.state.map(state -> state.encode(List.of())).orElse("");
         out.accept("state=" + disk.stateFile.orElse(plain));
         out.accept("free_kib=" + (volumes.freeKib - staged));
+        out.accept("used_kib=0");
         out.accept("staged_kib=" + staged);
         out.accept("tokens=" + String.join(" ", tokens));
         out.accept("started=" + String.join(" ", disk.started));

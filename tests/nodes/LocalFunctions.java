@@ -154,7 +154,8 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
                         .collect(Collectors.joining(" "));
         Processes.Ended ended =
                 members().get(0).shell("set -- " + LocalMember.local(arguments) + "; " + script);
-        (ended.out() + ended.err()).lines().forEach(call.output());
+        ended.out().lines().forEach(call.output());
+        ended.err().lines().forEach(call.messages());
         return switch (ended.code()) {
             case 0 -> Exit.SUCCESS;
             case 65 -> Exit.COPY_UNUSABLE;

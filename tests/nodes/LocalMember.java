@@ -227,9 +227,9 @@ public final class LocalMember {
             // etcd 3.4 can keep the connection open for seconds after its answer.
             return new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8))
                     .lines()
-                    
-// A member whose WAL has no committed entry lists nobody.
-.filter(line -> line.startsWith("[") || line.equals("null"))
+
+                    // A member whose WAL has no committed entry lists nobody.
+                    .filter(line -> line.startsWith("[") || line.equals("null"))
                     .findFirst()
                     .map(list -> list.replace("unix://", "https://"));
         } catch (IOException | UncheckedIOException notListening) {

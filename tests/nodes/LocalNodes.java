@@ -44,8 +44,11 @@ public final class LocalNodes implements NodeCommands, RecoveryRules.Witness {
 
     @Override
     public synchronized Exit run(
-            Map<String, String> variables, List<String> line, Consumer<String> output) {
-        Call call = Call.parse(variables, line, output);
+            Map<String, String> variables,
+            List<String> line,
+            Consumer<String> output,
+            Consumer<String> messages) {
+        Call call = Call.parse(variables, line, output, messages);
         try {
             if (call.is("describe_node")) {
                 return describe(call, line);
@@ -67,7 +70,7 @@ public final class LocalNodes implements NodeCommands, RecoveryRules.Witness {
             if (etcd != null && (call.changes() || call.function().startsWith("wait_for"))) {
                 described.clear();
             }
-            return exit.orElseGet(() -> simulated.run(variables, line, output));
+            return exit.orElseGet(() -> simulated.run(variables, line, output, messages));
         } catch (Exception broken) {
             throw new AssertionError(line.toString(), broken);
         }
@@ -92,7 +95,7 @@ public final class LocalNodes implements NodeCommands, RecoveryRules.Witness {
     private Exit describe(Call call, List<String> line) throws Exception {
         String node = call.nodes().get(0);
         List<String> lines = new ArrayList<>();
-        Exit exit = simulated.run(call.variables(), line, lines::add);
+        Exit exit = simulated.run(call.variables(), line, lines::add, call.messages());
         List<String> empty = new ArrayList<>();
         for (LocalEtcd etcd : real.values()) {
             LocalMember member =
@@ -129,7 +132,7 @@ public final class LocalNodes implements NodeCommands, RecoveryRules.Witness {
         // Without a quorum, describe_service would only wait for its time limits.
         String script =
                 "describe_volume \"$VOLUME\"; echo \"$ETCD.manager=$MANAGER\"; "
-                        + (reads ? "describe_service || " : "")
+                        + (reads ? "describe_service || " : "echo $ETCD.serves=; ")
                         + "describe_failure";
         List<String> lines = new ArrayList<>(member.shell(script).out().lines().toList());
         lines.add(etcd + ".process=" + (member.runs() ? member.manager() : ""));

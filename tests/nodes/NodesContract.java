@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import practice.StateStore;
 import practice.Worlds;
 
+import scripts.recovery.nodes.Answers;
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.nodes.NodeCommands.Exit;
 import scripts.recovery.state.ListedKeys;
@@ -73,15 +74,14 @@ abstract class NodesContract {
                 new HashMap<>(
                         Map.of("ETCD", "main", "ETCD_OPS_RUN", RUN, "EVIDENCE", folder.toString()));
         variables.putAll(more);
-        List<String> lines = new ArrayList<>();
-        return new NodeCommands.Output(nodes().run(variables, words, lines::add), lines);
+        return nodes().run(variables, words);
     }
 
     private List<String> ends(Exit exit, Map<String, String> variables, Object... words) {
         String line = Stream.of(words).map(String::valueOf).collect(Collectors.joining(" "));
         NodeCommands.Output output = call(variables, List.of(line.split(" ")));
-        assertEquals(exit, output.exit(), line + "\n" + String.join("\n", output.lines()));
-        return output.lines();
+        assertEquals(exit, output.exit(), line + "\n" + output);
+        return output.data();
     }
 
     private List<String> run(Object... words) {
@@ -96,7 +96,7 @@ abstract class NodesContract {
         ends(Exit.STILL_WAITING, Map.of("ETCD_OPS_WAITED", "0"), words);
     }
 
-    /** The reader that recover uses takes a missing value for an empty one. */
+    /** A missing value counts as an empty one here. */
     private UnaryOperator<String> describe(String member) {
         Map<String, String> values = new HashMap<>();
         run("describe_node", node(member), "--no-wait main").stream()
@@ -182,7 +182,7 @@ abstract class NodesContract {
         assertEquals(
                 run("on_node", A, "key_checksums", revision, "/"),
                 run("on_node", B, "key_checksums", revision, "/"));
-        ListedKeys listed = ListedKeys.parse(run("on_node", A, "list_keys", "''")).orElseThrow();
+        ListedKeys listed = Answers.keys(run("on_node", A, "list_keys", "''")).orElseThrow();
         assertEquals(revision, listed.revision());
         assertEquals("/compared", listed.writes().get(listed.writes().size() - 1).key());
         String known = run(onVolume("a", "known_members"), state.token(), 2380).toString();

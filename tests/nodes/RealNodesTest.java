@@ -85,6 +85,7 @@ class RealNodesTest extends NodesContract {
                         Worlds.instanceId(Worlds.CLUSTER, "a"),
                         "etcdctl --command-timeout 60s put " + key + " v");
         List<String> lines = new ArrayList<>();
-        assertEquals(Exit.SUCCESS, commands.run(Map.of(), call, lines::add), lines.toString());
+        assertEquals(
+                Exit.SUCCESS, commands.run(Map.of(), call, lines::add).exit(), lines.toString());
     }
 }

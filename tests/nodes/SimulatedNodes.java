@@ -81,11 +81,14 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
 
     @Override
     public synchronized Exit run(
-            Map<String, String> variables, List<String> line, Consumer<String> output) {
+            Map<String, String> variables,
+            List<String> line,
+            Consumer<String> output,
+            Consumer<String> messages) {
         if (isKilled) {
             throw new Killed();
         }
-        Call call = Call.parse(variables, line, output);
+        Call call = Call.parse(variables, line, output, messages);
         List<Hook> applying = hooks.stream().filter(hook -> hook.appliesTo(call)).toList();
         plane.settle();
         watcher.look("a call of AWS");

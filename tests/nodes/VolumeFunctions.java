@@ -94,7 +94,11 @@ record VolumeFunctions(
                         ? call.succeed(quorum.listedBy(member))
                         : waits.part(call, 300, "curl: (7) Failed to connect");
             }
-            case "last_entries" -> disk.files(call.argument(1)).ifPresent(this::printLastEntries);
+            case "last_entries" -> {
+                return disk.files(call.argument(1))
+                        .map(this::printLastEntries)
+                        .orElse(Exit.SUCCESS);
+            }
             case "find_entries" ->
                     call.arguments().stream().skip(2).map(Integer::valueOf).forEach(this::find);
             case "list_keys" -> {
@@ -121,15 +125,19 @@ record VolumeFunctions(
     }
 
     /** As in its files, the commit and the database lack the last write. */
-    private void printLastEntries(EtcdData data) {
+    private Exit printLastEntries(EtcdData data) {
         List<String> keys = member.disk().data.getOrDefault(data.token(), data).keys();
         int last = keys.size();
         if (last > 1 && !data.damaged().contains(EtcdData.Part.DATABASE)) {
             call.succeed("committed " + (last - 1) + " " + termOf(keys.get(last - 2)));
         }
-        if (last > 1 && !data.damaged().contains(EtcdData.Part.WAL)) {
-            call.succeed("logged " + entry(keys, last), "committed " + entry(keys, last - 1));
+        if (data.damaged().contains(EtcdData.Part.WAL)) {
+            call.messages().accept("the WAL cannot be read to its end");
+            return Exit.COPY_UNUSABLE;
         }
+        return last > 1
+                ? call.succeed("logged " + entry(keys, last), "committed " + entry(keys, last - 1))
+                : Exit.SUCCESS;
     }
 
     private void find(int index) {

@@ -141,6 +141,7 @@ class CausesTest extends RecoverFixture {
     void the_screen_says_the_cause_once_and_fits_in_30_lines(String name, String code)
             throws IOException {
         replay(THREE, name);
+        nodes.on("last_entries").answer(); // In the recording, the WAL is intact.
         Harness.Ran ran = recover("-o", "table");
         List<String> lines = (ran.err() + ran.out()).lines().toList();
         assertEquals(1, lines.stream().filter(line -> line.contains(code)).count(), ran.shown());

@@ -97,4 +97,28 @@ class FailedVolumesOnNodesTest extends OnNodesFixture {
                 ran.texts("steps", "action").subList(0, 3));
         assertRecovered(ALL_KEYS);
     }
+
+    /**
+     * A frozen pool stalls the devices themselves, so that even a read from the page cache can
+     * block.
+     */
+    @Test
+    void a_look_at_a_node_with_stalled_devices_returns_by_itself() throws Exception {
+        start("single-master");
+
+        String said =
+                shell(
+                        """
+                volume=%s node=$(nodes) && device=$(on_node $node "stat -Lc %%t:%%T \\$(device_of $volume)") &&
+                image=$(grep "/pool/.*$volume" /sys/block/loop$((0x${device#*:}))/loop/backing_file) &&
+                pool=${image%%/pool/*}/pool && grep -q "^/dev/loop[0-9]* $pool xfs " /proc/mounts || exit
+                trap 'fsfreeze --unfreeze "$pool"' EXIT
+                fsfreeze --freeze "$pool" || exit
+                { describe_node $node main events && ! on_node $node remove_empty_keys && echo returned; } >"$EVIDENCE/look" 2>&1 &
+                wait_until 150 grep -q returned "$EVIDENCE/look" && cat "$EVIDENCE/look"
+                """
+                                .formatted(RecoverFixture.main("a")));
+
+        assertTrue(said.contains(RecoverFixture.main("a") + ".probe=hangs"), said);
+    }
 }

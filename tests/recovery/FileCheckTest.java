@@ -79,7 +79,7 @@ class FileCheckTest {
             delimiter = '|',
             textBlock =
                     """
-                    df() { echo; echo - 0 0 300000; }                  | MiB on the volume
+                    free_space() { echo 300000; }                      | MiB on the volume
                     available_memory() { echo 400000; }                | of available memory
                     confined() { exec sh -c 'kill -KILL $$'; }         | etcd was killed
                     confined() { echo flag provided; exit 2; }         | even without data
@@ -125,5 +125,21 @@ class FileCheckTest {
                                 + change
                                 + ") && damaged_keys \"$VOLUME\"");
         assertEquals(isDamaged ? "pki/first-token/peers/me\n" : "", ended.out());
+    }
+
+    @Test
+    void a_member_that_has_not_reached_its_peers_is_blank_and_has_no_entries() throws Exception {
+        String joining =
+                """
+                data=$VOLUME/data/first-token && rm -r "$data"
+                "$SERVER" --name b --data-dir "$data" --initial-cluster-state existing --initial-cluster a=unix://a:1,b=unix://b:1 \\
+                    --listen-peer-urls unix://b:1 --initial-advertise-peer-urls unix://b:1 \\
+                    --listen-client-urls unix://b:2 --advertise-client-urls unix://b:2 2>/dev/null
+                last_entries any first-token
+                """;
+        Processes.Ended entries = member.shell(joining);
+
+        assertEquals(List.of(0, ""), List.of(entries.code(), entries.out()), entries.err());
+        assertCheck("", 65, "blank=yes");
     }
 }

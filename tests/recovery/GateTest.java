@@ -198,4 +198,22 @@ class GateTest extends ModelFixture {
 
         assertTrue(ran.next().toString().contains("list-snapshots"), ran.shown());
     }
+
+    @Test
+    void a_damaged_WAL_is_not_taken_for_one_without_later_writes() {
+        start("BEHIND BEHIND CURRENT", "MISSING", "OLDER");
+        change("c", data -> data.damaged(Combination.Damage.BOTH.parts()));
+
+        assertTrue(outage.recover().warnings().contains("WRITES_NOT_SAVED"));
+        assertTrue(screen().contains("Data loss Possible"), screen());
+    }
+
+    @Test
+    void an_earlier_entry_that_the_quorum_has_says_nothing_about_a_later_one() {
+        start("CURRENT CURRENT DAMAGED", "MISSING", "OLDER");
+        outage.nodes.on("last_entries").answer("committed 5 2", "logged 9 2");
+        outage.nodes.on("find_entries").answer("found 5 2");
+
+        assertTrue(outage.recover().warnings().contains("WRITES_NOT_SAVED"));
+    }
 }

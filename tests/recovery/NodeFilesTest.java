@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import scripts.recovery.nodes.Answers;
 import scripts.recovery.state.ListedKeys;
 import scripts.recovery.state.ManagerState;
 
@@ -241,7 +242,7 @@ class NodeFilesTest {
                 """;
         String output = shell(script);
 
-        ListedKeys listed = ListedKeys.parse(output.lines().toList()).orElseThrow();
+        ListedKeys listed = Answers.keys(output.lines().toList()).orElseThrow();
         assertEquals(2500, listed.writes().size());
         assertEquals(2500, listed.writes().stream().map(Revision::key).distinct().count());
         assertEquals(2, listed.versionOf("/key-10100"));

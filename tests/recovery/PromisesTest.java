@@ -317,16 +317,16 @@ class PromisesTest extends ModelFixture {
         assertAdviceRecovers(7);
     }
 
-@Test
-void no_remount_of_events_interrupts_main_while_its_data_is_in_dispute() {
-begin("BEHIND BEHIND DAMAGED", "read_only");
-add(Complication.EVENTS_READ_ONLY, "b");
+    @Test
+    void no_remount_of_events_interrupts_main_while_its_data_is_in_dispute() {
+        begin("BEHIND BEHIND DAMAGED", "read_only");
+        add(Complication.EVENTS_READ_ONLY, "b");
 
-Harness.Ran asked = outage.recover();
+        Harness.Ran asked = outage.recover();
 
-assertTrue(asked.errors().contains("MEMBERS_DISAGREE"), asked.shown());
-assertEquals(0, asked.json().get("planned_steps").size(), asked.shown());
-confirm("--to", RecoverFixture.main("c")).mustEnd("done", 0);
-assertServes(7);
-}
+        assertTrue(asked.errors().contains("MEMBERS_DISAGREE"), asked.shown());
+        assertEquals(0, asked.json().get("planned_steps").size(), asked.shown());
+        confirm("--to", RecoverFixture.main("c")).mustEnd("done", 0);
+        assertServes(7);
+    }
 }

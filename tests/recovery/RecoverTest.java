@@ -147,7 +147,10 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_quorum_that_answers_is_not_stopped() {
         start(LOST);
-        nodes.member("main", "a").host().reported.add("main.serves=yes");
+        nodes.member("main", "a")
+                .host()
+                .reported
+                .addAll(List.of("main.serves=yes", "main.kube_system={\"header\":{}}"));
         assertEquals(List.of("QUORUM_ANSWERS"), recover("--yes").mustEnd("refused", 20).errors());
         assertNothingChanged();
     }

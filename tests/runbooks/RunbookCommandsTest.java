@@ -348,14 +348,4 @@ class RunbookCommandsTest {
         assertEquals("main: only 0/3 members responded\n", ended.err());
         assertEquals(5, ended.code());
     }
-
-    @Test
-    void shellcheck_finds_no_fault_in_the_scripts_of_the_runbooks() throws Exception {
-        assumeTrue(PracticeFixture.isInstalled("shellcheck"), "shellcheck is not installed: apt-get install shellcheck");
-        Processes.Ended ended = Processes.run(Checkout.root(), "shellcheck", "--shell=sh", "--severity=warning",
-                "--exclude=SC2120", // the pages name a zone for nodes(), the file itself does not
-                "runbooks/commands.sh", "runbooks/on-a-node.sh", "tests/rehearsal/stand-ins/aws",
-                "tests/rehearsal/stand-ins/ssh");
-        assertEquals("", ended.out());
-    }
 }

@@ -52,8 +52,12 @@ public final class ClusterShell implements NodeCommands {
     }
 
     @Override
-    public Exit run(Map<String, String> variables, List<String> call, Consumer<String> output) {
-        return shell.run(withShared(variables), call, output);
+    public Exit run(
+            Map<String, String> variables,
+            List<String> call,
+            Consumer<String> data,
+            Consumer<String> messages) {
+        return shell.run(withShared(variables), call, data, messages);
     }
 
     @Override

@@ -46,13 +46,21 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
     }
 
     @Override
-    public Exit run(Map<String, String> variables, List<String> call, Consumer<String> output) {
-        return run(variables, call, output, stop);
+    public Exit run(
+            Map<String, String> variables,
+            List<String> call,
+            Consumer<String> data,
+            Consumer<String> messages) {
+        if (!variables.containsKey(FRAMED)) {
+            return run(variables, call, data, messages, stop);
+        }
+        Frame frame = new Frame();
+        return frame.unwrap(run(variables, call, frame, messages, stop), data, messages);
     }
 
     @Override
     public void runDespiteInterrupt(Map<String, String> variables, List<String> call) {
-        run(variables, call, line -> {}, new Stop());
+        run(variables, call, line -> {}, line -> {}, new Stop());
     }
 
     /** Closes the ssh connections, also after Ctrl-C. */
@@ -72,21 +80,25 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
     }
 
     private Exit run(
-            Map<String, String> variables, List<String> call, Consumer<String> output, Stop until) {
+            Map<String, String> variables,
+            List<String> call,
+            Consumer<String> data,
+            Consumer<String> messages,
+            Stop until) {
         try {
             List<String> command = new ArrayList<>(List.of("sh", script()));
             command.addAll(call);
-            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+            ProcessBuilder builder = new ProcessBuilder(command);
             builder.redirectInput(new File("/dev/null")).environment().clear();
             builder.environment().putAll(env);
             builder.environment().putAll(variables);
             builder.environment().put("ETCD_OPS_SSH", sshSession().toString());
-            Watchdog watchdog = silence -> whyGiveUp(variables, call, silence, until, output);
+            Watchdog watchdog = silence -> whyGiveUp(variables, call, silence, until, messages);
             return until.isAsked()
                     ? Exit.FAILURE
-                    : await(builder.start(), new Lines(output), watchdog, until);
+                    : await(builder.start(), new Lines(data), new Lines(messages), watchdog, until);
         } catch (IOException e) {
-            output.accept("Cannot run " + COMMANDS + ": " + e.getMessage());
+            messages.accept("Cannot run " + COMMANDS + ": " + e.getMessage());
             return Exit.FAILURE;
         } catch (InterruptedException e) {
             stop.ask();
@@ -107,17 +119,17 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
             List<String> call,
             Duration silence,
             Stop until,
-            Consumer<String> output) {
+            Consumer<String> messages) {
         List<String> nodes = call.stream().filter(word -> word.startsWith("i-")).toList();
         List<String> hanging = new ArrayList<>();
         if (!nodes.isEmpty() && !call.contains(PROBE)) {
             Map<String, String> limited = new HashMap<>(variables);
             limited.put(LONGEST_SILENCE, Long.toString(PROBED_AFTER.toSeconds()));
-            run(limited, NodeCommands.call(nodes, PROBE), hanging::add, until);
+            run(limited, NodeCommands.call(nodes, PROBE), hanging::add, line -> {}, until);
             hanging.removeIf(line -> !line.startsWith("vol-"));
         }
         if (!hanging.isEmpty()) {
-            output.accept(String.join(" and ", hanging) + " hangs");
+            messages.accept(String.join(" and ", hanging) + " hangs");
             return Optional.of(Exit.VOLUME_HANGS);
         }
         long limit =
@@ -127,24 +139,26 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
         if (silence.toSeconds() < limit) {
             return Optional.empty();
         }
-        output.accept("no answer within " + silence.toSeconds() + " s");
+        messages.accept("no answer within " + silence.toSeconds() + " s");
         return Optional.of(Exit.FAILURE);
     }
 
     /** Does not wait for the end of the output, because an ssh control master keeps it open. */
-    private static Exit await(Process process, Lines output, Watchdog watchdog, Stop stop)
+    private static Exit await(
+            Process process, Lines data, Lines messages, Watchdog watchdog, Stop stop)
             throws IOException, InterruptedException {
         long heardAt = System.nanoTime();
         long checkedAt = heardAt;
-        InputStream printed = process.getInputStream();
-        try (output) {
+        try (data;
+                messages) {
             while (!stop.isAsked()) {
                 boolean hasEnded = process.waitFor(100, TimeUnit.MILLISECONDS);
-                if (printed.available() > 0) {
+                if (pass(process.getInputStream(), data) + pass(process.getErrorStream(), messages)
+                        > 0) {
                     heardAt = System.nanoTime();
                     checkedAt = heardAt;
                 }
-                output.write(printed.readNBytes(printed.available()));
+
                 if (hasEnded) {
                     return Exit.of(process.exitValue());
                 }
@@ -163,6 +177,13 @@ public final class CommandsFile implements NodeCommands, AutoCloseable {
             process.destroy();
             children.forEach(ProcessHandle::destroy);
         }
+    }
+
+    /** Returns how many bytes were waiting. */
+    private static int pass(InputStream from, Lines to) throws IOException {
+        byte[] waiting = from.readNBytes(from.available());
+        to.write(waiting);
+        return waiting.length;
     }
 
     /** A command that was started from a catalog has no clone, and carries the files in its jar. */

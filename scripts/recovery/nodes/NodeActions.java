@@ -6,16 +6,13 @@ import aws.Connection;
 
 import cluster.ProblemCode;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import report.CommandWords;
 
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.ManagerState;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberUrls;
+import scripts.recovery.state.Peer;
 import scripts.recovery.state.UnusableCopy;
 
 import steps.NodeStep;
@@ -90,15 +87,12 @@ public record NodeActions(
 
     /** The processes that keep a volume mounted. Throws if the node cannot be asked. */
     public List<String> usersOf(String volume, String node) throws Halt {
-        List<String> lines = new ArrayList<>();
-        NodeCommands.Exit exit =
+        NodeCommands.Output answer =
                 commands.run(
-                        Map.of(), List.of("on_node", node, "volume_users", volume), lines::add);
-        new NodeCommands.Output(exit, lines).haltIfFailed();
-        return lines.stream()
-                .filter(line -> line.startsWith("process="))
-                .map(line -> line.replaceFirst("=", " "))
-                .toList();
+                        Map.of(NodeCommands.FRAMED, "yes"),
+                        List.of("on_node", node, "volume_users", volume));
+        answer.haltIfFailed();
+        return Fields.of(answer.data()).all("process").stream().map("process "::concat).toList();
     }
 
     /** Throws if the AWS CLI cannot reach EC2, or may not detach the volume. */
@@ -128,9 +122,9 @@ public record NodeActions(
 
     /** What Auto Scaling says about its latest attempt in this zone. */
     public String launchStatus(String zone) {
-        List<String> lines = new ArrayList<>();
-        commands.run(Map.of("ETCD", "main"), List.of("launch_status", zone), lines::add);
-        return String.join(" ", lines);
+        NodeCommands.Output answer =
+                commands.run(Map.of("ETCD", "main"), List.of("launch_status", zone));
+        return answer.failure().orElse(String.join(" ", answer.data()));
     }
 
     /** Waits for a part of the time limit. Returns whether all have mounted a volume. */
@@ -150,30 +144,23 @@ public record NodeActions(
             String etcd, MemberDisk member, String peerPort, Duration waited) throws Halt {
         List<String> call = new ArrayList<>(List.of("wait_until", "300"));
         call.addAll(onVolume(member, "known_members", member.state().token(), peerPort));
-        List<String> lines = new ArrayList<>();
-        Consumer<String> output =
-                line -> {
-                    lines.add(line);
-                    if (!line.startsWith("[")) {
-                        progress.accept(line);
-                    }
-                };
-        NodeCommands.Exit exit =
-                commands.run(
-                        Map.of("ETCD", etcd, WAITED, Long.toString(waited.toSeconds())),
-                        call,
-                        output);
-        if (!hasEnded(new NodeCommands.Output(exit, lines))) {
+        NodeCommands.Output answer =
+                commands.run(Map.of("ETCD", etcd, WAITED, Long.toString(waited.toSeconds())), call);
+        answer.messages().forEach(progress);
+        if (!hasEnded(answer)) {
             return Optional.empty();
         }
+        List<Peer> peers =
+                answer.data().stream()
+                        .flatMap(line -> EtcdJson.peers(line).stream())
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new Halt(
+                                                ProblemCode.STEP_FAILED,
+                                                "etcd did not list its members."));
         Set<String> urls = new TreeSet<>();
-        try {
-            for (JsonNode peer : new ObjectMapper().readTree(lines.get(lines.size() - 1))) {
-                peer.path("peerURLs").forEach(url -> urls.add(url.asText()));
-            }
-        } catch (JsonProcessingException garbled) {
-            throw new Halt(ProblemCode.STEP_FAILED, "etcd did not list its members.");
-        }
+        peers.forEach(peer -> urls.addAll(peer.urls()));
         return Optional.of(urls);
     }
 
@@ -394,12 +381,6 @@ public record NodeActions(
                                 "HOLD_API_SERVERS",
                                 ""));
         variables.putAll(more);
-        List<String> lines = new ArrayList<>();
-        Consumer<String> output =
-                line -> {
-                    lines.add(line);
-                    progress.accept(line);
-                };
-        return new NodeCommands.Output(commands.run(variables, call, output), lines);
+        return commands.run(variables, call, progress);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Runs the functions of {@code runbooks/commands.sh} for {@link NodeQueries} and {@link
@@ -18,6 +19,11 @@ import java.util.function.Consumer;
 public interface NodeCommands {
     /** With this variable, a function fails once it has printed nothing for so many seconds. */
     String LONGEST_SILENCE = "ETCD_OPS_SILENCE";
+
+    /**
+     * With this variable, a single function on a node fails unless its whole answer has arrived.
+     */
+    String FRAMED = "ETCD_OPS_FRAMED";
 
     /**
      * How a function has ended. The special codes are those of sysexits.h, which sh does not use.
@@ -43,8 +49,13 @@ public interface NodeCommands {
         }
     }
 
-    /** The result of a function, with its stdout and stderr. */
-    record Output(Exit exit, List<String> lines) {
+    /**
+     * The result of a function.
+     *
+     * @param data its stdout
+     * @param messages its stderr, which is for people
+     */
+    record Output(Exit exit, List<String> data, List<String> messages) {
         boolean isSuccess() {
             return exit == Exit.SUCCESS;
         }
@@ -55,7 +66,7 @@ public interface NodeCommands {
                 return Optional.empty();
             }
             return Optional.of(
-                    lines.stream()
+                    Stream.concat(data.stream(), messages.stream())
                             .filter(line -> !line.startsWith("Timed out after "))
                             .reduce((earlier, later) -> later)
                             .map(Output::withClockHint)
@@ -80,13 +91,35 @@ public interface NodeCommands {
     /**
      * @param variables added to the environment
      * @param call the function and its arguments
-     * @param output gets each line when it is printed
+     * @param data gets each line of stdout
+     * @param messages gets each line of stderr
      */
-    Exit run(Map<String, String> variables, List<String> call, Consumer<String> output);
+    Exit run(
+            Map<String, String> variables,
+            List<String> call,
+            Consumer<String> data,
+            Consumer<String> messages);
+
+    /**
+     * @param progress gets each line of both streams when it is printed
+     */
+    default Output run(
+            Map<String, String> variables, List<String> call, Consumer<String> progress) {
+        List<String> data = new ArrayList<>();
+        List<String> messages = new ArrayList<>();
+        return new Output(
+                run(variables, call, progress.andThen(data::add), progress.andThen(messages::add)),
+                data,
+                messages);
+    }
+
+    default Output run(Map<String, String> variables, List<String> call) {
+        return run(variables, call, line -> {});
+    }
 
     /** For cleaning up, which Ctrl-C must not prevent. The result is ignored. */
     default void runDespiteInterrupt(Map<String, String> variables, List<String> call) {
-        run(variables, call, line -> {});
+        run(variables, call);
     }
 
     /** The words of a call that ends with a list, such as nodes. */

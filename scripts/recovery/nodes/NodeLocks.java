@@ -6,7 +6,6 @@ import scripts.recovery.state.Halt;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,10 +38,8 @@ public final class NodeLocks {
     /** Fails on a node that a live run from another machine has locked. */
     public void take(List<String> nodes, String ownMachine, Duration validFor) throws Halt {
         machine = ownMachine;
-        List<String> lines = new ArrayList<>();
-        NodeCommands.Exit exit =
-                commands.run(Map.of("ETCD", "main"), call(nodes, validFor), lines::add);
-        Optional<String> failure = new NodeCommands.Output(exit, lines).failure();
+        Optional<String> failure =
+                commands.run(Map.of("ETCD", "main"), call(nodes, validFor)).failure();
         if (failure.isPresent()) {
             throw new Halt(ProblemCode.CHECK_FAILED, "Cannot lock the cluster. " + failure.get());
         }

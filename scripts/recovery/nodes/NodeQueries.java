@@ -21,9 +21,11 @@ import scripts.recovery.state.LogEntry;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
+import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Registration;
 import scripts.recovery.state.RestoreSupport;
+import scripts.recovery.state.WalScan;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,6 +58,8 @@ public final class NodeQueries {
     /** Longer than a probe of a volume. */
     private static final Duration SUSPECT_SILENCE = Duration.ofSeconds(30);
 
+    private static final List<String> NO_WAIT = List.of("--no-wait");
+
     private final Map<String, Node> hung = new HashMap<>();
     private final ClusterShell commands;
     private final Ec2Queries ec2;
@@ -74,7 +78,9 @@ public final class NodeQueries {
      */
     public RestoreSupport restoreSupport(String etcd, String version, Observation now) {
         List<Node> managed =
-                now.nodes().stream().filter(node -> node.manager(etcd).isPresent()).toList();
+                now.nodes().stream()
+                        .filter(node -> node.member(etcd).manager().isPresent())
+                        .toList();
         List<Node> asked = managed.size() >= now.etcd(etcd).quorum() ? managed : now.nodes();
         return asked.stream()
                 .map(node -> restoreSupport(etcd, version, node))
@@ -84,11 +90,15 @@ public final class NodeQueries {
 
     private RestoreSupport restoreSupport(String etcd, String version, Node node) {
         List<String> call = List.of("on_node", node.id(), "restore_support", version);
-        if (!support.containsKey(call) && node.manager(etcd).isPresent() && !version.isEmpty()) {
-            List<String> answer = ask(etcd, call).lines();
+        if (!support.containsKey(call)
+                && node.member(etcd).manager().isPresent()
+                && !version.isEmpty()) {
+            NodeCommands.Output answer = ask(etcd, call);
             for (RestoreSupport known : RestoreSupport.values()) {
                 String word = known.name().toLowerCase(Locale.ROOT);
-                if (known != RestoreSupport.UNKNOWN && answer.contains(word)) {
+                if (known != RestoreSupport.UNKNOWN
+                        && answer.isSuccess()
+                        && answer.data().contains(word)) {
                     support.put(call, known);
                 }
             }
@@ -99,9 +109,9 @@ public final class NodeQueries {
     /** A read without a leader takes 5 s to time out, so it waits only if one can be elected. */
     public List<Node> describe(List<Instance> instances, Collection<String> etcds) {
         commands.remember(ec2.logins(instances.stream().map(Instance::id).toList()));
-        List<Node> nodes = askAll(instances, call(etcds, "--no-wait"), USUAL_SILENCE);
+        List<Node> nodes = askAll(instances, etcds, NO_WAIT, USUAL_SILENCE);
         boolean mayElect = etcds.stream().anyMatch(etcd -> mayBeElecting(nodes, etcd));
-        return mayElect ? askAll(instances, etcds, USUAL_SILENCE) : nodes;
+        return mayElect ? askAll(instances, etcds, List.of(), USUAL_SILENCE) : nodes;
     }
 
     /** The nodes that run only an API server. */
@@ -122,7 +132,7 @@ public final class NodeQueries {
         instances.stream()
                 .filter(each -> !open.contains(each))
                 .forEach(each -> nodes.add(hung.get(each.id())));
-        nodes.addAll(askAll(open, call(etcds, "--no-wait"), SUSPECT_SILENCE));
+        nodes.addAll(askAll(open, etcds, NO_WAIT, SUSPECT_SILENCE));
         nodes.stream()
                 .filter(node -> node.failure().isPresent())
                 .forEach(node -> hung.put(node.id(), node));
@@ -133,34 +143,55 @@ public final class NodeQueries {
     private static boolean mayBeElecting(List<Node> nodes, String etcd) {
         long voters =
                 nodes.stream()
-                        .filter(node -> node.runs(etcd) || node.failure().isPresent())
+                        .filter(node -> node.member(etcd).runs() || node.failure().isPresent())
                         .count();
-        return voters > 1 && nodes.stream().anyMatch(node -> node.skippedRead(etcd));
+        return voters > 1
+                && nodes.stream()
+                        .anyMatch(node -> node.member(etcd).is(NodeMember.Service.NOT_AWAITED));
     }
 
     private List<Node> askAll(
-            List<Instance> instances, Collection<String> arguments, Duration silence) {
+            List<Instance> instances,
+            Collection<String> etcds,
+            List<String> options,
+            Duration silence) {
         List<Supplier<Node>> answers = new ArrayList<>();
         for (Instance instance : instances) {
-            List<String> call = call(arguments, "describe_node", instance.id());
-            answers.add(Connection.beside(() -> describe(instance, call, silence)));
+            List<String> call = call(options, "describe_node", instance.id());
+            call.addAll(etcds);
+            answers.add(Connection.beside(() -> describe(instance, etcds, call, silence)));
         }
         return answers.stream().map(Supplier::get).toList();
     }
 
-    /** If a volume begins to hang after its probe, the probe of a second attempt finds that. */
-    private Node describe(Instance instance, List<String> call, Duration silence) {
+    /**
+     * A file or a process can vanish while it is read, and a volume can begin to hang after its
+     * probe. A second attempt finds that.
+     */
+    private Node describe(
+            Instance instance, Collection<String> etcds, List<String> call, Duration silence) {
         Map<String, String> variables =
                 Map.of(
                         "ETCD",
                         "main",
+                        NodeCommands.FRAMED,
+                        "yes",
                         NodeCommands.LONGEST_SILENCE,
                         Long.toString(silence.toSeconds()));
-        NodeCommands.Output answer = ask(variables, call);
-        if (answer.exit() == NodeCommands.Exit.VOLUME_HANGS) {
-            answer = ask(variables, call);
-        }
-        return Node.parse(instance, answer.isSuccess(), answer.lines());
+        NodeCommands.Output answer = commands.run(variables, call);
+        Node node = NodeParser.parse(instance, etcds, answer);
+        boolean isPartial = !answer.data().isEmpty() && hasGaps(node);
+        return isPartial || answer.exit() == NodeCommands.Exit.VOLUME_HANGS
+                ? NodeParser.parse(instance, etcds, commands.run(variables, call))
+                : node;
+    }
+
+    private static boolean hasGaps(Node node) {
+        return node.failure().isPresent()
+                || node.volumes().values().stream()
+                        .anyMatch(volume -> volume.whyUnread().isPresent())
+                || node.members().values().stream()
+                        .anyMatch(member -> member.state() == NodeMember.State.UNKNOWN);
     }
 
     /** Has the node check the data that the member's state file names. */
@@ -175,37 +206,22 @@ public final class NodeQueries {
                                 member.volumeId(),
                                 CommandWords.quoted(member.state().token()),
                                 CommandWords.quoted(member.state().version())));
-        long applied =
-                answer.lines().stream()
-                        .filter(line -> line.matches("applied=\\d{1,18}"))
-                        .mapToLong(line -> Long.parseLong(line.split("=")[1]))
-                        .findFirst()
-                        .orElse(0);
-        FileCheck.Result result =
-                switch (answer.exit()) {
-                    case SUCCESS -> FileCheck.Result.INTACT;
-                    case COPY_UNUSABLE -> FileCheck.Result.DAMAGED;
-                    case FAILURE, STILL_WAITING, VOLUME_HANGS -> FileCheck.Result.UNKNOWN;
-                };
-        String reason = answer.failure().orElse("").replace(member.nodeId() + ": ", "");
-        return new FileCheck(result, reason, applied);
+        return Answers.fileCheck(answer, member.nodeId());
     }
 
     /** The last entries in the database and the WAL of a member that does not serve. */
-    public List<LogEntry> lastEntries(String etcd, MemberDisk member) throws Halt {
+    public WalScan lastEntries(String etcd, MemberDisk member) {
         return entries(etcd, member, "last_entries", List.of());
     }
 
     /** What a serving member has at the indexes of these entries. */
-    public List<LogEntry> findEntries(String etcd, MemberDisk member, List<LogEntry> wanted)
-            throws Halt {
+    public WalScan findEntries(String etcd, MemberDisk member, List<LogEntry> wanted) {
         List<String> indexes =
                 wanted.stream().map(entry -> Long.toString(entry.index())).distinct().toList();
         return entries(etcd, member, "find_entries", indexes);
     }
 
-    private List<LogEntry> entries(
-            String etcd, MemberDisk member, String function, List<String> indexes) throws Halt {
+    private WalScan entries(String etcd, MemberDisk member, String function, List<String> indexes) {
         String token = CommandWords.quoted(member.token());
         NodeCommands.Output answer =
                 ask(
@@ -217,8 +233,7 @@ public final class NodeQueries {
                                 function,
                                 member.volumeId(),
                                 token));
-        answer.haltIfFailed();
-        return answer.lines().stream().flatMap(line -> LogEntry.parse(line).stream()).toList();
+        return Answers.scan(answer);
     }
 
     /** The end of a member's log. */
@@ -231,7 +246,12 @@ public final class NodeQueries {
             for (Node node : now.nodes()) {
                 if (node.failure().isEmpty()) {
                     List<String> call = List.of("on_node", node.id(), "log_here", "3");
-                    logs.add(new LogTail(etcd.etcd(), node.id(), ask(etcd.etcd(), call).lines()));
+                    NodeCommands.Output answer = commands.run(Map.of("ETCD", etcd.etcd()), call);
+                    logs.add(
+                            new LogTail(
+                                    etcd.etcd(),
+                                    node.id(),
+                                    answer.isSuccess() ? answer.data() : answer.messages()));
                 }
             }
         }
@@ -247,8 +267,7 @@ public final class NodeQueries {
                         .distinct()
                         .collect(Collectors.joining(" "));
         Map<String, String> variables = Map.of("ETCD", etcds, "EVIDENCE", evidence.toString());
-        return commands.run(variables, call(reachable, "save_logs"), line -> {})
-                == NodeCommands.Exit.SUCCESS;
+        return commands.run(variables, call(reachable, "save_logs")).isSuccess();
     }
 
     /**
@@ -284,7 +303,7 @@ public final class NodeQueries {
     public Map<String, String> hashes(String etcd, List<String> nodes, long revision) {
         Map<String, String> hashes = new TreeMap<>();
         Set<String> compactions = new HashSet<>();
-        for (String line : ask(etcd, call(nodes, "data_hashes", Long.toString(revision))).lines()) {
+        for (String line : ask(etcd, call(nodes, "data_hashes", Long.toString(revision))).data()) {
             String[] words = line.split(" ");
             if (words.length == 3 && nodes.contains(words[0])) {
                 hashes.put(words[0], words[1]);
@@ -315,7 +334,7 @@ public final class NodeQueries {
             if (!answer.isSuccess()) {
                 return List.of();
             }
-            answer.lines().stream()
+            answer.data().stream()
                     .filter(CHECKSUM.asMatchPredicate())
                     .forEach(line -> counts.merge(line, 1, Integer::sum));
         }
@@ -333,7 +352,8 @@ public final class NodeQueries {
         NodeCommands.Output answer =
                 ask("main", List.of("on_node", node, "list_keys", CommandWords.quoted(first)));
         String why = answer.failure().orElse("The list is incomplete.");
-        return ListedKeys.parse(answer.lines())
+        return Answers.keys(answer.data())
+                .filter(any -> answer.isSuccess())
                 .orElseThrow(
                         () ->
                                 new Halt(
@@ -346,10 +366,7 @@ public final class NodeQueries {
         for (String node : now.nodeIds()) {
             NodeCommands.Output answer = ask("main", List.of("on_node", node, "registered_nodes"));
             if (answer.isSuccess()) {
-                return Optional.of(
-                        answer.lines().stream()
-                                .flatMap(line -> Registration.parse(line).stream())
-                                .toList());
+                return Optional.of(Answers.registrations(answer.data()));
             }
         }
         return Optional.empty();
@@ -380,11 +397,11 @@ public final class NodeQueries {
     }
 
     private NodeCommands.Output ask(String etcd, List<String> call) {
-        return ask(Map.of("ETCD", etcd), call);
-    }
-
-    private NodeCommands.Output ask(Map<String, String> variables, List<String> call) {
-        List<String> lines = new ArrayList<>();
-        return new NodeCommands.Output(commands.run(variables, call, lines::add), lines);
+        boolean isOneAnswer = Set.of("on_node", "repeatably_on_node").contains(call.get(0));
+        return commands.run(
+                isOneAnswer
+                        ? Map.of("ETCD", etcd, NodeCommands.FRAMED, "yes")
+                        : Map.of("ETCD", etcd),
+                call);
     }
 }

@@ -25,7 +25,7 @@ final class Comparisons {
 
     /** Empty if fewer than two members serve, or if their hashes could not be compared. */
     Optional<Comparison> of(String etcd, List<Node> nodes) {
-        List<Node> serving = nodes.stream().filter(node -> node.serves(etcd)).toList();
+        List<Node> serving = nodes.stream().filter(node -> node.member(etcd).serves()).toList();
         Comparison known = latest.get(etcd);
         if (known == null || !known.covers(serving)) {
             forget(etcd);
@@ -40,7 +40,10 @@ final class Comparisons {
 
     private Optional<Comparison> compare(String etcd, List<Node> serving) {
         long revision =
-                serving.stream().mapToLong(node -> node.revision(etcd).orElse(0)).min().orElse(0);
+                serving.stream()
+                        .mapToLong(node -> node.member(etcd).revision().orElse(0))
+                        .min()
+                        .orElse(0);
         if (serving.size() < 2 || revision == 0) {
             return Optional.empty();
         }
@@ -50,7 +53,7 @@ final class Comparisons {
         Map<String, String> nodeByHash = new LinkedHashMap<>();
         for (Node node : serving) {
             if (byNode.containsKey(node.id())) {
-                hashes.put(node.incarnation(etcd), byNode.get(node.id()));
+                hashes.put(Comparison.incarnation(node, etcd), byNode.get(node.id()));
                 nodeByHash.putIfAbsent(byNode.get(node.id()), node.id());
             }
         }

@@ -26,12 +26,10 @@ import java.util.stream.Collectors;
  */
 final class FileChecks {
     /** The data of one member, until it is moved or created again. */
-    record Data(String volume, String token, String directories) {
+    record Data(String volume, String token, List<String> inodes) {
         static Data of(MemberDisk disk) {
             return new Data(
-                    disk.volumeId(),
-                    disk.token(),
-                    disk.node().orElseThrow().directories(disk.volume().orElseThrow()));
+                    disk.volumeId(), disk.token(), disk.directories().orElseThrow().inodes());
         }
     }
 
@@ -53,7 +51,7 @@ final class FileChecks {
     /** The volumes on which a check has met an I/O error. */
     Set<String> unreadableVolumes() {
         return results.keySet().stream()
-                .filter(data -> results.get(data).check.hasMetIoError())
+                .filter(data -> results.get(data).check.is(FileCheck.Result.IO_ERROR))
                 .map(Data::volume)
                 .collect(Collectors.toSet());
     }
@@ -80,12 +78,16 @@ final class FileChecks {
             }
             check(etcd, silent.stream().filter(disk -> isDue(etcd, disk)).toList());
             for (MemberDisk disk : silent) {
-                Optional.ofNullable(results.get(Data.of(disk)))
-                        .ifPresent(
-                                known ->
-                                        nodes.compute(
-                                                disk.nodeId(),
-                                                (id, node) -> node.with(etcd, known.check)));
+                Checked known = results.get(Data.of(disk));
+                if (known != null) {
+                    FileCheck check =
+                            now.commits(etcd).awaits(disk.member())
+                                    ? known.check.ofAwaitedMember()
+                                    : known.check;
+                    nodes.compute(
+                            disk.nodeId(),
+                            (id, node) -> node.with(etcd, member -> member.checked(check)));
+                }
             }
         }
         isFirstLook = false;
@@ -93,7 +95,7 @@ final class FileChecks {
     }
 
     private static boolean answers(String etcd, Node node) {
-        return node.serves(etcd) || node.revision(etcd).isPresent();
+        return node.member(etcd).serves() || node.member(etcd).revision().isPresent();
     }
 
     /** Later in a run, a silent member is usually one that the run has stopped or just started. */
@@ -101,20 +103,21 @@ final class FileChecks {
         Node node = disk.node().orElseThrow();
         Checked known = results.get(Data.of(disk));
         if (known != null) {
-            boolean isNewFailure = !known.hadExited || !known.manager.equals(node.manager(etcd));
-            return !known.check.is(FileCheck.Result.DAMAGED)
-                    && node.hasExited(etcd)
-                    && node.manager(etcd).isPresent()
+            boolean isNewFailure =
+                    !known.hadExited || !known.manager.equals(node.member(etcd).manager());
+            return !known.check.isUnusable()
+                    && node.member(etcd).hasExited()
+                    && node.member(etcd).manager().isPresent()
                     && isNewFailure;
         }
-        if (node.manager(etcd).isPresent()) {
-            return isFirstLook || node.hasExited(etcd);
+        if (node.member(etcd).manager().isPresent()) {
+            return isFirstLook || node.member(etcd).hasExited();
         }
         // After a switch, the log is that of the old data. A pod that is stopped logs an exit too.
         boolean isSuspect =
                 isFirstLook
-                        ? node.hasManifest(etcd) || node.hasExited(etcd)
-                        : node.hasManifest(etcd) && node.hasExited(etcd);
+                        ? node.member(etcd).hasManifest() || node.member(etcd).hasExited()
+                        : node.member(etcd).hasManifest() && node.member(etcd).hasExited();
         return isSuspect && disk.hasStarted(disk.state().token());
     }
 
@@ -136,7 +139,10 @@ final class FileChecks {
                     Node node = disk.node().orElseThrow();
                     results.put(
                             Data.of(disk),
-                            new Checked(answer.get(), node.manager(etcd), node.hasExited(etcd)));
+                            new Checked(
+                                    answer.get(),
+                                    node.member(etcd).manager(),
+                                    node.member(etcd).hasExited()));
                 });
     }
 }

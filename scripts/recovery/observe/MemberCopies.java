@@ -74,7 +74,7 @@ final class MemberCopies {
                                         etcd, member.nodeId(), into.resolve(BackupFiles.DATA)));
         Path packed = folder.resolve(BackupFiles.DATA);
         DatabaseFile contents = Salvaging.verify(packed, 0);
-        long bytes = member.node().orElseThrow().databaseBytes(etcd);
+        long bytes = member.status(etcd).orElseThrow().databaseBytes();
         return new Readings.Salvaged(
                 new LocalCopy(packed, member.state().version(), bytes, contents),
                 Position.of(contents),

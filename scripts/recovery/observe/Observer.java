@@ -22,6 +22,7 @@ import report.Report;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.state.Comparison;
+import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -202,7 +203,7 @@ public final class Observer {
                 now.nodes().stream()
                         .filter(
                                 node ->
-                                        !node.hasBooted()
+                                        !node.machine().shows(Machine::hasBooted)
                                                 && node.wasLaunchedWithin(USUAL_BOOT, now.time()))
                         .map(Node::id)
                         .toList();
@@ -222,7 +223,7 @@ public final class Observer {
                         .filter(repair -> repair.stage() == VolumeRepair.Stage.RETIRING)
                         .flatMap(repair -> facts.volume(repair.volume()).stream())
                         .anyMatch(volume -> node.holds(volume) && EtcdTag.isOn(volume));
-        return holdsStuckVolume || !node.hangingMounts().isEmpty();
+        return holdsStuckVolume || node.hasHangingMount();
     }
 
     private static ClusterState afterTermination(ClusterState state, List<Instance> nodes) {
@@ -251,7 +252,7 @@ public final class Observer {
         Map<String, Content> contents = new HashMap<>(facts.contents());
         for (Rebuild done : record.finishedRebuilds()) {
             String etcd = done.etcd();
-            if (nodes.stream().allMatch(node -> node.serves(etcd))) {
+            if (nodes.stream().allMatch(node -> node.member(etcd).serves())) {
                 served.put(etcd, console.time().instant());
                 contents.keySet().removeIf(id -> facts.volume(id).orElseThrow().isTaggedFor(etcd));
             }
@@ -279,7 +280,7 @@ public final class Observer {
     private Optional<String> stateStoreOf(List<Node> nodes) {
         String suffix = "/" + cluster + "/backups/etcd/main";
         return nodes.stream()
-                .flatMap(node -> node.backupStore("main").stream())
+                .flatMap(node -> node.member("main").backupStore().stream())
                 .filter(url -> url.endsWith(suffix))
                 .map(url -> url.substring(0, url.length() - suffix.length()))
                 .findFirst();

@@ -79,7 +79,7 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
         return now.record().of(etcd).isStopped()
                 && Switchover.of(etcd, now).orElseThrow().switched().stream()
                         .filter(disk -> disk.isStopped(etcd))
-                        .anyMatch(disk -> !disk.node().orElseThrow().cannotStart(etcd));
+                        .anyMatch(disk -> !disk.node().orElseThrow().member(etcd).cannotStart());
     }
 
     /** The record may be damaged, or on the machine on which an older release was interrupted. */

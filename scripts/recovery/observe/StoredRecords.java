@@ -4,9 +4,11 @@ import cluster.Problem;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.Check;
+import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.RecordFile;
 import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.VolumeFiles;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,10 +38,21 @@ public final class StoredRecords {
     public static StoredRecords on(List<Node> nodes) {
         StoredRecords found = new StoredRecords();
         for (Node node : nodes) {
-            node.records()
-                    .forEach((place, text) -> found.add(place, decoded(text), Optional.empty()));
+            found.addEncoded(
+                    node.id() + ":/var/lib/etcd-ops/recovery",
+                    node.machine().ifRead().flatMap(Machine::record));
+            node.volumes()
+                    .forEach(
+                            (id, volume) ->
+                                    found.addEncoded(
+                                            id + ":etcd-ops/recovery-" + id,
+                                            volume.files().ifRead().flatMap(VolumeFiles::record)));
         }
         return found;
+    }
+
+    private void addEncoded(String place, Optional<String> base64) {
+        base64.ifPresent(text -> add(place, decoded(text), Optional.empty()));
     }
 
     private static byte[] decoded(String base64) {

@@ -11,6 +11,7 @@ import cluster.VolumeHealth;
 import ec2.Ec2Queries;
 
 import scripts.recovery.state.Node;
+import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.VolumeRepair;
 
@@ -47,7 +48,7 @@ record VolumeSigns(
     private VolumeHealth sign(String etcd, Volume volume) {
         Optional<Node> holder = nodes.stream().filter(node -> node.holds(volume)).findFirst();
         VolumeHealth ofNode =
-                holder.map(node -> node.signOf(etcd, volume)).orElse(VolumeHealth.UNKNOWN);
+                holder.map(node -> node.volume(volume).health()).orElse(VolumeHealth.UNKNOWN);
         if (ofNode == VolumeHealth.WORKS && unreadable.contains(volume.id())) {
             return VolumeHealth.IO_ERRORS;
         }
@@ -74,8 +75,8 @@ record VolumeSigns(
 
     /** etcd-manager waits for ever, and logs no error, if the device does not appear. */
     private boolean isOverdue(String etcd, Volume volume, Node holder) {
-        return holder.manager(etcd).isPresent()
-                && !holder.runs(etcd)
+        return holder.member(etcd).manager().isPresent()
+                && !holder.member(etcd).runs()
                 && !holder.wasLaunchedWithin(TIME_TO_MOUNT, now)
                 && volume.isAttachedSince(now.minus(TIME_TO_MOUNT));
     }
@@ -95,7 +96,7 @@ record VolumeSigns(
                 etcd.volumes().stream()
                         .anyMatch(
                                 volume ->
-                                        node.holds(volume) && node.findsFault(etcd.etcd(), volume));
-        return hasFailed && !node.serves(etcd.etcd()) ? node.silent(etcd.etcd()) : node;
+                                        node.holds(volume) && node.volume(volume).health().fails());
+        return hasFailed ? node.with(etcd.etcd(), NodeMember::explained) : node;
     }
 }

@@ -1,5 +1,8 @@
 package scripts.recovery.observe;
 
+import scripts.recovery.state.Switchover;
+import scripts.recovery.state.Node;
+import cluster.ProblemCode;
 import cluster.Snapshot;
 
 import image.Inspected;
@@ -12,15 +15,18 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.Lead;
 import scripts.recovery.state.LogEntry;
 import scripts.recovery.state.MemberDisk;
-import scripts.recovery.state.Node;
+import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.WalScan;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Looks up the last entries of each silent member in the WALs of the serving quorum. The nodes read
@@ -32,6 +38,10 @@ final class WalComparisons {
     private final NodeQueries queries;
     private final Readings readings;
     private final Map<FileChecks.Data, Optional<Lead>> results = new HashMap<>();
+
+    /** Their result is only a warning, and they are read again. */
+    private final Set<FileChecks.Data> unread = new HashSet<>();
+
     private boolean isFirstLook = true;
 
     WalComparisons(NodeQueries queries, Readings readings) {
@@ -48,7 +58,7 @@ final class WalComparisons {
             serving.forEach(disk -> results.remove(FileChecks.Data.of(disk)));
             for (MemberDisk disk : disks) {
                 if (isOfSameCluster(disk, serving) && !serving.contains(disk)) {
-                    lead(etcd, disk, serving).ifPresent(lead -> leads.put(disk.volumeId(), lead));
+                    lead(etcd, disk, serving, isUnused(etcd, now)).ifPresent(lead -> leads.put(disk.volumeId(), lead));
                 }
             }
         }
@@ -102,18 +112,39 @@ final class WalComparisons {
                 && serving.stream().anyMatch(other -> other.starts(disk.token()));
     }
 
-    private Optional<Lead> lead(String etcd, MemberDisk disk, List<MemberDisk> serving) {
+    /** Whether this recovery has switched to the data, and no API server has run since. */
+private static boolean isUnused(String etcd, Observation now) {
+boolean isSwitched = now.record().of(etcd).hasNewIds() || Switchover.of(etcd, now).filter(Switchover::isServed).isPresent(); return isSwitched && now.record().hasStoppedApi() && now.allNodes().stream().noneMatch(Node::runsApiServer); }
+
+private Optional<Lead> lead(String etcd, MemberDisk disk, List<MemberDisk> serving, boolean isUnused) {
         FileChecks.Data data = FileChecks.Data.of(disk);
-        try {
-            if (!results.containsKey(data) && isDue(etcd, disk, serving)) {
-                results.put(
-                        data,
-                        compare(etcd, disk.member(), queries.lastEntries(etcd, disk), serving));
+        boolean isDue =
+                results.containsKey(data)
+                        ? unread.contains(data) && hasLeader(etcd, serving)
+                        : isDue(etcd, disk, serving);
+        if (isDue) {
+            try {
+                results.put(data, read(etcd, disk, serving, isUnused));
+                unread.remove(data);
+            } catch (Halt failed) {
+                results.put(data, Optional.of(notCompared(failed.getMessage())));
+                unread.add(data);
             }
-            return results.getOrDefault(data, Optional.empty());
-        } catch (Halt failed) {
-            return Optional.of(notCompared(failed.getMessage()));
         }
+        return results.getOrDefault(data, Optional.empty());
+    }
+
+    private Optional<Lead> read(String etcd, MemberDisk disk, List<MemberDisk> serving, boolean isUnused)
+            throws Halt {
+        WalScan scan = queries.lastEntries(etcd, disk);
+        return switch (scan.result()) {
+            case COMPLETE -> compare(etcd, disk.member(), scan.entries(), serving);
+            case DAMAGED ->
+                    compare(etcd, disk.member(), scan.entries(), serving)
+                            .filter(lead -> lead.kind() != Lead.Kind.TOO_OLD)
+                            .or(() -> Optional.of(notCompared(scan.reason())).filter(any -> !isUnused));
+            case UNREAD -> throw new Halt(ProblemCode.COPY_UNREAD, scan.reason());
+        };
     }
 
     /** Later in a run, a silent member whose files were not checked is usually just starting. */
@@ -121,41 +152,53 @@ final class WalComparisons {
         if (isFirstLook || disk.is(MemberDisk.Kind.DAMAGED)) {
             return true;
         }
-        boolean wasChecked = disk.node().orElseThrow().fileCheck(etcd).isPresent();
+        boolean wasChecked = disk.node().orElseThrow().member(etcd).fileCheck().isPresent();
         return wasChecked && hasLeader(etcd, serving);
     }
 
     /** A look can span an election. Followers may then lack entries of their "silent" leader. */
     private static boolean hasLeader(String etcd, List<MemberDisk> serving) {
         return serving.stream()
-                .anyMatch(disk -> disk.node().orElseThrow().state(etcd) == Node.State.LEADER);
+                .anyMatch(
+                        disk ->
+                                disk.node().orElseThrow().member(etcd).state()
+                                        == NodeMember.State.LEADER);
     }
 
+    /** Throws if no serving member could look for an entry. */
     private Optional<Lead> compare(
             String etcd, String member, List<LogEntry> last, List<MemberDisk> serving) throws Halt {
         List<LogEntry> open = new ArrayList<>(last);
-        int all = open.size();
-        List<Long> different = new ArrayList<>();
+        List<Long> answered = new ArrayList<>();
+        Optional<String> failure = Optional.empty();
         for (MemberDisk other : serving) {
             if (open.isEmpty()) {
                 return Optional.empty();
             }
-            for (LogEntry answer : queries.findEntries(etcd, other, open)) {
+            WalScan scan = queries.findEntries(etcd, other, open);
+            failure = failure.or(scan::whyIncomplete);
+            for (LogEntry answer : scan.entries()) {
                 open.removeIf(entry -> entry.isFoundAs(answer));
-                different.add(answer.index());
+                answered.add(answer.index());
             }
         }
-        Optional<Lead> lead =
+        Optional<LogEntry> lacked =
                 open.stream()
-                        .filter(entry -> different.contains(entry.index()))
-                        .sorted(Comparator.comparing(LogEntry::state))
-                        .map(entry -> lacking(entry, member))
-                        .findFirst();
-        if (lead.isEmpty() && all > 0 && open.size() == all) {
-            String why = "The WALs of the quorum do not reach back to its last entry.";
-            return Optional.of(new Lead(Lead.Kind.TOO_OLD, why));
+                        .filter(entry -> answered.contains(entry.index()))
+                        .min(Comparator.comparing(LogEntry::state));
+        if (lacked.isPresent()) {
+            return Optional.of(lacking(lacked.get(), member));
         }
-        return lead;
+        // Two logs that share an entry share all earlier ones.
+        open.removeIf(entry -> answered.stream().anyMatch(index -> index > entry.index()));
+        if (open.isEmpty()) {
+            return Optional.empty();
+        }
+        if (failure.isPresent()) {
+            throw new Halt(ProblemCode.COPY_UNREAD, failure.get());
+        }
+        String why = "The WALs of the quorum do not reach back to its last entry.";
+        return Optional.of(new Lead(Lead.Kind.TOO_OLD, why));
     }
 
     private static Lead lacking(LogEntry entry, String member) {

@@ -1,5 +1,7 @@
 package scripts.recovery.observe;
 
+import data.WalEnd;
+
 import image.Content;
 import image.Flaw;
 import image.Image;
@@ -71,7 +73,9 @@ final class WalReader {
                             ? List.of(new Image(last))
                             : List.of(new Image(first), new Image(last));
             Log log = Log.of(segments, false);
-            if (!log.damage().isEmpty() || log.lastIndex() == 0) {
+            if (!log.damage().isEmpty()
+                    || log.lastIndex() == 0
+                    || WalEnd.of(new Image(last)) == WalEnd.HOLE) {
                 throw Flaw.damaged("the WAL cannot be read to its end");
             }
             return log;

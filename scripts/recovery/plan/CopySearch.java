@@ -160,13 +160,15 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         if (!lacksEntries(disk, wal)) {
             return wal;
         }
-        long applied = disk.applied(etcd);
+        long applied = disk.applied(etcd).orElseThrow();
         return wal.at(new Position(RaftPosition.withUnknownTerm(applied), applied, revision(disk)));
     }
 
     /** Whether the member's database is ahead of its WAL. */
     private boolean lacksEntries(MemberDisk disk, DataCopy wal) {
-        return wal.position().filter(end -> end.index() < disk.applied(etcd)).isPresent();
+        return wal.position()
+                .flatMap(end -> disk.applied(etcd).filter(applied -> end.index() < applied))
+                .isPresent();
     }
 
     private static boolean makesSalvageNeedless(DataCopy copy, DataCopy wal) {
@@ -372,10 +374,11 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
 
     private DataCopy withoutWal(MemberDisk disk) {
         Optional<Content> saved = Optional.ofNullable(now.facts().contents().get(disk.volumeId()));
-        long commit = disk.node().map(node -> node.committedIndex(etcd)).orElse(0L);
+
         Identity identity = disk.identity(etcd);
         Optional<Position> position = Optional.empty();
-        if (revision(disk).isPresent()) {
+        if (disk.status(etcd).isPresent()) {
+            long commit = disk.status(etcd).get().committedIndex();
             position =
                     Optional.of(
                             new Position(
@@ -406,7 +409,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     }
 
     private OptionalLong revision(MemberDisk disk) {
-        return disk.node().map(node -> node.revision(etcd)).orElse(OptionalLong.empty());
+        return disk.node().map(node -> node.member(etcd).revision()).orElse(OptionalLong.empty());
     }
 
     private static Rebuild.Data dataOf(MemberDisk disk) {

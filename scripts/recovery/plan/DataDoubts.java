@@ -97,7 +97,12 @@ record DataDoubts(RebuildSources sources, Observation now) {
                                         sources.readings().lifecycleDangers(store, now.time())));
         List<String> evidence = new ArrayList<>(reset.olderCopy().stream().toList());
         reset.partial()
-                .ifPresent(copy -> evidence.add("It copied no key after " + copy.lastKey() + "."));
+                .ifPresent(
+                        copy ->
+                                evidence.add(
+                                        "It copied no key after "
+                                                + copy.lastKey()
+                                                + ", except perhaps those that Kubernetes creates by itself."));
         if (trashed.isPresent()) {
             evidence.add(
                     "It moved the cluster's own data to data-trashcan at %s. %s"

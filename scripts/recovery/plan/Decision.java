@@ -128,7 +128,7 @@ record Decision(
     private Choice keepingQuorum(String etcd) {
         Commits commits = now.commits(etcd);
         EtcdRecord record = record(etcd);
-        boolean hasShrunk = commits.quorum() < now.etcd(etcd).quorum();
+        boolean hasShrunk = commits.votesNeeded() < now.etcd(etcd).quorum();
         boolean isUnknownToEc2 =
                 record.hasNewQuorum() || servesAfterRemount(etcd) || hasShrunk && mayRebuild();
         if (usual.restoresQuorum(etcd) && !isUnknownToEc2) {
@@ -253,7 +253,7 @@ record Decision(
         boolean isOneDown =
                 !now.placement(etcd).leftOut().isEmpty()
                         || !now.commits(etcd).strangers().isEmpty()
-                        || now.nodes().stream().anyMatch(node -> node.cannotStart(etcd));
+                        || now.nodes().stream().anyMatch(node -> node.member(etcd).cannotStart());
         if (unfit.isEmpty() || isOneDown) {
             return Choice.onNodes(etcd);
         }

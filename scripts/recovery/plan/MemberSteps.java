@@ -46,7 +46,8 @@ public record MemberSteps(
                             && now.unfit(etcd).isEmpty()
                             && now.dispute(etcd).isEmpty()
                             && !history.has(Action.ADD_MEMBERS, etcd)
-                            && now.nodes().stream().noneMatch(node -> node.cannotStart(etcd));
+                            && now.nodes().stream()
+                                    .noneMatch(node -> node.member(etcd).cannotStart());
             Set<String> lost = canAdd ? lost(etcd) : Set.of();
             if (!lost.isEmpty()) {
                 etcds.add(etcd);

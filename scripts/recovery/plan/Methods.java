@@ -180,7 +180,14 @@ final class Methods {
     private Optional<DataCopy> answeringMember(Ranking ranking) {
         return ranking.copies().stream()
                 .filter(copy -> copy.is(DataCopy.Kind.MEMBER_DATABASE) && copy.isRead())
-                .filter(copy -> diskOf(copy).node().orElseThrow().revision(name).isPresent())
+                .filter(
+                        copy ->
+                                diskOf(copy)
+                                        .node()
+                                        .orElseThrow()
+                                        .member(name)
+                                        .revision()
+                                        .isPresent())
                 .filter(copy -> ranking.standing(copy) == Ranking.Standing.USABLE)
                 .filter(copy -> ranking.best().filter(copy::includes).isPresent())
                 .findFirst();

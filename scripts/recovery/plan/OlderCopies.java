@@ -49,7 +49,14 @@ record OlderCopies(RebuildSources sources, Observation now) {
         }
         Stream<Instant> directories =
                 members.stream()
-                        .flatMap(disk -> disk.node().orElseThrow().joinedAt(Reset.ETCD).stream());
+                        .flatMap(
+                                disk ->
+                                        disk
+                                                .node()
+                                                .orElseThrow()
+                                                .member(Reset.ETCD)
+                                                .joinedAt()
+                                                .stream());
         Optional<Instant> born =
                 Stream.concat(namespace.stream(), directories)
                         .min(Comparator.naturalOrder())

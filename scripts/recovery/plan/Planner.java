@@ -1,6 +1,5 @@
 package scripts.recovery.plan;
 
-import scripts.recovery.state.Node;
 import cluster.PlannedChange;
 import cluster.Problem;
 
@@ -10,6 +9,7 @@ import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.Retag;
@@ -103,12 +103,12 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
     }
 
     /** Whether it belongs to another etcd cluster, on a node that the quorum of main needs. */
-private static boolean wouldInterruptMain(FailedVolume volume) {
-List<String> nodes = volume.node().map(Node::id).stream().toList();
-return !volume.etcd().equals("main") && volume.now().commits("main").needs(nodes);
-}
+    private static boolean wouldInterruptMain(FailedVolume volume) {
+        List<String> nodes = volume.node().map(Node::id).stream().toList();
+        return !volume.etcd().equals("main") && volume.now().commits("main").needs(nodes);
+    }
 
-private RecoveryPlan onUsableVolumes(Observation now, History history, List<Doubt> doubts) {
+    private RecoveryPlan onUsableVolumes(Observation now, History history, List<Doubt> doubts) {
         RecoveryPlan plan = recovery(now, history, doubts);
         return withRebuildsAfterRetagging(plan, history).orElse(plan);
     }
@@ -126,7 +126,10 @@ private RecoveryPlan onUsableVolumes(Observation now, History history, List<Doub
         // A remount or a snapshot may still yield the data that is missing now.
         boolean isWrongTarget = request.target().isPresent() && then.refusal().isPresent();
         // The next plan may give main a member to spare, or stop it anyway.
-List<PlannedStep> harmless = isWrongTarget ? List.of() : repairs.only(each -> !wouldInterruptMain(each)).harmless();
+        List<PlannedStep> harmless =
+                isWrongTarget
+                        ? List.of()
+                        : repairs.only(each -> !wouldInterruptMain(each)).harmless();
         if (harmless.isEmpty()) {
             return then.withoutRebuilds(List.of()).after(repairs, harmless).refused(obstacle.get());
         }

@@ -12,9 +12,9 @@ import scripts.recovery.state.Check;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
+import scripts.recovery.state.Machine;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberUrls;
-import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestoreSupport;
@@ -106,7 +106,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
 
     private List<String> lackingCurl() {
         return now.nodes().stream()
-                .filter(Node::lacksCurl)
+                .filter(node -> node.machine().shows(Machine::lacksCurl))
                 .map(node -> node.id() + " lacks curl, which a rejoin needs.")
                 .toList();
     }

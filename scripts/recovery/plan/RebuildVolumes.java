@@ -59,7 +59,11 @@ public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation
         }
         Placement placement = now.placement(etcd);
         Predicate<MemberDisk> cannotStart =
-                disk -> placement.nodeOf(disk).filter(node -> node.cannotStart(etcd)).isPresent();
+                disk ->
+                        placement
+                                .nodeOf(disk)
+                                .filter(node -> node.member(etcd).cannotStart())
+                                .isPresent();
         List<MemberDisk> missing =
                 members.stream()
                         .filter(disk -> disk.is(Kind.MISSING) && snapshotFor(disk).isEmpty())

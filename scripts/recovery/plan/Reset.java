@@ -5,13 +5,13 @@ import cluster.ProblemCode;
 
 import image.ClusterIdentity;
 import image.KeyCopy;
-import image.KubeSystem;
 import image.Revisions.Revision;
 
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
+import scripts.recovery.state.Namespaces;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Trashed;
@@ -172,11 +172,11 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, Optional<String> ol
     private static Optional<KeyCopy> unconfirmedRestore(Readings readings, Observation now)
             throws Halt {
         Optional<Node> node = answering(now);
-        Optional<Revision> system = node.flatMap(each -> each.namespace(KubeSystem.KEY));
+        Optional<Revision> system = node.flatMap(each -> namespaces(each).kubeSystem());
         if (system.isEmpty() || now.disks(ETCD).stream().anyMatch(MemberDisk::isAccepted)) {
             return Optional.empty();
         }
-        Optional<Revision> other = node.get().namespace(KeyCopy.KUBE_PUBLIC);
+        Optional<Revision> other = namespaces(node.get()).kubePublic();
         boolean mayBeRestored =
                 other.isPresent()
                         ? other.get().createdAt() < system.get().createdAt()
@@ -189,7 +189,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, Optional<String> ol
     }
 
     /** That of the present data, unless it is the cluster's own whatever the trashcans hold. */
-    private static Optional<ClusterIdentity> identityInDoubt(Observation now) throws Halt {
+    private static Optional<ClusterIdentity> identityInDoubt(Observation now) {
         List<Trashed> trashed = Trashed.of(ETCD, now);
         if (trashed.isEmpty()) {
             return Optional.empty();
@@ -202,27 +202,26 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, Optional<String> ol
                 .allMatch(data -> needsNoComparison(present, now.time(), data));
     }
 
-    private static Optional<ClusterIdentity> current(Observation now) throws Halt {
+    private static Optional<ClusterIdentity> current(Observation now) {
         if (!now.serves(ETCD)) {
             boolean hasNoData =
                     now.disks(ETCD).stream()
                             .allMatch(disk -> disk.is(Kind.MISSING, Kind.EMPTY, Kind.LEFTOVERS));
             return hasNoData ? Optional.of(ClusterIdentity.BLANK) : Optional.empty();
         }
-        String unread =
-                "main has a trashcan, and no member answered the read of " + KubeSystem.KEY + ".";
-        Node node = answering(now).orElseThrow(() -> new Halt(ProblemCode.COPY_UNREAD, unread));
-        return Optional.of(identity(node, now));
+        return answering(now).map(node -> identity(node, now));
     }
 
     private static Optional<Node> answering(Observation now) {
-        boolean serves = now.etcdNames().contains(ETCD) && now.serves(ETCD);
-        return serves
-                ? now.nodes().stream().filter(Node::hasLookedUpKubeSystem).findFirst()
-                : Optional.empty();
+        return now.nodes().stream().filter(node -> node.member(ETCD).serves()).findFirst();
+    }
+
+    /** A member counts as serving only if it has reported them. */
+    private static Namespaces namespaces(Node serving) {
+        return serving.member(ETCD).namespaces().ifRead().orElseThrow();
     }
 
     private static ClusterIdentity identity(Node node, Observation now) {
-        return ClusterIdentity.of(node.kubeSystem(), now.revision(ETCD).orElse(0));
+        return ClusterIdentity.of(namespaces(node).identity(), now.revision(ETCD).orElseThrow());
     }
 }

@@ -21,7 +21,7 @@ public sealed interface SafetyCopy {
     record OfMember(String etcd, Volume volume, Node node) implements SafetyCopy {
         @Override
         public String key() {
-            return etcd + " " + volume.id() + " " + node.revision(etcd).orElse(0);
+            return etcd + " " + volume.id() + " " + node.member(etcd).revision().orElse(0);
         }
     }
 

@@ -37,7 +37,10 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
      * @param stored the backups and snapshots
      */
     DataCopy best(MemberDisk disk, List<DataCopy> stored) throws Halt, UnusableCopy {
-        return best(base -> join(disk, base), trashed.isEmpty() ? disk.applied(etcd) : 0, stored);
+        return best(
+                base -> join(disk, base),
+                trashed.isEmpty() ? disk.applied(etcd).orElse(0L) : 0,
+                stored);
     }
 
     /** The same for damaged files in a snapshot. If nothing fits, the result has a flaw. */

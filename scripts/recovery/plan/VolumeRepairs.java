@@ -6,6 +6,7 @@ import cluster.ProblemCode;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Lead;
+import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
@@ -200,7 +201,7 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
             return Optional.empty();
         }
         String why =
-                node.get().hasFailedRoot()
+                node.get().machine().shows(Machine::hasFailedRoot)
                         ? "The root volume has failed too"
                         : volume.id() + " hangs";
         return Optional.of(

@@ -68,7 +68,7 @@ final class Closing {
         for (EtcdCluster etcd : now.etcds()) {
             List<String> members = now.voters(etcd.etcd());
             List<String> serving = members.stream().filter(now.serving(etcd)::contains).toList();
-            members = serving.size() >= now.commits(etcd.etcd()).quorum() ? serving : members;
+            members = serving.size() >= now.commits(etcd.etcd()).votesNeeded() ? serving : members;
             boolean isCompared =
                     serving.equals(members) && seen.history().hasJustFormedQuorum(etcd.etcd());
             if (!isCompared && now.dispute(etcd.etcd()).isEmpty()) {
@@ -89,7 +89,7 @@ final class Closing {
         List<String> working = new ArrayList<>(apiServers());
         for (EtcdCluster etcd : now.etcds()) {
             List<String> members = now.voters(etcd.etcd());
-            if (members.size() < now.commits(etcd.etcd()).quorum()) {
+            if (members.size() < now.commits(etcd.etcd()).votesNeeded()) {
                 throw new Halt(ProblemCode.ETCD_SILENT, now.silence());
             }
             boolean isCompared = compared.contains(etcd.etcd()) && !now.silent().contains(etcd);

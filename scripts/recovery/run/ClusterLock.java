@@ -70,8 +70,8 @@ final class ClusterLock implements AutoCloseable {
     }
 
     private Optional<LockHolder> otherRun(Observation now) {
-        return now.nodes().stream()
-                .flatMap(node -> node.lock().stream())
+        return now.machines()
+                .flatMap(machine -> machine.lock().stream())
                 .filter(holder -> holder.isLive() && !holder.run().equals(nodes.run()))
                 .max(Comparator.comparing(LockHolder::left));
     }
@@ -103,7 +103,7 @@ final class ClusterLock implements AutoCloseable {
                 .distinct()
                 .forEach(needed::add);
         for (Node node : needed) {
-            Optional<LockHolder> holder = node.lock();
+            Optional<LockHolder> holder = node.machine().orHalt().lock();
             if (holder.filter(each -> each.run().equals(nodes.run())).isPresent()) {
                 continue;
             }

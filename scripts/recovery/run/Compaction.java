@@ -6,6 +6,7 @@ import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.RebuildChecks;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
+import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Rebuild;
 
 import java.util.ArrayList;
@@ -31,9 +32,13 @@ record Compaction(Watch seen, NodeActions nodes, Rebuild rebuild) {
     void defragment() throws Halt {
         List<Node> members = new ArrayList<>(seen.now().nodes());
         members.removeIf(node -> !serving().contains(node.id()));
-        members.sort(Comparator.comparing(node -> node.state(rebuild.etcd()) == Node.State.LEADER));
-        long live =
-                members.stream().mapToLong(node -> node.liveBytes(rebuild.etcd())).max().orElse(0);
+        members.sort(
+                Comparator.comparing(
+                        node -> node.member(rebuild.etcd()).state() == NodeMember.State.LEADER));
+        long live = 0;
+        for (Node node : members) {
+            live = Math.max(live, node.member(rebuild.etcd()).status().orHalt().liveBytes());
+        }
         RebuildChecks.checkSpace(rebuild.etcd(), live, seen.now());
         nodes.defragment(rebuild.etcd(), members.stream().map(Node::id).toList());
     }
@@ -41,9 +46,16 @@ record Compaction(Watch seen, NodeActions nodes, Rebuild rebuild) {
     /** If the live data does not fit, the next write would raise the alarm again. */
     void disarm() throws Halt {
         for (String id : serving()) {
-            Node node = seen.now().node(id).orElseThrow();
-            long size = node.databaseBytes(rebuild.etcd());
-            long quota = node.quotaBytes(rebuild.etcd());
+            NodeMember member = seen.now().node(id).orElseThrow().member(rebuild.etcd());
+            long size = member.status().orHalt().databaseBytes();
+            long quota =
+                    member.process()
+                            .orElseThrow(
+                                    () ->
+                                            new Halt(
+                                                    ProblemCode.STEP_FAILED,
+                                                    "etcd has restarted on " + id + "."))
+                            .quotaBytes();
             if (size >= quota) {
                 seen.record().abandon(rebuild);
                 throw new Halt(

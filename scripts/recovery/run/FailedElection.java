@@ -32,7 +32,7 @@ record FailedElection(String etcd, List<String> survivors, List<String> voters, 
 
     private boolean isOfData(MemberHealth.Finding found, Observation now) {
         if (found.cause() == Cause.UNKNOWN) {
-            return !now.node(found.node()).orElseThrow().hasExited(etcd);
+            return !now.node(found.node()).orElseThrow().member(etcd).hasExited();
         }
         return !survivors.contains(found.member())
                 && (found.cause() == Cause.DAMAGED || found.cause() == Cause.REMOVED);

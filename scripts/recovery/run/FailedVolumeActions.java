@@ -132,7 +132,7 @@ record FailedVolumeActions(
         return seen.look().asked().stream()
                 .filter(node -> node.holds(failed.volume()))
                 .findFirst()
-                .map(node -> node.signOf(failed.etcd(), failed.volume()))
+                .map(node -> node.volume(failed.volume()).health())
                 .orElse(VolumeHealth.PENDING);
     }
 
@@ -151,7 +151,7 @@ record FailedVolumeActions(
                     now.disks(etcd).stream()
                             .filter(disk -> disk.is(MemberDisk.Kind.MEMBER))
                             .toList();
-            boolean isAwaited = etcd.equals(failed.etcd()) || before.serves(etcd);
+            boolean isAwaited = etcd.equals(failed.etcd()) || before.member(etcd).serves();
             boolean isSilent =
                     members.stream()
                             .anyMatch(

@@ -86,7 +86,7 @@ public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
                         .filter(ids::contains)
                         .toList();
         if (!main.hasQuorum()
-                && silent.size() >= main.quorum()
+                && silent.size() >= main.votesNeeded()
                 && !impaired(silent).containsAll(silent)) {
             return Optional.of(
                     "main may be serving on "

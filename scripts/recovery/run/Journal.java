@@ -4,6 +4,7 @@ import process.Clock;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecordFile;
@@ -50,7 +51,7 @@ final class Journal {
         byte[] file = RecordFile.encode(record);
         List<String> reachable =
                 seen.now().reachable().stream()
-                        .filter(node -> !node.hasFailedRoot())
+                        .filter(node -> !node.machine().shows(Machine::hasFailedRoot))
                         .map(Node::id)
                         .toList();
         try {

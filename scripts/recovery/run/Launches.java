@@ -6,6 +6,7 @@ import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.Action;
 import scripts.recovery.state.FailedLaunch;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 
 import java.time.Duration;
@@ -32,7 +33,10 @@ record Launches(Watch seen, NodeActions nodes, VolumeActions volumes, Progress p
         seen.refresh();
         List<String> booting =
                 seen.now().nodes().stream()
-                        .filter(node -> !known.contains(node.id()) && !node.hasBooted())
+                        .filter(
+                                node ->
+                                        !known.contains(node.id())
+                                                && !node.machine().shows(Machine::hasBooted))
                         .map(Node::id)
                         .toList();
         if (!booting.isEmpty()) {

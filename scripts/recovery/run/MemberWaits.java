@@ -8,6 +8,7 @@ import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.MemberSteps;
 import scripts.recovery.state.Cause;
 import scripts.recovery.state.Causes;
+import scripts.recovery.state.FileCheck;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth.Finding;
@@ -51,7 +52,8 @@ final class MemberWaits {
     /** A restart of etcd-manager gives the member a new chance. */
     private record Member(String etcd, String node, Optional<String> manager) {
         static Member of(String etcd, String node, Observation now) {
-            return new Member(etcd, node, now.node(node).flatMap(each -> each.manager(etcd)));
+            return new Member(
+                    etcd, node, now.node(node).flatMap(each -> each.member(etcd).manager()));
         }
     }
 
@@ -105,7 +107,7 @@ final class MemberWaits {
                 members.stream().filter(node -> !isGivenUp(etcd, node, seen.now())).toList();
         return await(
                 etcd,
-                awaited.size() < seen.now().commits(etcd).quorum() ? members : awaited,
+                awaited.size() < seen.now().commits(etcd).votesNeeded() ? members : awaited,
                 nodes::awaitMembers,
                 enough);
     }
@@ -134,7 +136,7 @@ final class MemberWaits {
             if (serving.equals(awaited)) {
                 seen.forgetComparison(etcd);
             }
-            if (isQuorumEnough && serving.size() >= now.commits(etcd).quorum()) {
+            if (isQuorumEnough && serving.size() >= now.commits(etcd).votesNeeded()) {
                 awaited = serving;
             }
             waited = afterPart(waited, begun, progress.clock());
@@ -179,7 +181,7 @@ final class MemberWaits {
             }
         }
         left.removeIf(node -> !awaited.contains(node) && isGivenUp(etcd, node, now));
-        if (!reasons.isEmpty() && left.size() < now.commits(etcd).quorum()) {
+        if (!reasons.isEmpty() && left.size() < now.commits(etcd).votesNeeded()) {
             throw new Halt(
                     ProblemCode.STEP_FAILED,
                     "Too few members of " + etcd + " can start. " + String.join(" ", reasons));
@@ -204,11 +206,20 @@ final class MemberWaits {
         Optional<String> staysEmpty =
                 disk.filter(each -> each.is(MemberDisk.Kind.EMPTY))
                         .flatMap(any -> now.versions(etcd).whyNoMemberIsAdded());
-        boolean isFault = cause.filter(Cause::keepsMemberOut).isPresent() || staysEmpty.isPresent();
+        boolean mayBeJoining =
+                node.get()
+                        .member(etcd)
+                        .fileCheck()
+                        .filter(check -> check.is(FileCheck.Result.BLANK))
+                        .isPresent();
+        boolean isFault =
+                cause.filter(Cause::keepsMemberOut).filter(any -> !mayBeJoining).isPresent()
+                        || staysEmpty.isPresent();
         // A node that cannot be asked shows no etcd-manager either.
         boolean failsToStart =
-                node.get().manager(etcd).isEmpty()
-                        || node.get().hasExited(etcd)
+                mayBeJoining
+                        || node.get().member(etcd).manager().isEmpty()
+                        || node.get().member(etcd).hasExited()
                         || disk.filter(each -> each.is(MemberDisk.Kind.LEFTOVERS)).isPresent();
         Member member = Member.of(etcd, id, now);
         boolean staysOut = outBefore.contains(member) && cause.isPresent();

@@ -57,7 +57,10 @@ record NodeWaits(Watch seen, NodeActions nodes, Progress progress) {
                 nodes::awaitApiServers,
                 (node, now) ->
                         now.etcdNames().stream()
-                                .filter(etcd -> !node.serves(etcd) && now.nodes().contains(node))
+                                .filter(
+                                        etcd ->
+                                                !node.member(etcd).serves()
+                                                        && now.nodes().contains(node))
                                 .findFirst()
                                 .map(etcd -> "Its member of " + etcd + " does not serve"));
     }
@@ -78,7 +81,7 @@ record NodeWaits(Watch seen, NodeActions nodes, Progress progress) {
                                 .filter(
                                         found ->
                                                 found.cause().keepsMemberOut()
-                                                        || node.hasExited(etcd))
+                                                        || node.member(etcd).hasExited())
                                 .map(NodeWaits::sentence));
         return peers;
     }

@@ -25,6 +25,7 @@ import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Checks that a recovery can finish from this machine, and changes nothing.
@@ -55,6 +57,8 @@ import java.util.function.Function;
 public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, Ec2Writer writer) {
     public static final String SNAPSHOT_SET = "snapshot set";
 
+    private static final String UNREAD_HINT =
+            "See runbooks/restore-troubleshooting.md, A program fails on a node";
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
     private Observation now() {
@@ -65,6 +69,9 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         List<Check> checks = new ArrayList<>(List.of(tools()));
         if (!now().nodes().isEmpty()) {
             checks.addAll(List.of(access(now()), runtime(), etcdctl(now())));
+            Stream.of(volumeFiles(now()), diagnostics())
+                    .filter(check -> !check.failures().isEmpty())
+                    .forEach(checks::add);
         }
         checks.add(stateStore(now()));
         if (!now().facts().snapshots().isEmpty()) {
@@ -82,7 +89,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
 
     /** Repeats the checks that need no further call. */
     static void checkBeforeStep(Observation now) throws Halt {
-        haltIfFailed(List.of(access(now), etcdctl(now), stateStore(now)));
+        haltIfFailed(List.of(access(now), etcdctl(now), volumeFiles(now), stateStore(now)));
     }
 
     /** Throws if etcd-manager may discard the data that serves now. */
@@ -107,7 +114,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
     private static Check etcdctl(Observation now) {
         List<String> failures = new ArrayList<>();
         for (EtcdCluster etcd : now.etcds()) {
-            for (String failure : onNodes(now, node -> node.etcdctlFailure(etcd.etcd()))) {
+            for (String failure : onNodes(now, node -> etcdctlFailure(node, etcd))) {
                 failures.add(
                         "It is unknown whether "
                                 + etcd.etcd()
@@ -120,6 +127,29 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                 failures,
                 "See runbooks/restore-troubleshooting.md, etcdctl fails",
                 true);
+    }
+
+    private static Optional<String> etcdctlFailure(Node node, EtcdCluster etcd) {
+        return Optional.ofNullable(node.members().get(etcd.etcd()))
+                .flatMap(member -> member.service().whyUnread());
+    }
+
+    /** Such a volume may have the record of a recovery, or the latest writes. */
+    private static Check volumeFiles(Observation now) {
+        return new Check("volume files", now.unreadVolumes(), UNREAD_HINT, true);
+    }
+
+    /** Without them, a cause or an expiring certificate can go unnoticed. */
+    private Check diagnostics() {
+        List<String> failures =
+                onNodes(
+                        now(),
+                        node ->
+                                node.members().values().stream()
+                                        .flatMap(
+                                                member -> member.diagnostics().whyUnread().stream())
+                                        .findFirst());
+        return new Check("logs and certificates", failures, UNREAD_HINT, false);
     }
 
     private Check apiServers() {
@@ -142,7 +172,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
     }
 
     private static Optional<String> loginFailure(Node node) {
-        return node.failure().isPresent() || node.isIdentified()
+        return node.failure().isPresent() || node.machine().shows(Machine::isIdentified)
                 ? node.failure()
                 : Optional.of("The machine at its address does not report an instance id.");
     }
@@ -156,10 +186,10 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         if (node.failure().isPresent()) {
             return Optional.of("Not checked, because the login failed.");
         }
-        if (!node.hasBooted()) {
+        if (!node.machine().shows(Machine::hasBooted)) {
             return Optional.of("The node is still booting.");
         }
-        return !node.hasRuntime()
+        return !node.machine().shows(Machine::hasRuntime)
                 ? Optional.of("The container runtime does not respond.")
                 : Optional.empty();
     }
@@ -198,7 +228,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
     private static Optional<String> storeMismatch(Observation now) {
         for (EtcdCluster etcd : now.etcds()) {
             for (Node node : now.nodes()) {
-                Optional<String> used = node.backupStore(etcd.etcd());
+                Optional<String> used = node.member(etcd.etcd()).backupStore();
                 if (used.isPresent() && isOtherStore(used.get(), etcd.etcd(), now)) {
                     return Optional.of(
                             "etcd-manager on %s uses %s, which does not match the state store %s."
@@ -243,7 +273,8 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         }
         // From kops 1.9 on, the tags do not show whether protokube or etcd-manager runs etcd.
         for (Node node : now().nodes()) {
-            if (node.hasBooted() && node.backupStore("main").isEmpty()) {
+            if (node.machine().shows(Machine::hasBooted)
+                    && node.member("main").backupStore().isEmpty()) {
                 failures.add(
                         node.id()
                                 + " has no etcd-manager manifest. If it was just launched, try again in a minute. If protokube runs etcd, see runbooks/kops-1.11.md.");
@@ -321,10 +352,10 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         }
         // EC2 reports a wrong clock as AuthFailure, like a wrong key.
         boolean isClockWrong =
-                now().reachable().stream()
+                now().machines()
                         .anyMatch(
-                                node ->
-                                        Duration.between(node.time(), now().time())
+                                machine ->
+                                        Duration.between(machine.time(), now().time())
                                                         .abs()
                                                         .compareTo(MAX_CLOCK_SKEW)
                                                 > 0);

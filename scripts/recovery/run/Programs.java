@@ -49,7 +49,7 @@ record Programs(Watch seen, NodeActions nodes, Journal journal, MemberWaits wait
     private List<String> startable(String etcd, List<String> ids) {
         List<String> startable = new ArrayList<>(ids);
         seen.now().nodes().stream()
-                .filter(node -> node.cannotStart(etcd))
+                .filter(node -> node.member(etcd).cannotStart())
                 .map(Node::id)
                 .forEach(startable::remove);
         return startable;
@@ -58,7 +58,7 @@ record Programs(Watch seen, NodeActions nodes, Journal journal, MemberWaits wait
     /** Moves files that etcd-manager cannot read, and restarts it so that it does not back off. */
     void restartWithout(List<String> files, String etcd, MemberDisk member) throws Halt {
         nodes.setFilesAside(etcd, member, files);
-        if (member.node().orElseThrow().hasManifest(etcd)) {
+        if (member.node().orElseThrow().member(etcd).hasManifest()) {
             nodes.startEtcd(etcd, List.of(member.nodeId()));
         }
     }
@@ -96,7 +96,10 @@ record Programs(Watch seen, NodeActions nodes, Journal journal, MemberWaits wait
         nodes.startApiServers(now.allNodes().stream().map(Node::id).toList());
         List<String> working =
                 now.nodes().stream()
-                        .filter(node -> now.etcdNames().stream().allMatch(node::serves))
+                        .filter(
+                                node ->
+                                        now.etcdNames().stream()
+                                                .allMatch(etcd -> node.member(etcd).serves()))
                         .map(Node::id)
                         .toList();
         if (!working.isEmpty()) {

@@ -26,7 +26,6 @@ import scripts.recovery.plan.Request;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.Halt;
-import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.RecoveryRecord.Status;
@@ -137,6 +136,7 @@ public final class RecoveryRun {
     private boolean closeIfUp(ClusterLock lock) throws Halt, IOException {
         boolean isUp =
                 now().acceptsWrites()
+                        && now().isEveryMemberKnown()
                         && now().areApiServersReady()
                         && now().etcdNames().stream().allMatch(now()::hasAllMembers);
         if (!record().isOpen()
@@ -234,7 +234,7 @@ public final class RecoveryRun {
         }
         record().become(plan().isAbort() ? Status.ABORTING : Status.RUNNING);
         isApplying = true;
-        Node.access(now().allNodes()).ifPresent(how -> tools.stderr().accept("Access: " + how));
+        now().access().ifPresent(how -> tools.stderr().accept("Access: " + how));
         tools.stderr().accept("Evidence: " + evidence.folder());
         ConfirmedData confirmed = hasSeenPlan ? ConfirmedData.of(plan()) : ConfirmedData.none();
         try {

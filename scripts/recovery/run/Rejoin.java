@@ -26,7 +26,7 @@ record Rejoin(Watch seen, NodeActions nodes, MemberWaits waits, Rebuild rebuild)
         if (rebuild.origin() == Rebuild.Origin.LONE_SNAPSHOT) {
             nodes.removeEmptyKeys(MemberDisk.nodeIds(voters));
         }
-        voters.removeIf(disk -> disk.node().orElseThrow().runs(rebuild.etcd()));
+        voters.removeIf(disk -> disk.node().orElseThrow().member(rebuild.etcd()).runs());
         if (!voters.isEmpty()) {
             nodes.startEtcd(rebuild.etcd(), MemberDisk.nodeIds(voters));
         }

@@ -31,7 +31,7 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
                 now.disks(etcd).stream()
                         .filter(disk -> disk.serves(etcd) && !joining.contains(disk))
                         .toList();
-        if (serving.size() < now.commits(etcd).quorum()) {
+        if (serving.size() < now.commits(etcd).votesNeeded()) {
             throw new Halt(
                     ProblemCode.STEP_FAILED,
                     etcd + " has lost its quorum. Run recover again for a new plan.");

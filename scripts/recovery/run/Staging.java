@@ -168,7 +168,7 @@ record Staging(
         String etcd = rebuild.etcd();
         return seen.disks(rebuild).stream()
                 .filter(disk -> disk.serves(etcd) && !disk.differs(etcd))
-                .max(Comparator.comparing(disk -> disk.node().get().state(etcd)))
+                .max(Comparator.comparing(disk -> disk.node().get().member(etcd).state()))
                 .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, etcd + " has no leader."));
     }
 
@@ -176,7 +176,7 @@ record Staging(
         String unknown = "Member " + member.member() + " does not report its revision.";
         return member.volume()
                 .flatMap(seen.now()::holderOf)
-                .map(node -> node.revision(rebuild.etcd()))
+                .map(node -> node.member(rebuild.etcd()).revision())
                 .orElse(OptionalLong.empty())
                 .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, unknown));
     }

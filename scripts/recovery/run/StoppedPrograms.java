@@ -38,7 +38,7 @@ public final class StoppedPrograms {
             add(node.id(), API_SERVER);
         }
         for (EtcdCluster etcd : etcds) {
-            if (node.manager(etcd.etcd()).isEmpty()) {
+            if (node.member(etcd.etcd()).manager().isEmpty()) {
                 add(node.id(), "etcd-" + etcd.etcd());
             }
         }

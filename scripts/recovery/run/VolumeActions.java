@@ -273,17 +273,11 @@ public final class VolumeActions {
         List<String> arguments = new ArrayList<>(step.arguments());
         arguments.addAll(options);
         arguments.addAll(List.of("--report", evidence.folder().resolve(file).toString()));
-        PrintStream stderr = new PrintStream(new Lines(this::show), true, StandardCharsets.UTF_8);
+        PrintStream stderr =
+                new PrintStream(new Lines(progress::detail), true, StandardCharsets.UTF_8);
         Report report =
                 tools.commands().run(step.command(), arguments, seen.now().stateStore(), stderr);
         changes.addAll(report.changes().all());
         return report;
-    }
-
-    /** Leaves out the lines that every step would repeat. */
-    private void show(String line) {
-        if (!line.startsWith("Account ") && !line.startsWith("Read snap-")) {
-            progress.detail(line);
-        }
     }
 }

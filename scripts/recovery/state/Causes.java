@@ -7,6 +7,8 @@ import cluster.Reason;
 import cluster.Volume;
 import cluster.VolumeHealth;
 
+import image.DatabaseFile.Alarm;
+
 import report.Launcher;
 
 import scripts.recovery.state.MemberHealth.Finding;
@@ -57,8 +59,9 @@ public final class Causes {
                         || found.cause() == Cause.POD_NOT_RUNNING
                         || found.cause() == Cause.NODE_DENIED
                         || found.cause() == Cause.PEERS_UNREACHABLE
-                        || node.hasExited(etcd);
-        boolean isCrashing = node.manager(etcd).isPresent() && node.hasExited(etcd);
+                        || node.member(etcd).hasExited();
+        boolean isCrashing =
+                node.member(etcd).manager().isPresent() && node.member(etcd).hasExited();
         boolean isStopped = now.record().of(etcd).isStopped() && !isCrashing;
         return !isOwnFault || isStopped;
     }
@@ -105,8 +108,9 @@ public final class Causes {
         for (EtcdCluster.Member member : etcd.members()) {
             Optional<String> zone = member.volume().filter(Volume::isFree).map(Volume::zone);
             for (Node node : waiting) {
-                Cause.NODE_DENIED
-                        .evidenceIn(node.startLog(etcd.etcd()))
+                node.member(etcd.etcd())
+                        .startLog()
+                        .flatMap(Cause.NODE_DENIED::evidenceIn)
                         .filter(any -> zone.equals(Optional.of(node.instance().zone())))
                         .map(
                                 line ->
@@ -133,15 +137,16 @@ public final class Causes {
                 findings.add(fault.get());
             } else if (unfit.contains(member.member())) {
                 findings.add(member.unfit(now.quorumToken(etcd.etcd()).orElse("")));
-            } else if (!node.runs(etcd.etcd()) && !node.hasMountedEmpty(member.volume())) {
+            } else if (!node.member(etcd.etcd()).runs()
+                    && !node.volume(member.volume()).isEmpty()) {
                 findings.add(member.unexplained());
-            } else if (node.runs(etcd.etcd()) && !node.serves(etcd.etcd())) {
+            } else if (node.member(etcd.etcd()).runs() && !node.member(etcd.etcd()).serves()) {
                 waiting.add(member);
             }
         }
         Commits commits = now.commits(etcd.etcd());
         boolean isExplained =
-                commits.hasAlarm("CORRUPT")
+                commits.hasAlarm(Alarm.CORRUPT)
                         && findings.stream().anyMatch(f -> f.cause() == Cause.DAMAGED);
         List<String> running = waiting.stream().map(MemberHealth::member).toList();
         List<MemberDisk> voters = new ArrayList<>(now.disks(etcd.etcd()));

@@ -11,9 +11,9 @@ import java.util.Base64;
 import java.util.Optional;
 
 /** A certificate on a node that etcd or its clients need. */
-record Certificate(String path, Instant expiresAt) {
+public record Certificate(String path, Instant expiresAt) {
     /** Empty if the file is damaged. The log then says so. */
-    static Optional<Certificate> parse(String path, String base64) {
+    public static Optional<Certificate> parse(String path, String base64) {
         try {
             ByteArrayInputStream der = new ByteArrayInputStream(Base64.getDecoder().decode(base64));
             X509Certificate parsed =

@@ -2,6 +2,8 @@ package scripts.recovery.state;
 
 import cluster.EtcdCluster;
 
+import image.DatabaseFile.Alarm;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +21,7 @@ public record Commits(EtcdCluster etcd, Observation now) {
     }
 
     private List<Node> committing() {
-        return now.nodes().stream().filter(node -> node.serves(name())).toList();
+        return now.nodes().stream().filter(node -> node.member(name()).serves()).toList();
     }
 
     public boolean hasQuorum() {
@@ -27,20 +29,25 @@ public record Commits(EtcdCluster etcd, Observation now) {
     }
 
     public boolean hasAlarm() {
-        return hasAlarm("NOSPACE") || hasAlarm("CORRUPT");
+        return hasAlarm(Alarm.NOSPACE) || hasAlarm(Alarm.CORRUPT);
     }
 
     /** Whether a compaction can end the alarm. */
     public boolean isOverQuota() {
-        return hasAlarm("NOSPACE") && !hasAlarm("CORRUPT");
+        return hasAlarm(Alarm.NOSPACE) && !hasAlarm(Alarm.CORRUPT);
     }
 
     public boolean isCorrupt() {
-        return hasAlarm("CORRUPT");
+        return hasAlarm(Alarm.CORRUPT);
     }
 
-    boolean hasAlarm(String alarm) {
-        return now.nodes().stream().anyMatch(node -> node.hasAlarm(name(), alarm));
+    boolean hasAlarm(Alarm alarm) {
+        return now.nodes().stream()
+                .anyMatch(
+                        node ->
+                                node.member(name())
+                                        .status()
+                                        .shows(status -> status.alarms().contains(alarm)));
     }
 
     public boolean acceptsWrites() {
@@ -53,7 +60,7 @@ public record Commits(EtcdCluster etcd, Observation now) {
     }
 
     /** How many members the quorum that commits needs. Without one, how many a new one needs. */
-    public int quorum() {
+    public int votesNeeded() {
         return listsOf(committing()).stream()
                 .map(Commits::majorityOf)
                 .min(Integer::compare)
@@ -63,7 +70,7 @@ public record Commits(EtcdCluster etcd, Observation now) {
     /** Includes the nodes that are to be stopped. */
     public Set<String> committingNodes() {
         return now.asked().stream()
-                .filter(node -> node.serves(name()))
+                .filter(node -> node.member(name()).serves())
                 .map(Node::id)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -79,12 +86,12 @@ public record Commits(EtcdCluster etcd, Observation now) {
         boolean isOneUnknown =
                 now.asked().stream()
                         .anyMatch(node -> nodes.contains(node.id()) && node.failure().isPresent());
-        return !up.isEmpty() && (left < up.size() || isOneUnknown) && left < quorum();
+        return !up.isEmpty() && (left < up.size() || isOneUnknown) && left < votesNeeded();
     }
 
     /** Whether a quorum is known to commit, and does not rest on members that were not asked. */
     public boolean isQuorumSeen() {
-        return committing().size() >= quorum();
+        return committing().size() >= votesNeeded();
     }
 
     /** Whether these members are a quorum, by the list of each of them that runs. */
@@ -115,6 +122,13 @@ public record Commits(EtcdCluster etcd, Observation now) {
                 .toList();
     }
 
+    /** Whether the quorum has added this member, and has not heard from it yet. */
+    public boolean awaits(String member) {
+        return listsOf(committing()).stream()
+                .flatMap(List::stream)
+                .anyMatch(peer -> peer.name().isEmpty() && isAmong(peer, List.of(member)));
+    }
+
     /** Otherwise a rejoin or a restored volume would not give the members a quorum. */
     public boolean listsKopsMembers() {
         return strangers().isEmpty()
@@ -124,9 +138,14 @@ public record Commits(EtcdCluster etcd, Observation now) {
     /** How it shows that members commit in two separate etcd clusters. */
     Optional<String> split() {
         for (Node node : committing()) {
-            List<String> ids = node.peers(name()).stream().map(Peer::id).toList();
+            List<String> ids =
+                    node.member(name()).peers().stream()
+                            .flatMap(List::stream)
+                            .map(Peer::id)
+                            .toList();
             for (Node other : committing()) {
-                Optional<String> leader = other.leaderId(name());
+                Optional<String> leader =
+                        other.member(name()).status().ifRead().flatMap(EtcdStatus::leaderId);
                 if (!ids.isEmpty() && leader.isPresent() && !ids.contains(leader.get())) {
                     return Optional.of(
                             "The member on %s follows a leader that the member on %s does not list."
@@ -147,9 +166,9 @@ public record Commits(EtcdCluster etcd, Observation now) {
 
     private List<List<Peer>> listsOf(List<Node> nodes) {
         return nodes.stream()
-                .filter(node -> !node.flag(name(), "cluster-name").isEmpty())
-                .map(node -> node.peers(name()))
-                .filter(list -> !list.isEmpty())
+                .map(node -> node.member(name()))
+                .filter(member -> member.flags().isPresent())
+                .flatMap(member -> member.peers().stream())
                 .toList();
     }
 
@@ -158,12 +177,9 @@ public record Commits(EtcdCluster etcd, Observation now) {
     }
 
     private boolean isAmong(Peer peer, List<String> members) {
-        for (Node node : now.nodes()) {
-            String prefix = node.flag(name(), "cluster-name") + "-";
-            if (members.stream().anyMatch(member -> peer.isNamed(prefix + member))) {
-                return true;
-            }
-        }
-        return false;
+        return now.nodes().stream()
+                .flatMap(node -> node.member(name()).flags().stream())
+                .map(flags -> flags.clusterName() + "-")
+                .anyMatch(prefix -> members.stream().map(prefix::concat).anyMatch(peer::isNamed));
     }
 }

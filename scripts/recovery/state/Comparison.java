@@ -13,7 +13,7 @@ import java.util.Set;
 /**
  * The hashes of the serving members' data at one revision.
  *
- * @param hashes by the member's {@link Node#incarnation}
+ * @param hashes by the member's {@link #incarnation}
  * @param keys the first ones that differ; empty if none do, or if they could not be listed
  */
 public record Comparison(
@@ -23,12 +23,23 @@ public record Comparison(
 
     private static final int MOST_KEYS = 3;
 
+    /** Changes whenever the member restarts, or gets other data. */
+    public static String incarnation(Node node, String etcd) {
+        NodeMember member = node.member(etcd);
+        String ids =
+                member.status()
+                        .ifRead()
+                        .map(status -> status.clusterId() + " " + status.memberId())
+                        .orElse("");
+        return String.join(" ", node.id(), ids, member.process().map(EtcdProcess::id).orElse(""));
+    }
+
     public boolean covers(List<Node> members) {
         return members.stream().allMatch(node -> hashOf(node).isPresent());
     }
 
     public Optional<String> hashOf(Node node) {
-        return Optional.ofNullable(hashes.get(node.incarnation(etcd)));
+        return Optional.ofNullable(hashes.get(incarnation(node, etcd)));
     }
 
     /** The same nodes, with a mark on those that a majority outvotes. */
@@ -43,7 +54,7 @@ public record Comparison(
                 String evidence =
                         "At revision %d, its hash is %s, and the majority's is %s.%s"
                                 .formatted(revision, own.get(), agreed.get(), differingKeys());
-                marked.add(node.differing(etcd, evidence));
+                marked.add(node.with(etcd, member -> member.differing(evidence)));
             }
         }
         return marked;
@@ -94,16 +105,25 @@ public record Comparison(
      * A member that joins gets the leader's database, including any wrong value in it. A value that
      * a majority has served for long is the cluster's own.
      */
-    private boolean mayBeCopy(Node member, List<Node> dissenters) {
-        return member.hasRaftSnapshot(etcd) && hasJoinedLately(etcd, member, dissenters);
+    private boolean mayBeCopy(Node node, List<Node> dissenters) {
+        boolean hasAppliedAll =
+                node.member(etcd)
+                        .process()
+                        .filter(each -> each.hasRaftSnapshot().shows(Boolean.FALSE::equals))
+                        .isPresent();
+        return !hasAppliedAll && hasJoinedLately(etcd, node, dissenters);
     }
 
     /** Whether it has got its data directory in the last days, and after one of the others. */
-    static boolean hasJoinedLately(String etcd, Node member, List<Node> others) {
-        Instant joined = member.joinedAt(etcd).orElse(Instant.MIN);
-        return joined.isAfter(member.time().minus(ClusterIdentity.KEPT_AFTER))
+    static boolean hasJoinedLately(String etcd, Node holder, List<Node> others) {
+        Instant joined = holder.member(etcd).joinedAt().orElse(Instant.MIN);
+        return holder.machine()
+                        .shows(
+                                machine ->
+                                        joined.isAfter(
+                                                machine.time().minus(ClusterIdentity.KEPT_AFTER)))
                 && others.stream()
-                        .flatMap(node -> node.joinedAt(etcd).stream())
+                        .flatMap(node -> node.member(etcd).joinedAt().stream())
                         .anyMatch(at -> at.plus(TOGETHER).isBefore(joined));
     }
 }

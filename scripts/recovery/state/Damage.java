@@ -1,7 +1,5 @@
 package scripts.recovery.state;
 
-import cluster.Volume;
-
 import scripts.recovery.state.FileCheck.Result;
 
 import java.util.Optional;
@@ -11,7 +9,7 @@ import java.util.regex.Pattern;
  * Files decide, logs explain. A member is damaged if its files fail a check, or if etcd does not
  * start from a copy of them.
  */
-record Damage(String etcd, Node node, Volume volume) {
+record Damage(NodeMember member, NodeVolume volume) {
     /**
      * Only its peers can tell that a member has lost entries which it had acknowledged, or has
      * other data. Its copy starts all the same (etcd 3.5.35, raft/log.go and corrupt.go).
@@ -34,37 +32,32 @@ record Damage(String etcd, Node node, Volume volume) {
 
     /** What the files themselves show, whether or not the member's pod runs. */
     Optional<String> inFiles() {
-        if (!node.hasMounted(volume) || node.hasMountedEmpty(volume) || node.serves(etcd)) {
+        if (!volume.hasData() || member.serves()) {
             return Optional.empty();
         }
-        if (node.hasUnreadableState(volume) && !node.wasReset(volume)) {
-            return Optional.of("etcd-manager's state file is unreadable, or names no cluster.");
-        }
-        if (node.managerState(volume).token().isEmpty() && !node.wasReset(volume)) {
-            return Optional.of("etcd-manager's state file is missing or empty.");
-        }
-        if (node.indexPastWal(etcd) > 0) {
+        VolumeFiles files = volume.files().ifRead().orElseThrow();
+        if (files.state().token().isEmpty() && !files.directories().wasReset()) {
             return Optional.of(
-                    "Its WAL ends before its database, at Raft index %d, so etcd drops every write."
-                            .formatted(node.indexPastWal(etcd)));
+                    files.hasUnreadableState()
+                            ? "etcd-manager's state file is unreadable, or names no cluster."
+                            : "etcd-manager's state file is missing or empty.");
         }
-        return check(Result.DAMAGED).map(FileCheck::reason);
+        return member.process()
+                .flatMap(EtcdProcess::indexPastWal)
+                .map(
+                        "Its WAL ends before its database, at Raft index %d, so etcd drops every write."
+                                ::formatted)
+                .or(() -> member.fileCheck().filter(FileCheck::isUnusable).map(FileCheck::reason));
     }
 
     /** What the log shows of an etcd that has exited, as far as the files cannot. */
     Optional<String> inLog() {
-        if (!node.hasMounted(volume) || node.hasMountedEmpty(volume) || !node.hasExited(etcd)) {
+        if (!volume.hasData() || !member.hasExited()) {
             return Optional.empty();
         }
-        StartLog log = node.startLog(etcd);
+        StartLog log = member.startLog().orElseThrow();
+        boolean isIntact = member.fileCheck().filter(check -> check.is(Result.INTACT)).isPresent();
         return log.lastMatch(REJECTED_BY_PEERS)
-                .or(
-                        () ->
-                                log.lastMatch(UNMISTAKABLE)
-                                        .filter(any -> check(Result.INTACT).isEmpty()));
-    }
-
-    private Optional<FileCheck> check(Result result) {
-        return node.fileCheck(etcd).filter(check -> check.is(result));
+                .or(() -> log.lastMatch(UNMISTAKABLE).filter(any -> !isIntact));
     }
 }

@@ -56,15 +56,15 @@ public record EtcdVersions(Observation now, String etcd) {
             return preferred;
         }
         String minor = new EtcdVersion(preferred).minor();
-        return now.nodes().stream()
-                .flatMap(node -> node.etcdVersions().stream())
+        return now.machines()
+                .flatMap(machine -> machine.etcdVersions().stream())
                 .filter(version -> version.startsWith(minor + ".") && isOnAllNodes(version))
                 .reduce((older, newer) -> newer)
                 .orElse(preferred);
     }
 
     private boolean isOnAllNodes(String version) {
-        return now.nodes().stream().noneMatch(node -> node.lacksVersion(version));
+        return now.machines().noneMatch(machine -> machine.lacksVersion(version));
     }
 
     /** Whether etcd-manager has yet to restart restored members with the configured version. */
@@ -102,12 +102,16 @@ public record EtcdVersions(Observation now, String etcd) {
     }
 
     private Optional<String> whyItAddsNoMember(Node leader) {
-        if (!specified().isEmpty() && leader.lacksVersion(specified())) {
+        if (!specified().isEmpty()
+                && leader.machine().shows(machine -> machine.lacksVersion(specified()))) {
             return Optional.of(
                     "etcd-manager on %s lacks the configured etcd %s, so it cannot add a member to %s."
                             .formatted(leader.id(), specified(), etcd));
         }
-        return leader.failedUpload(etcd)
+        return leader.member(etcd)
+                .diagnostics()
+                .ifRead()
+                .flatMap(Diagnostics::failedUpload)
                 .map(
                         error ->
                                 "etcd-manager on %s cannot store a backup, so it adds no member to %s: %s"

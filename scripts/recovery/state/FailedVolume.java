@@ -92,9 +92,9 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
                 holder().filter(
                                 node ->
                                         node.failure().isEmpty()
-                                                && !node.hasFailedRoot()
-                                                && node.hangingMounts().isEmpty())
-                        .filter(node -> node.signOf(etcd, volume) != VolumeHealth.HANGS)
+                                                && !node.machine().shows(Machine::hasFailedRoot)
+                                                && !node.hasHangingMount())
+                        .filter(node -> node.volume(volume).health() != VolumeHealth.HANGS)
                         .isPresent();
         return canBeTried
                 && !mayRecover()
@@ -105,7 +105,7 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     /** Whether etcd-manager would format it, or the leader would overwrite its later writes. */
     public boolean mustNotBeMounted() {
-        return holder().filter(node -> node.lacksFileSystem(volume)).isPresent()
+        return holder().filter(node -> node.volume(volume).lacksFileSystem()).isPresent()
                 || lead().isPresent();
     }
 
@@ -117,7 +117,8 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     /** A member that was wiped can have given a stale one the quorum. */
     public boolean mayBeAheadOfQuorum() {
-        List<Node> serving = now.nodes().stream().filter(node -> node.serves(etcd)).toList();
+        List<Node> serving =
+                now.nodes().stream().filter(node -> node.member(etcd).serves()).toList();
         return etcd.equals("main")
                 && !commits()
                 && serving.stream()
@@ -126,7 +127,7 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     /** Whether its member still serves, because etcd does not use what has failed. */
     public boolean commits() {
-        return holder().filter(node -> node.serves(etcd)).isPresent();
+        return holder().filter(node -> node.member(etcd).serves()).isPresent();
     }
 
     /** Whether no member on a working volume can stand in for it. */
@@ -151,8 +152,11 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
     /** etcd-manager itself tries every minute to mount a volume that is not mounted. */
     private boolean isBeyondRemount() {
         boolean failsToMount =
-                node().filter(node -> node.findsFault(etcd, volume) && !node.mounts(volume))
-                        .flatMap(node -> node.manager(etcd))
+                node().filter(
+                                node ->
+                                        node.volume(volume).health().fails()
+                                                && !node.volume(volume).isMounted())
+                        .flatMap(node -> node.member(etcd).manager())
                         .isPresent();
         return volume.isInError()
                 || isIoDisabled()
@@ -166,7 +170,10 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     /** The node that must be stopped first, because neither etcd nor the mount would end. */
     public Optional<Node> blockedNode() {
-        return node().filter(node -> node.hangingMounts().contains(id()) || node.hasFailedRoot());
+        return node().filter(
+                        node ->
+                                node.volume(volume).isHangingMount()
+                                        || node.machine().shows(Machine::hasFailedRoot));
     }
 
     /** What {@code fix-tags --retire --failed} does once the volume is detached. */
@@ -182,7 +189,9 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     MemberHealth.Finding finding() {
         String error =
-                node().flatMap(node -> node.mountError(etcd, volume)).map(" "::concat).orElse("");
+                node().flatMap(node -> node.volume(volume).mountError())
+                        .map(" "::concat)
+                        .orElse("");
         return new MemberHealth.Finding(
                 Cause.VOLUME_UNUSABLE,
                 etcd,

@@ -5,6 +5,7 @@ package scripts.recovery.state;
  * its data joins again by itself, and can then give one with older data a quorum.
  */
 public record Lead(Kind kind, String evidence) {
+
     public enum Kind {
         /** The member knows that a quorum had the entry. */
         COMMITTED,

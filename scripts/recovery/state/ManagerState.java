@@ -23,7 +23,7 @@ public record ManagerState(String token, String version) {
     private static final Pattern WORD = Pattern.compile("[\\w.:/\\[\\]-]+");
 
     /** A damaged file names no cluster. It has no checksum, so only its form can show damage. */
-    static ManagerState parse(String base64) {
+    public static ManagerState parse(String base64) {
         try {
             UnknownFieldSet state = UnknownFieldSet.parseFrom(Base64.getDecoder().decode(base64));
             UnknownFieldSet cluster = UnknownFieldSet.parseFrom(last(state, 2));

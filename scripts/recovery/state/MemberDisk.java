@@ -51,7 +51,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
                 now.holderOf(volume)
                         .filter(
                                 holder ->
-                                        holder.hasMounted(volume)
+                                        holder.volume(volume).files().ifRead().isPresent()
                                                 && !now.facts().health(volume).fails());
         boolean isStoppedByUs = now.record().of(etcd).isStopped();
         Kind kind =
@@ -62,15 +62,14 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
     }
 
     private static Kind kind(MemberHealth member, boolean isStoppedByUs) {
-        Node node = member.node();
-        Volume volume = member.volume();
+        VolumeFiles files = member.files().ifRead().orElseThrow();
         if (member.isDamaged(isStoppedByUs)) {
             return Kind.DAMAGED;
         }
-        if (node.hasMountedEmpty(volume)) {
+        if (files.isEmpty()) {
             return Kind.EMPTY;
         }
-        return node.managerState(volume).token().isEmpty() ? Kind.LEFTOVERS : Kind.MEMBER;
+        return files.state().token().isEmpty() ? Kind.LEFTOVERS : Kind.MEMBER;
     }
 
     /** Why it is not certain that each member has at most one volume, which its node can mount. */
@@ -113,47 +112,56 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return volume.orElseThrow().id();
     }
 
+    /** Empty if no node has mounted and read it. */
+    private Optional<VolumeFiles> files() {
+        return node.flatMap(holder -> holder.volume(volume.orElseThrow()).files().ifRead());
+    }
+
+    public Optional<VolumeFiles.Directories> directories() {
+        return files().map(VolumeFiles::directories);
+    }
+
     public ManagerState state() {
-        return node.map(holder -> holder.managerState(volume.get())).orElse(ManagerState.NONE);
+        return files().map(VolumeFiles::state).orElse(ManagerState.NONE);
     }
 
     /** The token of its data, also if its state file is damaged. Empty if it has none. */
     public String token() {
         boolean isNamed = !state().token().isEmpty() || !is(Kind.DAMAGED);
-        return isNamed ? state().token() : node.orElseThrow().lastStarted(volume.orElseThrow());
+        return isNamed ? state().token() : directories().orElseThrow().lastStarted().orElse("");
     }
 
     /** etcd-manager exits on such a file, whereas it runs without one. */
     public boolean hasUnreadableState() {
-        return is(Kind.DAMAGED) && node.orElseThrow().hasUnreadableState(volume.orElseThrow());
+        return is(Kind.DAMAGED) && files().orElseThrow().hasUnreadableState();
     }
 
     /** The files from which etcd-manager cannot start etcd, and which it can create again. */
     public List<String> damagedKeyFiles(String etcd) {
-        return node.filter(holder -> !holder.serves(etcd)).stream()
-                .flatMap(holder -> holder.damagedKeys(volume.get()).stream())
+        return files().filter(any -> !serves(etcd)).stream()
+                .flatMap(files -> files.damagedKeys().stream())
                 .flatMap(pair -> Stream.of(pair + ".key", pair + ".crt"))
                 .toList();
     }
 
     /** The copy of the state file from before a switch to this token. */
     Optional<ManagerState> stateBefore(String token) {
-        return node.flatMap(holder -> holder.stateBefore(volume.get(), token));
+        return files().map(files -> files.statesBefore().get(token));
     }
 
     /** Whether the volume has data under this token, staged or in place. */
     public boolean hasData(String token) {
-        return node.filter(holder -> holder.tokens(volume.get()).contains(token)).isPresent();
+        return directories().filter(all -> all.tokens().contains(token)).isPresent();
     }
 
     /** Whether the operator has chosen to keep its data as it is. */
     public boolean isAccepted() {
         return !token().isEmpty()
-                && node.filter(holder -> holder.hasAccepted(volume.get(), token())).isPresent();
+                && directories().filter(all -> all.accepted().contains(token())).isPresent();
     }
 
     public List<Trashed> trashed() {
-        return node.map(holder -> holder.trashed(volume.get())).orElse(List.of());
+        return directories().map(VolumeFiles.Directories::trashed).orElse(List.of());
     }
 
     /** The volume, and the directory of this token. */
@@ -167,7 +175,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
     }
 
     public boolean hasStarted(String token) {
-        return node.filter(holder -> holder.hasStarted(volume.get(), token)).isPresent();
+        return directories().filter(all -> all.started().contains(token)).isPresent();
     }
 
     /**
@@ -185,7 +193,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
 
     /** Whether its node has mounted it, and does not run etcd-manager. */
     public boolean isStopped(String etcd) {
-        return node.filter(holder -> holder.manager(etcd).isEmpty()).isPresent();
+        return node.filter(holder -> holder.member(etcd).manager().isEmpty()).isPresent();
     }
 
     /** Whether the copy of the state file from before a switch to this token names no cluster. */
@@ -195,8 +203,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
 
     /** The space for a restore, if it is mounted. A restore first discards what was staged. */
     public Optional<Long> usableBytes() {
-        return node.map(
-                holder -> holder.freeBytes(volume.get()) + holder.stagedBytes(volume.get()));
+        return files().map(VolumeFiles::space).map(space -> space.free() + space.staged());
     }
 
     /** Whether the members' state files name at most one etcd cluster. */
@@ -210,22 +217,28 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
     }
 
     public boolean hasStagedFiles() {
-        return node.filter(holder -> holder.stagedBytes(volume.get()) > 0).isPresent();
+        return files().filter(files -> files.space().staged() > 0).isPresent();
     }
 
     public boolean serves(String etcd) {
-        return node.filter(holder -> holder.serves(etcd)).isPresent();
+        return node.filter(holder -> holder.member(etcd).serves()).isPresent();
     }
 
-    /** The Raft index of its database, if that was read. Otherwise 0. */
-    public long applied(String etcd) {
-        return node.flatMap(holder -> holder.fileCheck(etcd).map(FileCheck::applied))
-                .or(() -> node.map(holder -> holder.indexPastWal(etcd)))
-                .orElse(0L);
+    /** Empty if its member has not answered. */
+    public Optional<EtcdStatus> status(String etcd) {
+        return node.flatMap(holder -> holder.member(etcd).status().ifRead());
+    }
+
+    /** The Raft index of its database, if that was read. */
+    public Optional<Long> applied(String etcd) {
+        Optional<NodeMember> seen = node.map(holder -> holder.member(etcd));
+        return seen.flatMap(NodeMember::fileCheck)
+                .flatMap(FileCheck::applied)
+                .or(() -> seen.flatMap(NodeMember::process).flatMap(EtcdProcess::indexPastWal));
     }
 
     public boolean differs(String etcd) {
-        return node.flatMap(holder -> holder.difference(etcd)).isPresent();
+        return node.flatMap(holder -> holder.member(etcd).difference()).isPresent();
     }
 
     /** What the volume and the running member show, without reading its files. */
@@ -233,10 +246,13 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         if (node.isEmpty()) {
             return Identity.UNKNOWN;
         }
-        Set<String> others = new TreeSet<>(node.get().tokens(volume.get()));
-        others.removeIf(token -> token.isEmpty() || token.equals(token()) || !hasStarted(token));
+        Set<String> others = new TreeSet<>(directories().orElseThrow().tokens());
+        others.removeIf(token -> token.equals(token()) || !hasStarted(token));
         return new Identity(Set.of(), token(), others)
-                .with(List.of(node.get().memberId(etcd), node.get().clusterId(etcd)));
+                .with(
+                        status(etcd)
+                                .map(status -> List.of(status.memberId(), status.clusterId()))
+                                .orElse(List.of()));
     }
 
     public static List<String> names(List<MemberDisk> disks) {

@@ -5,14 +5,17 @@ import cluster.ProblemCode;
 import cluster.Volume;
 import cluster.VolumeHealth;
 
+import image.DatabaseFile.Alarm;
+
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the signals of {@link Cause} in what a node reports about one member. */
+/** Reads the signals of {@link Cause} in what a node that has answered reports about one member. */
 public record MemberHealth(String etcd, String member, Node node, Volume volume) {
     private static final long MIB = 1 << 20;
 
@@ -39,14 +42,30 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
         }
     }
 
+    private NodeMember seen() {
+        return node.member(etcd);
+    }
+
+    Reported<VolumeFiles> files() {
+        return node.volume(volume).files();
+    }
+
+    private Machine machine() {
+        return node.machine().ifRead().orElseThrow();
+    }
+
+    private Damage signsOfDamage() {
+        return new Damage(seen(), node.volume(volume));
+    }
+
     /** A cause that lies with this member. Empty if it may only be waiting for the others. */
     Optional<Finding> ownFault() {
-        if (node.manager(etcd).isEmpty()) {
+        if (seen().manager().isEmpty()) {
             return Optional.of(withoutPod());
         }
-        if (node.serves(etcd)) {
-            return alarm("CORRUPT", Cause.DAMAGED)
-                    .or(() -> node.difference(etcd).map(hashes -> finding(Cause.DIFFERS, hashes)))
+        if (seen().serves()) {
+            return alarm(Alarm.CORRUPT, Cause.DAMAGED)
+                    .or(() -> seen().difference().map(hashes -> finding(Cause.DIFFERS, hashes)))
                     .or(this::overQuota);
         }
         return failedStart().or(this::overQuota);
@@ -55,10 +74,10 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
     /** An unreadable state file ends etcd-manager, and so can a lack of memory. */
     private Finding withoutPod() {
         Optional<Finding> killed =
-                node.memoryKill(etcd)
-                        .filter(any -> node.hasManifest(etcd) && node.runsKubelet())
+                memoryKill()
+                        .filter(any -> seen().hasManifest() && machine().runsKubelet())
                         .map(line -> finding(Cause.OUT_OF_MEMORY, line));
-        return new Damage(etcd, node, volume)
+        return signsOfDamage()
                 .inFiles()
                 .flatMap(any -> failedStart())
                 .or(() -> killed)
@@ -72,19 +91,19 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
                 .or(
                         () ->
                                 inLog(Cause.VERSION_MISSING)
-                                        .filter(any -> !node.hasUnreadableState(volume)))
-                .or(() -> inLog(Cause.MOUNT_FAILED).filter(any -> !node.hasMounted(volume)))
+                                        .filter(
+                                                any ->
+                                                        !files().shows(
+                                                                        VolumeFiles
+                                                                                ::hasUnreadableState)))
+                .or(() -> inLog(Cause.MOUNT_FAILED).filter(any -> files().ifRead().isEmpty()))
                 .or(() -> inLogOrTrial(Cause.INVALID_DOWNGRADE))
                 .or(
                         () ->
                                 inLog(Cause.WAL_ENTRY_TOO_LARGE)
-                                        .filter(
-                                                any ->
-                                                        new Damage(etcd, node, volume)
-                                                                .inFiles()
-                                                                .isEmpty()))
+                                        .filter(any -> signsOfDamage().inFiles().isEmpty()))
                 .or(() -> inLog(Cause.REMOVED))
-                .or(() -> alarm("CORRUPT", Cause.DAMAGED))
+                .or(() -> alarm(Alarm.CORRUPT, Cause.DAMAGED))
                 .or(this::damage)
                 .or(this::damagedKey);
     }
@@ -95,10 +114,11 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
      * @param down how many of its peers do not run, which explains as many unreachable ones
      */
     Finding isolation(int peers, int down) {
-        long unreachable = node.startLog(etcd).peersInLast(peers * MESSAGES_PER_PEER);
+        long unreachable =
+                seen().startLog().map(log -> log.peersInLast(peers * MESSAGES_PER_PEER)).orElse(0L);
         return inLog(Cause.PEERS_UNREACHABLE)
                 .filter(any -> unreachable == 0 || unreachable > down)
-                .filter(any -> node.runs(etcd) && !node.onlyReads(etcd))
+                .filter(any -> seen().runs() && !seen().is(NodeMember.Service.ONLY_READS))
                 .map(this::unlessCertificateFails)
                 .orElseGet(this::unexplained);
     }
@@ -124,21 +144,22 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
 
     /** For a member that must be replaced, and shows no fault of its own. */
     Finding unfit(String quorumToken) {
-        if (node.managerState(volume).token().equals(quorumToken)) {
+        String token = files().ifRead().orElseThrow().state().token();
+        if (token.equals(quorumToken)) {
             return finding(Cause.DAMAGED, unexplained().evidence());
         }
         return finding(
                 Cause.FOREIGN,
                 "Its state file has the token \"%s\", and the quorum's have \"%s\"."
-                        .formatted(node.managerState(volume).token(), quorumToken));
+                        .formatted(token, quorumToken));
     }
 
     /** For a member that does not serve, and has no fault in itself. */
     Finding unexplained() {
         Optional<String> error =
-                node.onlyReads(etcd)
+                seen().is(NodeMember.Service.ONLY_READS)
                         ? Optional.of("It answers reads, but commits no write.")
-                        : node.etcdctlFailure(etcd).or(node.startLog(etcd)::lastError);
+                        : seen().service().whyUnread().or(this::lastError);
         Finding last =
                 narrowed(
                         finding(
@@ -156,28 +177,38 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
                 .orElseGet(() -> withFileCheck(last));
     }
 
+    private Optional<String> lastError() {
+        return seen().startLog()
+                .flatMap(StartLog::lastError)
+                .or(() -> seen().diagnostics().whyUnread().map("Its log was not read: "::concat));
+    }
+
+    private Optional<String> memoryKill() {
+        return seen().diagnostics().ifRead().flatMap(Diagnostics::memoryKill);
+    }
+
     private Optional<Finding> slowProbe() {
         String evidence =
                 volume.id() + " completes I/O, but a test write has taken over 25 seconds.";
         return Optional.of(finding(Cause.DISK_SLOW, evidence))
-                .filter(any -> node.signOf(etcd, volume) == VolumeHealth.PENDING);
+                .filter(any -> node.volume(volume).health() == VolumeHealth.PENDING);
     }
 
     private Optional<Finding> outOfMemory() {
         return inLog(Cause.OUT_OF_MEMORY)
-                .map(
-                        found ->
-                                finding(
-                                        found.cause(),
-                                        node.memoryKill(etcd).orElse(found.evidence())));
+                .map(found -> finding(found.cause(), memoryKill().orElse(found.evidence())));
     }
 
     private Finding withFileCheck(Finding unknown) {
-        Optional<FileCheck> check = node.fileCheck(etcd);
+        Optional<FileCheck> check = seen().fileCheck();
         if (check.filter(each -> each.is(FileCheck.Result.INTACT)).isPresent()) {
             return finding(Cause.UNKNOWN, "Its files are intact. " + unknown.evidence());
         }
-        return check.filter(any -> node.hasExited(etcd))
+        if (check.filter(each -> each.is(FileCheck.Result.JOINING)).isPresent()) {
+            return finding(
+                    Cause.UNKNOWN, "It was added, and has not joined yet. " + unknown.evidence());
+        }
+        return check.filter(any -> seen().hasExited())
                 .map(
                         each ->
                                 finding(
@@ -193,14 +224,13 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
      */
     boolean isDamaged(boolean isStoppedByUs) {
         Optional<Finding> fault =
-                isStoppedByUs && node.manager(etcd).isEmpty() ? failedStart() : ownFault();
+                isStoppedByUs && seen().manager().isEmpty() ? failedStart() : ownFault();
         return damage().isPresent() && fault.equals(damage());
     }
 
     private Optional<Finding> damage() {
-        Damage damage = new Damage(etcd, node, volume);
-        boolean isFailing =
-                node.hasMounted(volume) && !node.hasMountedEmpty(volume) && node.hasExited(etcd);
+        Damage damage = signsOfDamage();
+        boolean isFailing = node.volume(volume).hasData() && seen().hasExited();
         return inLog(Cause.REMOVED)
                 .filter(any -> isFailing)
                 .or(
@@ -211,8 +241,8 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
     }
 
     private Optional<Finding> damagedKey() {
-        return node.damagedKeys(volume).stream()
-                .findFirst()
+        return files().ifRead()
+                .flatMap(files -> files.damagedKeys().stream().findFirst())
                 .map(
                         pair ->
                                 finding(
@@ -223,66 +253,83 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
 
     private Optional<Finding> inLogOrTrial(Cause cause) {
         return inLog(cause)
-                .or(() -> node.fileCheck(etcd).flatMap(check -> inLine(check.reason(), cause)));
+                .or(() -> seen().fileCheck().flatMap(check -> inLine(check.reason(), cause)));
     }
 
     private String whyNoPod() {
-        if (!node.hasManifest(etcd)) {
+        if (!seen().hasManifest()) {
             return "Its manifest is not in /etc/kubernetes/manifests.";
         }
-        if (!node.runsKubelet()) {
+        if (!machine().runsKubelet()) {
             return "The kubelet is not running.";
         }
         // The log of a pod that never started is that of an earlier one.
-        Optional<String> ofKubelet = node.kubeletLog(etcd).lastMatch(Pattern.compile("."));
+        Optional<String> ofKubelet =
+                seen().diagnostics()
+                        .ifRead()
+                        .flatMap(found -> found.kubeletLog().lastMatch(Pattern.compile(".")));
         return ofKubelet
                 .filter(line -> !line.contains("CrashLoopBackOff"))
-                .or(node.startLog(etcd)::lastError)
+                .or(this::lastError)
                 .or(() -> ofKubelet)
                 .orElse("Neither the kubelet nor the pod has logged an error.");
     }
 
     private Optional<Finding> expiredCertificate() {
-        return node.firstToExpire(etcd, volume)
-                .filter(certificate -> certificate.expiresAt().isBefore(node.time()))
-                .map(expired -> finding(Cause.CERTIFICATE_EXPIRED, expired.describe(node.time())));
+        return firstToExpire()
+                .filter(certificate -> certificate.expiresAt().isBefore(machine().time()))
+                .map(
+                        expired ->
+                                finding(
+                                        Cause.CERTIFICATE_EXPIRED,
+                                        expired.describe(machine().time())));
+    }
+
+    /** Of the member's certificates, its CAs' and that of the API server's client. */
+    private Optional<Certificate> firstToExpire() {
+        return Stream.concat(
+                        seen().diagnostics().ifRead().stream()
+                                .flatMap(found -> found.certificates().stream()),
+                        files().ifRead().stream().flatMap(VolumeFiles::certificatesOfMember))
+                .min(Comparator.comparing(Certificate::expiresAt).thenComparing(Certificate::path));
     }
 
     private Optional<Finding> fullVolume() {
-        boolean isFull = node.hasMounted(volume) && node.freeBytes(volume) < WAL_FILE;
-        if (isFull && (!node.runs(etcd) || inLog(Cause.DISK_FULL).isPresent())) {
+        boolean isFull = files().shows(files -> files.space().free() < WAL_FILE);
+        if (isFull && (!seen().runs() || inLog(Cause.DISK_FULL).isPresent())) {
             return Optional.of(finding(Cause.DISK_FULL, space()));
         }
         // The root volume or the inodes may be exhausted instead.
-        return inLog(Cause.DISK_FULL).filter(any -> !node.runs(etcd));
+        return inLog(Cause.DISK_FULL).filter(any -> !seen().runs());
     }
 
     private String space() {
-        long size = node.usedBytes(volume) + node.freeBytes(volume);
+        VolumeFiles.Space space = files().ifRead().orElseThrow().space();
         return "%s has %d of %d MiB free"
-                .formatted(volume.id(), node.freeBytes(volume) / MIB, size / MIB);
+                .formatted(volume.id(), space.free() / MIB, space.size() / MIB);
     }
 
     private Optional<Finding> overQuota() {
-        if (!node.hasAlarm(etcd, "NOSPACE")) {
+        if (!seen().status().shows(status -> status.alarms().contains(Alarm.NOSPACE))) {
             return Optional.empty();
         }
         return Optional.of(finding(Cause.QUOTA_EXCEEDED, "alarm NOSPACE; " + database()));
     }
 
     private String database() {
-        return "the database has %d of %d MiB"
-                .formatted(node.databaseBytes(etcd) / MIB, node.quotaBytes(etcd) / MIB);
+        long size = seen().status().ifRead().orElseThrow().databaseBytes();
+        String quota = seen().process().map(each -> " of " + each.quotaBytes() / MIB).orElse("");
+        return "the database has " + size / MIB + quota + " MiB";
     }
 
-    private Optional<Finding> alarm(String name, Cause cause) {
-        return node.hasRaised(etcd, name)
+    private Optional<Finding> alarm(Alarm name, Cause cause) {
+        return seen().status().shows(status -> status.ownAlarms().contains(name))
                 ? Optional.of(finding(cause, "alarm " + name))
                 : Optional.empty();
     }
 
     private Optional<Finding> inLog(Cause cause) {
-        return cause.evidenceIn(node.startLog(etcd)).map(line -> finding(cause, line));
+        return seen().startLog().flatMap(cause::evidenceIn).map(line -> finding(cause, line));
     }
 
     Finding finding(Cause cause, String evidence) {
@@ -292,15 +339,18 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
     /** What will stop this member unless somebody acts. */
     List<Problem> warnings() {
         List<Problem> warnings = new ArrayList<>();
-        if (isNearLimit(node.databaseBytes(etcd), node.quotaBytes(etcd))) {
+        Optional<Long> quota = seen().process().map(EtcdProcess::quotaBytes);
+        if (quota.isPresent()
+                && seen().status()
+                        .shows(status -> isNearLimit(status.databaseBytes(), quota.get()))) {
             warnings.add(warning(ProblemCode.QUOTA_NEAR, database(), Cause.QUOTA_EXCEEDED));
         }
-        if (isNearLimit(node.usedBytes(volume), node.usedBytes(volume) + node.freeBytes(volume))) {
+        if (files().shows(files -> isNearLimit(files.space().used(), files.space().size()))) {
             warnings.add(warning(ProblemCode.DISK_NEAR_FULL, space(), Cause.DISK_FULL));
         }
-        node.firstToExpire(etcd, volume)
-                .filter(first -> first.expiresAt().isBefore(node.time().plus(WARNING_TIME)))
-                .map(first -> first.describe(node.time()))
+        firstToExpire()
+                .filter(first -> first.expiresAt().isBefore(machine().time().plus(WARNING_TIME)))
+                .map(first -> first.describe(machine().time()))
                 .map(t -> warning(ProblemCode.CERTIFICATE_EXPIRING, t, Cause.CERTIFICATE_EXPIRED))
                 .ifPresent(warnings::add);
         return warnings;

@@ -19,33 +19,36 @@ public record MemberUrls(String name, String peer, String client, String quarant
     /** In the order of the members. */
     public static List<MemberUrls> of(EtcdCluster etcd, Observation now) throws Halt {
         String name = etcd.etcd();
-        Optional<Node> model = now.nodes().stream().filter(n -> hasUsualFlags(n, name)).findFirst();
+        Optional<ManagerPod.Flags> model =
+                now.nodes().stream()
+                        .flatMap(node -> node.member(name).flags().stream())
+                        .filter(MemberUrls::areUsual)
+                        .findFirst();
         if (model.isEmpty()) {
             throw new Halt(
                     ProblemCode.CHECK_FAILED,
                     "No node has an etcd-manager manifest for " + name + " with TLS URLs.");
         }
-        return etcd.members().stream().map(member -> of(model.get(), name, member.name())).toList();
+        return etcd.members().stream().map(member -> of(model.get(), member.name())).toList();
     }
 
-    private static boolean hasUsualFlags(Node node, String etcd) {
-        return node.flag(etcd, "peer-urls").matches(OWN_URL)
-                && node.flag(etcd, "quarantine-client-urls").matches(OWN_URL)
-                && node.flag(etcd, "client-urls").matches(CLIENT_URL)
-                && !node.flag(etcd, "cluster-name").isEmpty()
-                && !node.flag(etcd, "etcd-insecure").equals("true");
+    private static boolean areUsual(ManagerPod.Flags flags) {
+        return flags.peerUrls().matches(OWN_URL)
+                && flags.quarantineUrls().matches(OWN_URL)
+                && flags.clientUrls().matches(CLIENT_URL)
+                && !flags.isInsecure();
     }
 
     /** etcd-manager v3.0.20260707, cmd/etcd-manager/main.go and pkg/volumes/aws/volumes.go. */
-    private static MemberUrls of(Node node, String etcd, String member) {
-        String name = node.flag(etcd, "cluster-name") + "-" + member;
-        String suffix = node.flag(etcd, "dns-suffix");
+    private static MemberUrls of(ManagerPod.Flags flags, String member) {
+        String name = flags.clusterName() + "-" + member;
+        String suffix = flags.dnsSuffix();
         String host = name + (suffix.isEmpty() || suffix.startsWith(".") ? "" : ".") + suffix;
         return new MemberUrls(
                 name,
-                node.flag(etcd, "peer-urls").replace("__name__", host),
-                node.flag(etcd, "client-urls").replace("__name__", host),
-                node.flag(etcd, "quarantine-client-urls").replace("__name__", host));
+                flags.peerUrls().replace("__name__", host),
+                flags.clientUrls().replace("__name__", host),
+                flags.quarantineUrls().replace("__name__", host));
     }
 
     public String peerPort() {

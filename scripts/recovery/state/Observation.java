@@ -149,13 +149,52 @@ public record Observation(
         return new EtcdVersions(this, etcd);
     }
 
+    /** The size that the database is known to have at least. */
     public long databaseBytes(String etcd) {
-        return nodes.stream().mapToLong(node -> node.databaseBytes(etcd)).max().orElse(0);
+        return nodes.stream()
+                .flatMap(node -> node.member(etcd).status().ifRead().stream())
+                .mapToLong(EtcdStatus::databaseBytes)
+                .max()
+                .orElse(0);
+    }
+
+    /** Of the control-plane nodes that answered. */
+    public Stream<Machine> machines() {
+        return nodes.stream().flatMap(node -> node.machine().ifRead().stream());
+    }
+
+    /** How the nodes were reached. Empty if none was. */
+    public Optional<String> access() {
+        return allNodes().stream()
+                .flatMap(node -> node.machine().ifRead().stream())
+                .map(Machine::access)
+                .distinct()
+                .reduce((one, other) -> one + "; " + other);
+    }
+
+    /** A sentence for each mounted volume that has not failed, and whose files are unknown. */
+    public List<String> unreadVolumes() {
+        List<String> unread = new ArrayList<>();
+        for (EtcdCluster etcd : etcds) {
+            for (Volume volume : etcd.volumes()) {
+                Optional<String> why =
+                        holderOf(volume).flatMap(node -> node.volume(volume).whyUnread());
+                if (why.isPresent() && !facts.health(volume).fails()) {
+                    unread.add(
+                            "%s could not read %s: %s"
+                                    .formatted(
+                                            volume.attachedTo().orElseThrow(),
+                                            volume.id(),
+                                            why.get()));
+                }
+            }
+        }
+        return unread;
     }
 
     /** The highest revision that a member reports. */
     public OptionalLong revision(String etcd) {
-        return nodes.stream().flatMapToLong(node -> node.revision(etcd).stream()).max();
+        return nodes.stream().flatMapToLong(node -> node.member(etcd).revision().stream()).max();
     }
 
     public Commits commits(String etcd) {
@@ -203,16 +242,22 @@ public record Observation(
 
     /** The nodes on which etcd commits. */
     public List<String> serving(EtcdCluster etcd) {
-        return nodes.stream().filter(node -> node.serves(etcd.etcd())).map(Node::id).toList();
+        return nodes.stream()
+                .filter(node -> node.member(etcd.etcd()).serves())
+                .map(Node::id)
+                .toList();
     }
 
     public boolean serves(String etcd) {
-        return nodes.stream().anyMatch(node -> node.serves(etcd));
+        return nodes.stream().anyMatch(node -> node.member(etcd).serves());
     }
 
     /** The nodes that answered, and do not run the etcd-manager of this etcd cluster. */
     public List<String> withoutManager(String etcd) {
-        return reachable().stream().filter(n -> n.manager(etcd).isEmpty()).map(Node::id).toList();
+        return reachable().stream()
+                .filter(n -> n.member(etcd).manager().isEmpty())
+                .map(Node::id)
+                .toList();
     }
 
     /** The members that wait on an empty volume alongside a serving quorum, as etcd/member. */
@@ -222,7 +267,7 @@ public record Observation(
             for (EtcdCluster.Member member : etcd.running(facts)) {
                 Volume volume = member.volume().orElseThrow();
                 boolean isEmpty =
-                        holderOf(volume).filter(node -> node.hasMountedEmpty(volume)).isPresent();
+                        holderOf(volume).filter(node -> node.volume(volume).isEmpty()).isPresent();
                 if (isEmpty && commits(etcd.etcd()).isQuorumSeen()) {
                     empty.add(etcd.etcd() + "/" + member.name());
                 }
@@ -247,7 +292,12 @@ public record Observation(
             List<String> quiet = new ArrayList<>(holders(etcd));
             quiet.removeAll(serving(etcd));
             String where = " does not respond on " + String.join(", ", quiet);
-            boolean hasLeader = nodes.stream().anyMatch(node -> node.onlyReads(etcd.etcd()));
+            boolean hasLeader =
+                    nodes.stream()
+                            .anyMatch(
+                                    node ->
+                                            node.member(etcd.etcd())
+                                                    .is(NodeMember.Service.ONLY_READS));
             String outage = hasLeader ? " commits no write" : " has no leader";
             parts.add(etcd.etcd() + (serving(etcd).isEmpty() ? outage : where));
         }
@@ -267,14 +317,16 @@ public record Observation(
         return volumes + " etcd " + String.join(" and ", parts) + ".";
     }
 
-    /** Whether every node could be reached, and could ask its members. */
+    /** Whether every node could be reached, could ask its members, and could read their volumes. */
     public boolean isEveryMemberKnown() {
         for (EtcdCluster etcd : etcds) {
-            if (nodes.stream().anyMatch(node -> node.state(etcd.etcd()) == Node.State.UNKNOWN)) {
+            if (nodes.stream()
+                    .anyMatch(
+                            node -> node.member(etcd.etcd()).state() == NodeMember.State.UNKNOWN)) {
                 return false;
             }
         }
-        return true;
+        return unreadVolumes().isEmpty();
     }
 
     public boolean runsAllApiServers() {
@@ -283,7 +335,7 @@ public record Observation(
 
     /** /readyz only reads, so it also passes while main commits nothing. */
     public boolean isApiUp() {
-        return asked().stream().anyMatch(node -> node.serves("main"))
+        return asked().stream().anyMatch(node -> node.member("main").serves())
                 && Stream.concat(allNodes().stream(), toStop.stream())
                         .anyMatch(Node::isApiServerReady);
     }
@@ -352,8 +404,10 @@ public record Observation(
                             && node(found.node())
                                     .filter(
                                             node ->
-                                                    node.serves(etcd)
-                                                            && node.difference(etcd).isEmpty())
+                                                    node.member(etcd).serves()
+                                                            && node.member(etcd)
+                                                                    .difference()
+                                                                    .isEmpty())
                                     .isPresent();
             if (isOff || found.cause().keepsMemberOut() && !isOnlyNamed) {
                 voters.remove(found.node());
@@ -385,7 +439,7 @@ public record Observation(
 
     /** Whether several members serve, and it is unknown whether they have the same data. */
     public boolean lacksComparison(String etcd) {
-        List<Node> serving = nodes.stream().filter(node -> node.serves(etcd)).toList();
+        List<Node> serving = nodes.stream().filter(node -> node.member(etcd).serves()).toList();
         return serving.size() > 1
                 && !(comparisons.containsKey(etcd) && comparisons.get(etcd).covers(serving));
     }
@@ -398,7 +452,10 @@ public record Observation(
     public List<Node> servingEverything() {
         List<Node> working = new ArrayList<>(nodes);
         for (String etcd : etcdNames()) {
-            working.removeIf(node -> !node.serves(etcd) || node.difference(etcd).isPresent());
+            working.removeIf(
+                    node ->
+                            !node.member(etcd).serves()
+                                    || node.member(etcd).difference().isPresent());
         }
         return working;
     }

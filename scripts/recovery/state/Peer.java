@@ -1,7 +1,5 @@
 package scripts.recovery.state;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import java.util.List;
 
 /**
@@ -11,13 +9,6 @@ import java.util.List;
  * @param name empty until the member has started
  */
 public record Peer(String id, String name, List<String> urls, boolean isLearner) {
-    static Peer parse(JsonNode json) {
-        return new Peer(
-                json.path("id").bigIntegerValue().toString(16),
-                json.path("name").asText(),
-                json.path("peerURLs").valueStream().map(JsonNode::asText).toList(),
-                json.path("isLearner").asBoolean());
-    }
 
     /** The host of a member begins with its name, such as etcd-a. */
     boolean isNamed(String wanted) {

@@ -33,7 +33,7 @@ public record Retag(
         if (holder.isEmpty() || !changesEtcdTag) {
             return Optional.empty();
         }
-        String manager = holder.get().manager(etcd).orElse("");
+        String manager = holder.get().member(etcd).manager().orElse("");
         return Optional.of(
                 new Retag(
                         change.resource(),
@@ -62,7 +62,8 @@ public record Retag(
     }
 
     private boolean hasSameManager(Node current) {
-        return current.id().equals(node) && current.manager(etcd).orElse("").equals(manager);
+        return current.id().equals(node)
+                && current.member(etcd).manager().orElse("").equals(manager);
     }
 
     private PlannedChange change() {

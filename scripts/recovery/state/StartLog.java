@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
  * The warnings and errors since a member's latest start, oldest first, from {@code latest_start} in
  * {@code runbooks/on-a-node.sh}.
  */
-final class StartLog {
+public final class StartLog {
+    static final StartLog EMPTY = new StartLog(List.of());
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** etcd-manager reports that etcd has exited, and that there is no quorum, but never why. */
@@ -40,11 +42,11 @@ final class StartLog {
     /** One plan asks for a member's health hundreds of times. */
     private final Map<Pattern, Optional<String>> matches = new ConcurrentHashMap<>();
 
-    StartLog(List<String> lines) {
+    public StartLog(List<String> lines) {
         this.lines = lines;
     }
 
-    Optional<String> lastMatch(Pattern pattern) {
+    public Optional<String> lastMatch(Pattern pattern) {
         return matches.computeIfAbsent(pattern, this::search);
     }
 

@@ -7,10 +7,12 @@
 //SOURCES Confirmation.java
 //SOURCES Damage.java
 //SOURCES DataCopy.java
+//SOURCES Diagnostics.java
 //SOURCES Downtime.java
+//SOURCES EtcdProcess.java
 //SOURCES EtcdRecord.java
+//SOURCES EtcdStatus.java
 //SOURCES EtcdVersions.java
-//SOURCES EtcdctlError.java
 //SOURCES ExpectedData.java
 //SOURCES FailedLaunch.java
 //SOURCES FailedRejoin.java
@@ -23,11 +25,16 @@
 //SOURCES LocalCopy.java
 //SOURCES LockHolder.java
 //SOURCES LogEntry.java
+//SOURCES Machine.java
+//SOURCES ManagerPod.java
 //SOURCES ManagerState.java
 //SOURCES MemberDisk.java
 //SOURCES MemberHealth.java
 //SOURCES MemberUrls.java
+//SOURCES Namespaces.java
 //SOURCES Node.java
+//SOURCES NodeMember.java
+//SOURCES NodeVolume.java
 //SOURCES Observation.java
 //SOURCES Peer.java
 //SOURCES Placement.java
@@ -36,6 +43,7 @@
 //SOURCES RecordFile.java
 //SOURCES RecoveryRecord.java
 //SOURCES Registration.java
+//SOURCES Reported.java
 //SOURCES RestorePoint.java
 //SOURCES RestoreSupport.java
 //SOURCES Retag.java
@@ -45,7 +53,9 @@
 //SOURCES Switchover.java
 //SOURCES Trashed.java
 //SOURCES UnusableCopy.java
+//SOURCES VolumeFiles.java
 //SOURCES VolumeRepair.java
+//SOURCES WalScan.java
 //DEPS com.google.protobuf:protobuf-java:4.36.2
 
 /**

@@ -33,6 +33,7 @@ import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Lead;
+import scripts.recovery.state.Machine;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
@@ -258,7 +259,13 @@ public record Advice(
                 report.next(commands.same(List.of()));
             }
             case STEP_FAILED -> {
-                suggestStopOf(nodeIds(run.now().nodes().stream().filter(Node::hasFailedRoot)));
+                suggestStopOf(
+                        nodeIds(
+                                run.now().nodes().stream()
+                                        .filter(
+                                                node ->
+                                                        node.machine()
+                                                                .shows(Machine::hasFailedRoot))));
                 suggestRemovingCause();
                 report.next(commands.same(List.of()));
             }

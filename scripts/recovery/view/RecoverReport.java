@@ -27,6 +27,7 @@ import scripts.recovery.state.Check;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.EtcdRecord.BackupLead;
 import scripts.recovery.state.FailedVolume;
+import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -213,7 +214,10 @@ public record RecoverReport(RecoveryRun run) {
                 .put("reachable", node.failure().isEmpty())
                 .put("api_server", node.failure().isEmpty() ? node.runsApiServer() : null)
                 .put("api_server_ready", node.failure().isEmpty() ? node.isApiServerReady() : null);
-        String method = node.temporaryKeyUser().isPresent() ? "instance_connect" : "ssh_config";
+        String method =
+                node.machine().ifRead().flatMap(Machine::temporaryKeyUser).isPresent()
+                        ? "instance_connect"
+                        : "ssh_config";
         json.put("access", node.failure().isEmpty() ? method : null);
         run.stopped().on(node.id()).forEach(json.putArray("stopped")::add);
         return json;
@@ -222,13 +226,13 @@ public record RecoverReport(RecoveryRun run) {
     private void fillMembers(ObjectNode json, Node node) {
         ArrayNode members = json.putArray("members");
         for (EtcdCluster etcd : run.now().etcds()) {
-            OptionalLong revision = node.revision(etcd.etcd());
+            OptionalLong revision = node.member(etcd.etcd()).revision();
             String name = RecoverView.member(node, etcd);
             ObjectNode member =
                     members.addObject()
                             .put("etcd", etcd.etcd())
                             .put("member", name.isEmpty() ? null : name)
-                            .put("state", word(node.state(etcd.etcd())))
+                            .put("state", word(node.member(etcd.etcd()).state()))
                             .put("revision", revision.isPresent() ? revision.getAsLong() : null);
             ArrayNode log = member.putArray("log");
             run.logs().stream()

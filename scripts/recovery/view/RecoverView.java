@@ -230,9 +230,9 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
     }
 
     private Row row(Node node, EtcdCluster etcd) {
-        String state = RecoverReport.word(node.state(etcd.etcd())).replace('_', ' ');
-        OptionalLong revision = node.revision(etcd.etcd());
-        Tone tone = node.serves(etcd.etcd()) ? Tone.GOOD : Tone.BAD;
+        String state = RecoverReport.word(node.member(etcd.etcd()).state()).replace('_', ' ');
+        OptionalLong revision = node.member(etcd.etcd()).revision();
+        Tone tone = node.member(etcd.etcd()).serves() ? Tone.GOOD : Tone.BAD;
         String member = member(node, etcd);
         return Row.of(node.id(), member.isEmpty() ? "-" : member)
                 .and(
@@ -251,8 +251,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
 
     private Rows checkResults() {
         List<Row> rows = new ArrayList<>();
-        Node.access(run.now().allNodes())
-                .ifPresent(method -> rows.add(Row.labelled("Access", method)));
+        run.now().access().ifPresent(method -> rows.add(Row.labelled("Access", method)));
         for (boolean hasPassed : List.of(true, false)) {
             List<String> names =
                     run.checks().stream()

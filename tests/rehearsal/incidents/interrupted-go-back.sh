@@ -1,4 +1,5 @@
 #!/bin/sh
+# shellcheck disable=SC2046 # one argument per node
 # A go-back to the snapshot set night-1 is killed after its first switch, and its lock has expired.
 set -eu
 . tests/rehearsal/incidents/.incident

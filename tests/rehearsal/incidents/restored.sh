@@ -1,4 +1,5 @@
 #!/bin/sh
+# shellcheck disable=SC2046 # one argument per node
 # A healthy cluster was taken back to the snapshot set night-1 by mistake. etcd runs on the restored quorum.
 set -e
 . tests/rehearsal/incidents/.incident

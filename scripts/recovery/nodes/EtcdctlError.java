@@ -1,4 +1,4 @@
-package scripts.recovery.state;
+package scripts.recovery.nodes;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,0 +1,127 @@
+package scripts.recovery.nodes;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import image.DatabaseFile.Alarm;
+import image.KeyCopy;
+import image.KubeSystem;
+import image.Revisions.Revision;
+
+import scripts.recovery.state.EtcdStatus;
+import scripts.recovery.state.Namespaces;
+import scripts.recovery.state.Peer;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads the JSON of etcd and etcdctl, which leave out a number that is 0. Each result is empty if
+ * the text is not a whole answer.
+ */
+final class EtcdJson {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private EtcdJson() {}
+
+    static Optional<EtcdStatus> status(String text) {
+        return read(text)
+                .map(json -> json.at("/0/Status"))
+                .filter(status -> status.at("/header/revision").isNumber())
+                .map(EtcdJson::status);
+    }
+
+    private static EtcdStatus status(JsonNode status) {
+        JsonNode header = status.path("header");
+        List<String> errors = status.path("errors").valueStream().map(JsonNode::asText).toList();
+        String own = "memberID:" + header.path("member_id").asText() + " ";
+        List<String> ownErrors =
+                errors.stream()
+                        .filter(error -> error.startsWith(own) || !error.startsWith("memberID:"))
+                        .toList();
+        return new EtcdStatus(
+                hex(header.path("cluster_id")),
+                hex(header.path("member_id")),
+                Optional.of(hex(status.path("leader"))).filter(id -> !id.equals("0")),
+                header.path("revision").asLong(),
+                status.path("raftIndex").asLong(),
+                status.path("dbSize").asLong(),
+                status.path("dbSizeInUse").asLong(),
+                alarms(errors),
+                alarms(ownErrors));
+    }
+
+    private static Set<Alarm> alarms(List<String> errors) {
+        return Stream.of(Alarm.values())
+                .filter(
+                        alarm ->
+                                errors.stream().anyMatch(error -> error.contains("alarm:" + alarm)))
+                .collect(Collectors.toSet());
+    }
+
+    /** A member whose WAL has no committed entry prints null. */
+    static Optional<List<Peer>> peers(String text) {
+        return read(text)
+                .filter(json -> json.isArray() || json.isNull())
+                .map(json -> json.valueStream().map(EtcdJson::peer).toList());
+    }
+
+    private static Peer peer(JsonNode json) {
+        return new Peer(
+                hex(json.path("id")),
+                json.path("name").asText(),
+                json.path("peerURLs").valueStream().map(JsonNode::asText).toList(),
+                json.path("isLearner").asBoolean());
+    }
+
+    static Optional<Namespaces> namespaces(String text) {
+        return read(text)
+                .filter(json -> json.has("header"))
+                .map(
+                        json ->
+                                new Namespaces(
+                                        find(json, KubeSystem.KEY),
+                                        find(json, KeyCopy.KUBE_PUBLIC)));
+    }
+
+    private static Optional<Revision> find(JsonNode answer, String key) {
+        return answer.path("kvs")
+                .valueStream()
+                .map(EtcdJson::write)
+                .filter(write -> write.key().equals(key))
+                .findFirst();
+    }
+
+    static Optional<Revision> write(String text) {
+        return read(text).map(EtcdJson::write);
+    }
+
+    private static Revision write(JsonNode pair) {
+        Base64.Decoder base64 = Base64.getDecoder();
+        return new Revision(
+                pair.path("mod_revision").asLong(),
+                new String(base64.decode(pair.path("key").asText()), StandardCharsets.ISO_8859_1),
+                pair.path("create_revision").asLong(),
+                pair.path("version").asLong(),
+                base64.decode(pair.path("value").asText()),
+                false);
+    }
+
+    private static String hex(JsonNode id) {
+        return id.bigIntegerValue().toString(16);
+    }
+
+    private static Optional<JsonNode> read(String text) {
+        try {
+            return Optional.of(JSON.readTree(text));
+        } catch (JsonProcessingException garbled) {
+            return Optional.empty();
+        }
+    }
+}
