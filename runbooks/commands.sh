@@ -593,17 +593,50 @@ pipe_to_inbox() ( # node, volume, command
         "sudo sh -c 'umask 077 && cd $inbox && $3'"
 )
 
-# Sends a compressed etcd snapshot to a node, and restores it next to the member's data.
+# Not every shell of a workstation can read all of on-a-node.sh.
+metered_to() { # node, bytes
+    sh -c "$(sed -n '/^metered() (/,/^)/p' runbooks/on-a-node.sh)"'; metered "$@"' sh "To $1" "$2"
+}
+
+# Sends a database that came from this volume, without the pages that are still there. Only its meta pages may have been repaired.
+send_back() ( # node, volume, folder, database in it, other paths in it...
+    node=$1 volume=$2 folder=$3 database=$4 start=131072 && shift 4
+    sum=$(cksum <"$folder/$database") && size=${sum#* } && [ "$size" -gt $((2 * start)) ] || exit
+    trap 'rm -f "$folder/ends" "$folder/rest.tgz"' EXIT
+    { head -c $start "$folder/$database" && tail -c 32 "$folder/$database"; } >"$folder/ends" || exit
+    COPYFILE_DISABLE=1 tar -czf "$folder/rest.tgz" --exclude "$database" -C "$folder" ends "$@" &&
+        pipe_to_inbox "$node" "$volume" 'tar -xzf -' <"$folder/rest.tgz" &&
+        on_node "$node" assemble_database "$volume" "$database" $start "$sum"
+)
+
+# Sends a compressed etcd snapshot to a node, and restores it next to the member's data. `recover` sets ETCD_OPS_ORIGIN if the database
+# came from this volume: to inbox after replay_member, and otherwise to member.
 stage_database() ( # file, node, volume, the other arguments of stage_member...
-    file=$1 && shift
-    pipe_to_inbox "$1" "$2" 'gzip -dc >db' <"$file" || exit
-    node=$1 && shift
+    file=$1 node=$2 && shift 2
+    case ${ETCD_OPS_ORIGIN:-} in
+        inbox) ;;
+        member) send_back_unpacked "$node" "$1" "$file" ;;
+        *) false ;;
+    esac || { size=$(wc -c <"$file") && metered_to "$node" $size <"$file" | pipe_to_inbox "$node" "$1" 'gzip -dc >db'; } || exit
     on_node "$node" stage_member "$@"
+)
+
+send_back_unpacked() ( # node, volume, file
+    unpacked=$(mktemp -d "$3.XXXXXX") || exit
+    trap 'rm -r "$unpacked"' EXIT
+    gzip -dc <"$3" >"$unpacked/db" && send_back "$1" "$2" "$unpacked" db
 )
 
 # Has a node turn a member's files, in FOLDER/data, into a compressed etcd snapshot.
 replay_member() ( # folder, file, node, volume, version
-    COPYFILE_DISABLE=1 tar -czf - -C "$1" data | pipe_to_inbox "$3" "$4" 'tar -xzf -' && on_node "$3" replay_inbox "$4" "$5" >"$2"
+    if [ "${ETCD_OPS_ORIGIN:-}" != member ] || ! send_back "$3" "$4" "$1" data/member/snap/db data; then
+        kib=$(du -sk "$1/data" | cut -f 1)
+        # An archive that ends between two files looks complete.
+        rm -f "$1/failed"
+        { COPYFILE_DISABLE=1 tar -b 128 -cf - -C "$1" data || : >"$1/failed"; } | { metered_to "$3" $((kib * 1024)) || : >"$1/failed"; } |
+            gzip -1 | pipe_to_inbox "$3" "$4" 'tar -xzf -' && [ ! -e "$1/failed" ] || exit
+    fi
+    on_node "$3" replay_inbox "$4" "$5" >"$2"
 )
 
 # Writes a compressed etcd snapshot of a running member.
@@ -617,8 +650,9 @@ fetch_wal() ( # folder, node, volume, token
 )
 
 # Copies a member's files to FOLDER/data.
-fetch_member() { # folder, node, volume, token
-    on_node "$2" member_files "$3" "$4" >"$1/files.tgz" && mkdir "$1/data" && tar -xzf "$1/files.tgz" -C "$1/data" && rm "$1/files.tgz"
+fetch_member() { # folder, node, volume, token, [wal or snap]
+    mkdir "$1/data" || return
+    { on_node "$2" member_files "$3" "$4" ${5:-} && : >"$1/complete"; } | tar -xzf - -C "$1/data" && rm "$1/complete" 2>/dev/null
 }
 
 # Stops all nodes at once. Those on which another etcd cluster must be restarted, to release the volume, then follow one at a time.

@@ -71,6 +71,27 @@ framed() { # command...
     set -- $? && echo '--- end' && return "$1"
 }
 
+# Copies its input, and says every five seconds how far it is. Every dd reports its bytes, so this works on a workstation too.
+metered() ( # label, bytes
+    begun=$(date +%s) && shown=$begun copied=0
+    while said=$(LC_ALL=C dd bs=65536 count=256 2>&1 >&3) || { printf '%s\n' "$said" >&2 && exit 1; }; do
+        bytes=${said%% byte*} && bytes=${bytes##*[!0-9]}
+        [ "$bytes" != 0 ] || exit 0
+        copied=$((copied + bytes)) now=$(date +%s)
+        if [ $((now - shown)) -ge 5 ] && [ $copied -lt "$2" ]; then
+            shown=$now
+            echo "$1: $((copied >> 20)) of $(($2 >> 20)) MiB, $((($2 - copied) * (now - begun) / copied)) s left" >&2
+        fi
+    done 3>&1
+)
+
+# Prints a file through a filter, which gets it at the pace of the link.
+send_file() ( # file, filter...
+    is_strict || { strictly send_file "$@"; exit; }
+    file=$1 && shift && size=$(stat -c %s "$file") || exit
+    metered "From $INSTANCE" "$size" <"$file" | "$@"
+)
+
 # Prints the instance id of this machine, as cloud-init or the Nitro system reports it. On Xen without cloud-init, only the metadata
 # service knows it (EC2 User Guide, "Detect whether a host is an EC2 instance").
 own_instance() (
@@ -185,7 +206,7 @@ save_data() ( # [filter, such as gzip]
     trap 'rm -r "$folder"' EXIT # the copy contains every Secret
     { etcdctl endpoint status && etcdctl snapshot save "$folder/db"; } >"$folder/log" 2>&1 || { cat "$folder/log" >&2 && exit 1; }
     [ $# != 0 ] || set -- cat
-    "$@" <"$folder/db"
+    send_file "$folder/db" "$@"
 )
 
 # Prints the files of this member as an archive. Only for a member without a leader, whose files stand still.
@@ -1162,6 +1183,17 @@ open_inbox() ( # volume
     discard_staged "$1" && enter_volume "$1" && mkdir -p etcd-ops/inbox etcd-ops/staged && echo "$PWD/etcd-ops/inbox"
 )
 
+# Completes a file in the inbox from a database on this volume. The inbox has its ends: the meta pages, and any checksum after the last page.
+assemble_database() ( # volume, file, bytes of the first end, output of cksum for the whole file
+    enter_volume "$1" && ends=etcd-ops/inbox/ends target=etcd-ops/inbox/$2 && middle=$(($5 - $(stat -c %s $ends))) || exit
+    for source in data/*/member/snap/db data-trashcan/*/member/snap/db; do
+        [ -e "$source" ] || continue
+        { head -c "$3" $ends && dd if="$source" bs=1M iflag=skip_bytes,count_bytes skip="$3" count=$middle status=none &&
+            tail -c "+$(($3 + 1))" $ends; } >"$target" && [ "$(cksum <"$target")" = "$4 $5" ] && rm $ends && exit
+    done
+    fail "the database has changed here, so it is sent"
+)
+
 # Applies the WAL of the member files in the inbox, and prints a compressed snapshot of the result.
 replay_inbox() ( # volume, version, [seconds]
     enter_volume "$1" && server=$(replay_program etcd "$2") && client=$(replay_program etcdctl "$2") && cd etcd-ops/inbox || exit
@@ -1169,7 +1201,8 @@ replay_inbox() ( # volume, version, [seconds]
     trap 'exit 130' INT TERM HUP PIPE
     start_copy "${3:-600}" "$server" || { code=$? && [ -n "${RUN:-}" ] && exit $code; exit 1; }
     ask_copy snapshot save db || fail "cannot save the replayed data: $(tail -n 1 answer)" || exit
-    gzip -1 <db
+    send_file db gzip -1 || exit
+    [ -z "${RUN:-}" ] || trap 'end_copy; rm -rf data' EXIT # `recover` stages it from here
 )
 
 # Starts the member files in ./data as a cluster of their own, and waits until $client gets an answer. This etcd listens only on
@@ -1449,7 +1482,7 @@ wal_file() ( # volume, token, 1 for the newest file
     is_strict || { strictly wal_file "$@"; exit; }
     enter_volume "$1" && files=$(data_files "$2") || exit
     file=$(newest_wals_first "$files" | sed -n "$3p")
-    gzip -1 <"${file:-/dev/null}"
+    send_file "${file:-/dev/null}" gzip -1
 )
 
 newest_wals_first() { # output of data_files
@@ -1594,19 +1627,28 @@ data_folder() { # token
 }
 
 # Missing files are a fact about the data, so that is no failure. A volume that cannot be read is one.
-data_files() ( # token
+data_files() ( # token, [wal or snap]
     folder=$(data_folder "$1")
     ls . >/dev/null || exit
-    [ ! -e "$folder/member" ] || find "$folder/member" -type f '(' -name db -o -name '*.snap' -o -name '*.wal' ')'
+    [ ! -e "$folder/member/${2:-}" ] || find "$folder/member/${2:-}" -type f '(' -name db -o -name '*.snap' -o -name '*.wal' ')'
+)
+
+# Prints a value that changes whenever one of these files does. No program can set a file's change time.
+file_stamp() ( # volume, token, [wal]
+    is_strict || { strictly file_stamp "$@"; exit; }
+    enter_volume "$1" && files=$(data_files "$2" "${3:-}") || exit
+    printf %s "$files" | sort | xargs -r stat -c '%n %i %s %z' | sha256sum | cut -d ' ' -f 1
 )
 
 # Prints the database, the Raft snapshots and the WAL of a member without a quorum, as a compressed archive.
-member_files() ( # volume, token
+member_files() ( # volume, token, [wal or snap]
     is_strict || { strictly member_files "$@"; exit; }
-    enter_volume "$1" && files=$(data_files "$2") || exit
+    enter_volume "$1" && files=$(data_files "$2" "${3:-}") || exit
+    size=$(printf %s "$files" | xargs -r stat -c %s | awk '{ sum += $1 } END { printf "%.0f", sum }')
     [ -z "$files" ] || cd "$(data_folder "$2")" || exit
     # An etcd that keeps restarting touches its files, which tar reports with status 1.
-    printf %s "$files" | cut -d / -f 3- | tar -I 'gzip -1' -cf - -T - || [ $? = 1 ]
+    printf %s "$files" | cut -d / -f 3- | { tar -b 128 -cf - -T - || { code=$? && [ $code = 1 ]; } || report_failure tar $code; } |
+        metered "From $INSTANCE" "$size" | gzip -1
 )
 
 # Prints the members that the local etcd knows, as JSON. The peer port answers even if there is no quorum.

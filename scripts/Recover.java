@@ -1,7 +1,6 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Recover etcd, from lost quorum to running API servers. Shows a plan first.
 //JAVA 17+
-//RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //SOURCES FixTags.java
 //SOURCES RestoreVolume.java
 //SOURCES SnapshotAll.java
@@ -175,11 +174,18 @@ public final class Recover extends OpsCommand {
 
     @Override
     protected Outcome work() {
+        String cluster = resolveCluster();
         try (CommandsFile file = new CommandsFile(console().env(), stop());
-                Databases databases = new Databases(session().connection(), console())) {
-            Wiring wiring = wire(resolveCluster(), givenNodes.orElse(file), databases);
+                Databases databases =
+                        new Databases(
+                                session().connection(), console(), nameOnThisMachine(cluster))) {
+            Wiring wiring = wire(cluster, givenNodes.orElse(file), databases);
             run = Optional.of(new RecoveryRun(request(), plan.named(), wiring));
-            return runOrExplain(run.get());
+            Outcome outcome = runOrExplain(run.get());
+            if (isPlanShown && !run.get().isApplying()) {
+                databases.keepNothing(); // The operator has said no.
+            }
+            return outcome;
         }
     }
 
@@ -196,15 +202,10 @@ public final class Recover extends OpsCommand {
         if (avoidsInstanceConnect) {
             shell.turnOffInstanceConnect();
         }
-        NodeQueries queries = new NodeQueries(shell, session().queries());
-        String subject = String.join(" ", report().account(), report().region(), cluster);
-        // All local simulators have the same account id, so their ports tell them apart.
-        Optional<URI> simulator =
-                Connection.endpointOf(awsVariables())
-                        .filter(url -> "127.0.0.1".equals(url.getHost()));
+        NodeQueries queries = new NodeQueries(shell, session().queries(), line -> say("  " + line));
         return new Wiring(
-                subject,
-                subject + simulator.map(URI::toString).orElse(""),
+                subject(cluster),
+                nameOnThisMachine(cluster),
                 new Observer(survey(), stores, queries, databases, stopNodes, console()),
                 shell,
                 queries,
@@ -217,6 +218,18 @@ public final class Recover extends OpsCommand {
                 this::say,
                 isVerbose(),
                 stop());
+    }
+
+    private String subject(String cluster) {
+        return String.join(" ", report().account(), report().region(), cluster);
+    }
+
+    /** All local simulators have the same account id, so their ports tell them apart. */
+    private String nameOnThisMachine(String cluster) {
+        Optional<URI> simulator =
+                Connection.endpointOf(awsVariables())
+                        .filter(url -> "127.0.0.1".equals(url.getHost()));
+        return subject(cluster) + simulator.map(URI::toString).orElse("");
     }
 
     private Outcome runOrExplain(RecoveryRun recovery) {

@@ -39,6 +39,7 @@ public final class Inspection {
     private boolean isAsked;
 
     private Map<String, Inspected> read = new LinkedHashMap<>();
+    private final Set<String> pending = new TreeSet<>();
     private final Map<String, Unread> failed = new HashMap<>();
     private final Map<SnapshotSet, Judged> sets = new LinkedHashMap<>();
     private Connection connection;
@@ -204,6 +205,16 @@ public final class Inspection {
         return isAsked ? read(List.of(snapshot)).stream().findFirst() : Optional.empty();
     }
 
+    /** All snapshots that were read. */
+    public Collection<Inspected> snapshots() {
+        return List.copyOf(read.values());
+    }
+
+    /** Takes what an earlier run has read. */
+    public void add(Inspected snapshot) {
+        read.putIfAbsent(snapshot.resource(), snapshot);
+    }
+
     /** The failure after which no further snapshot was read. */
     public Optional<AwsFailure> failure() {
         return endedBy;
@@ -211,6 +222,13 @@ public final class Inspection {
 
     /** Those of the snapshots that could be read. */
     private List<Inspected> read(List<Snapshot> snapshots) {
+        for (Snapshot snapshot : snapshots) {
+            if (!snapshot.isCompleted()) {
+                pending.add(snapshot.id());
+            } else if (pending.remove(snapshot.id())) {
+                read.remove(snapshot.id()); // It was unreadable only while it was pending.
+            }
+        }
         List<Snapshot> open = snapshots.stream().filter(s -> !read.containsKey(s.id())).distinct().toList();
         try {
             if (!open.isEmpty()) {

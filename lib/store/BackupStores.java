@@ -94,6 +94,26 @@ public final class BackupStores {
         }
     }
 
+    /**
+     * What a listing shows of a backup.
+     *
+     * @param etags they change with the contents of its files
+     */
+    public record Stamp(List<String> etags, long bytes) {}
+
+    /** Empty if a file of the backup is missing. */
+    public static Optional<Stamp> stamp(Connection connection, String url) {
+        try (StoreReader reader = new StoreReader(connection, StoreReader.QUICK)) {
+            var files = connection.ask("listing " + url, () -> reader.objects(url));
+            var data = files.get(BackupFiles.DATA);
+            var meta = files.get(BackupFiles.META);
+            if (data == null || meta == null || data.eTag() == null || meta.eTag() == null) {
+                return Optional.empty();
+            }
+            return Optional.of(new Stamp(List.of(data.eTag(), meta.eTag()), data.size()));
+        }
+    }
+
     /** Where etcd-manager keeps the backups of this etcd cluster, unless the cluster spec names another place. */
     public String address(Map<String, String> env, String cluster, String etcd) {
         return ClusterSpec.EMPTY.backupStore(etcd, folder(named(env), cluster));

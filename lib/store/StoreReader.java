@@ -97,6 +97,15 @@ public final class StoreReader implements AutoCloseable {
     record Listing(Map<String, Long> sizes, Set<String> archived) {
     }
 
+    /** By name, the objects in a folder. */
+    Map<String, S3Object> objects(String url) {
+        Place folder = Place.of(url + "/");
+        Map<String, S3Object> objects = new TreeMap<>();
+        s3.listObjectsV2Paginator(r -> r.bucket(folder.bucket).prefix(folder.key)).contents()
+                .forEach(object -> objects.put(object.key().substring(folder.key.length()), object));
+        return objects;
+    }
+
     Listing list(String url) {
         Place folder = Place.of(url + "/");
         Listing listing = new Listing(new TreeMap<>(), new HashSet<>());

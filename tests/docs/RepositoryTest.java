@@ -88,7 +88,7 @@ public class RepositoryTest {
             "scripts/recovery/nodes", List.of("java.", "image.", "cluster.", "steps.", "process.", "report.", "aws.", "ec2.", "store.",
                     "com.fasterxml.jackson.", "scripts.recovery.state."),
             "scripts/recovery/observe", List.of("java.", "cluster.", "sets.", "restore.", "report.", "aws.", "ec2.", "store.", "image.",
-                    "command.", "etcd.", "software.amazon.awssdk.services.autoscaling.", "data.", "com.fasterxml.jackson.", "scripts.recovery.state.",
+                    "command.", "etcd.", "software.amazon.awssdk.services.autoscaling.", "process.", "data.", "com.fasterxml.jackson.", "scripts.recovery.state.",
                     "scripts.recovery.plan.", "scripts.recovery.nodes."),
             "scripts/recovery/run", List.of("java.", "image.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.",
                     "store.", "scripts.recovery.state.", "scripts.recovery.plan.", "scripts.recovery.nodes.",

@@ -64,7 +64,7 @@ class KeyCopyTest {
                     cut after them          | system public service volume pod  | public system pod service                          | true
                     cut before the last key | system public compact service pod | public system pod service                          | true
                     a key was created again | system public service secret pod  | public system pod service                          | true
-            then used               | system public service secret pod  | public system pod lease service !                  | true
+                    then used               | system public service secret pod  | public system pod lease service !                  | true
                     then used for long      | system public compact service pod | public system pod service a a a a -a b compact !   | true
                     then only compacted     | system public service v w x pod   | public system pod service pod compact pod !        | true
                     the second restore      | public system pod service compact | public system pod                                  | true

@@ -45,14 +45,18 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
             case "fetch_wal" ->
                     onVolume("for n in 1 2; do wal_file $2 $3 $n >\"$1/$n.gz\" || exit; done");
             case "fetch_member" ->
-                    onVolume("mkdir \"$1/data\" && member_files $2 $3 | tar -xzf - -C \"$1/data\"");
+                    onVolume(
+                            "mkdir \"$1/data\" && member_files $2 $3 $4 | tar -xzf - -C \"$1/data\"");
             case "fetch_database" -> onVolume("save_data gzip -1 >\"$1\"");
             case "replay_member" ->
                     onVolume(
                             "cp -R \"$1/data\" \"$(open_inbox $3)\" && replay_inbox $3 $4 >\"$2\"");
             case "stage_database" ->
                     onVolume(
-                            "gzip -dc <\"$1\" >\"$(open_inbox $2)/db\" && shift && stage_member \"$@\"");
+                            (call.variable("ETCD_OPS_ORIGIN").equals(Optional.of("inbox"))
+                                            ? ""
+                                            : "gzip -dc <\"$1\" >\"$(open_inbox $2)/db\" && ")
+                                    + "shift && stage_member \"$@\"");
             case "write_first_state" -> thenSettle(onVolume("write_first_state \"$@\""));
             case "check_files",
                     "restore_support",
@@ -62,6 +66,7 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
                     "set_aside",
                     "set_files_aside",
                     "has_ended_at",
+                    "file_stamp",
                     "keep_replay_programs",
                     "last_entries",
                     "find_entries",

@@ -14,7 +14,10 @@ import practice.World;
 import practice.Worlds;
 
 import support.Harness;
+import support.RestoreFixture;
 
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /** recover, when volumes fail under their nodes. */
@@ -176,5 +179,113 @@ class FailedVolumesTest extends ModelFixture {
         assertEquals(0, new Session(outage::recover).follow().code());
 
         assertAllKeys();
+    }
+
+    @Test
+    void one_confirmation_covers_the_data_that_the_plan_names_for_a_failed_remount() {
+        fail(TWO, "ruined");
+        String plan = screen();
+        assertTrue(plan.contains("Failed remount main gets the data of member a"), plan);
+        assertFalse(plan.matches(".*used member [bc].*"), plan);
+
+        Harness.Ran ran = confirm().mustEnd("done", 0);
+
+        assertAllKeys();
+        assertEquals(
+                1, Collections.frequency(ran.texts("steps", "action"), "save_failed"), ran.err());
+        assertTrue(
+                ran.err().matches("(?s).*API is back.*Still to do: add.*Ctrl-C is safe.*"),
+                ran.err());
+    }
+
+    @Test
+    void it_asks_again_if_the_survivor_is_lost_during_the_remount() {
+        fail(TWO, "ruined");
+        outage.nodes.on("release_failed").nth(2).after(call -> disk("a").setAside());
+
+        Harness.Ran ran = confirm().mustEnd("partial", 21);
+
+        assertTrue(ran.errors().contains("LOSS_NOT_CONFIRMED"), ran.shown());
+        assertTrue(ran.err().contains("loses more data"), ran.err());
+    }
+
+    @Test
+    void the_id_of_a_plan_confirms_no_other_data_for_a_failed_remount() {
+        fail("FAILED", "ruined");
+        String[] command = confirming();
+        backUp(outage.data("main", "", 6), ModelOutage.timeOf(6));
+
+        assertTrue(outage.recover(command).errors().contains("PLAN_DIFFERS"));
+    }
+
+    @Test
+    void volumes_are_created_while_slow_snapshots_complete_and_their_writes_are_kept() {
+        failWithSlowSnapshots("BEHIND FAILED FAILED", 5);
+        List.of("b", "c").forEach(member -> disk(member).hasBadInode = true);
+
+        Harness.Ran ran = confirm().mustEnd("done", 0);
+
+        assertTrue(
+                ran.texts("steps", "action")
+                        .toString()
+                        .matches(".*provide_volumes.*await_failed_snapshots.*stage.*"),
+                ran.err());
+        assertFalse(ran.warnings().contains("SNAPSHOT_NOT_COMPARED"), ran.shown());
+        assertAllKeys();
+    }
+
+    private void failWithSlowSnapshots(String members, int minutes) {
+        outage =
+                new ModelOutage(
+                        Combination.parse(
+                                members + " set=OLDER backup=MISSING damage=WAL failure=read_only"),
+                        home,
+                        world -> world,
+                        List.of(),
+                        RestoreFixture.quick().snapshotTakes(Duration.ofMinutes(minutes)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 20})
+    void older_data_is_not_used_unasked_while_a_snapshot_is_pending(int minutes) {
+        failWithSlowSnapshots("FAILED", minutes);
+        disk("a").hasBadInode = true;
+        assertEquals(
+                List.of("all_since_snapshot"),
+                outage.recover().texts("if_remount_fails", "data_loss"));
+
+        Harness.Ran ran = confirm();
+
+        assertEquals(minutes > 15, ran.errors().contains("LOSS_NOT_CONFIRMED"), ran.shown());
+        if (minutes < 15) {
+            assertAllKeys();
+        }
+    }
+
+    @Test
+    void it_asks_if_a_remount_works_and_the_data_is_gone() {
+        fail("FAILED", "read_only,snapshot=fails");
+        outage.nodes.on("release_failed").after(call -> disk("a").setAside());
+
+        assertTrue(confirm().errors().contains("LOSS_NOT_CONFIRMED"));
+    }
+
+    @Test
+    void a_quorum_from_a_remount_is_compared_with_the_volume_that_is_given_up() {
+        failWithSlowSnapshots("BEHIND FAILED FAILED", 5);
+        disk("b").hasBadInode = true;
+        outage.nodes
+                .on("release_failed")
+                .nth(2)
+                .after(
+                        call ->
+                                change(
+                                        "c",
+                                        data -> data.with(Combination.keys(Combination.BEHIND))));
+
+        Harness.Ran ran = confirm().mustEnd("partial", 21);
+
+        assertTrue(ran.out().contains("which the serving members lack"), ran.shown());
+        assertEquals(0, outage.readyApiServers());
     }
 }

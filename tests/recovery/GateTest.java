@@ -171,8 +171,12 @@ class GateTest extends ModelFixture {
         start("CURRENT CURRENT CURRENT", "MISSING", "OLDER");
         outage.main().alarms.add("NOSPACE");
         outage.nodes.member("main", "c").pod().isIsolated = true;
+        outage.nodes.hosts().forEach(host -> host.reported.add("api_ready=yes"));
 
-        follow();
+        String said = follow().toString();
+
+        int back = said.indexOf("The Kubernetes API is back");
+        assertTrue(back > 0 && back < said.indexOf("Not waiting for main"), said);
 
         assertTrue(outage.main().alarms.isEmpty());
         assertEquals(Combination.keys(Combination.ALL), outage.main().keys().subList(0, 7));

@@ -11,6 +11,7 @@ import nodes.SimulatedNodes;
 import nodes.Volumes;
 
 import practice.PracticeFixture;
+import practice.Settings;
 import practice.StateStore;
 import practice.World;
 import practice.Worlds;
@@ -68,6 +69,15 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
      * @param base the keys that every copy of main has before the numbered ones
      */
     ModelOutage(Combination faults, Path home, UnaryOperator<World> edit, List<String> base) {
+        this(faults, home, edit, base, RestoreFixture.quick());
+    }
+
+    ModelOutage(
+            Combination faults,
+            Path home,
+            UnaryOperator<World> edit,
+            List<String> base,
+            Settings settings) {
         this.base = base;
         assumeTrue(PracticeFixture.isInstalled("mkfs.ext4"), "mkfs.ext4 is not installed");
         this.faults = faults;
@@ -86,9 +96,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
             world = withFault(world, member);
         }
         account =
-                RestoreFixture.start(
-                        edit.apply(world),
-                        RestoreFixture.quick().disks(volumes.readAsImages(home)));
+                RestoreFixture.start(edit.apply(world), settings.disks(volumes.readAsImages(home)));
         nodes = new SimulatedNodes(account, volumes);
         instances(Condition.LATE_NODE).forEach(nodes::allowLaunch);
         faults.names(Condition.FAILED)

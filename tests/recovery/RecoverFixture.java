@@ -27,6 +27,7 @@ import practice.Worlds;
 import support.Harness;
 import support.RestoreFixture;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -174,7 +175,12 @@ abstract class RecoverFixture {
         assertEquals(List.of(), nodes.changes);
         assertEquals(List.of(), account.made());
         assertEquals(account.before().snapshots().size(), account.now().snapshots().size());
-        assertEquals(0, home.toFile().list().length);
+        // A plan leaves only what it has read.
+        for (File folder : home.toFile().listFiles()) {
+            assertEquals(
+                    List.of("copies"),
+                    Stream.of(folder.list()).map(name -> name.split("-")[0]).toList());
+        }
     }
 
     void put(World.StoredObject object) {

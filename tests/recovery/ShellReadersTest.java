@@ -34,6 +34,8 @@ import support.Processes;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -289,6 +291,20 @@ class ShellReadersTest {
                 new ImageFile(Files.write(intact.member.volume.resolve(WAL), bytes))) {
             assertEquals(WalEnd.HOLE, WalEnd.of(new Image(file)));
         }
+        assertFalse(inShell(intact.member).isComplete);
+    }
+
+    @Test
+    void zeros_in_place_of_a_length_are_not_the_end() throws Exception {
+        Intact intact = versions.get(0);
+        ByteBuffer bytes = ByteBuffer.wrap(intact.wal.clone()).order(ByteOrder.LITTLE_ENDIAN);
+        int at = 0;
+        for (int record = 0; record < 50; record++) {
+            at += 8 + (bytes.getInt(at) + 7) / 8 * 8;
+        }
+        Files.write(intact.member.volume.resolve(WAL), bytes.putLong(at, 0).array());
+
+        assertFalse(inJava(intact.member).isComplete);
         assertFalse(inShell(intact.member).isComplete);
     }
 }

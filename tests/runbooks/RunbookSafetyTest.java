@@ -421,8 +421,7 @@ class RunbookSafetyTest {
         String script =
                 """
                 . runbooks/on-a-node.sh
-                manager_processes() { [ ! -e "$CALLS" ] || echo 42; }
-                find() { %s; }
+                manager_processes() { [ ! -e "$CALLS" ] || { echo 42 && %s; }; }
                 restore_support 3.5.35
                 """;
         assertEquals(support + "\n", sh(script.formatted(meanwhile)).out());

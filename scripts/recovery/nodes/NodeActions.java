@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -44,8 +45,21 @@ public record NodeActions(
     /** With this variable, a wait returns after a part of its time. It has the seconds so far. */
     private static final String WAITED = "ETCD_OPS_WAITED";
 
+    /** Whether a database came from the volume to which it goes, so that it need not be sent. */
+    public enum Origin {
+        ELSEWHERE,
+        /** From the files of its member, which may have changed since. */
+        MEMBER,
+        /** Its node has just replayed it. */
+        INBOX;
+
+        private Map<String, String> variables() {
+            return Map.of("ETCD_OPS_ORIGIN", name().toLowerCase(Locale.ROOT));
+        }
+    }
+
     /** A member for which a database is staged. */
-    public record Recipient(MemberDisk disk, MemberUrls urls) {}
+    public record Recipient(MemberDisk disk, MemberUrls urls, Origin origin) {}
 
     /**
      * Returns false if the step has started its members, and they are not up yet.
@@ -238,14 +252,15 @@ public record NodeActions(
     }
 
     /** Has this member's node apply the WAL in a member's files. */
-    public void replay(String etcd, MemberDisk on, String version, Path files, Path to)
+    public void replay(
+            String etcd, MemberDisk on, Origin origin, String version, Path files, Path to)
             throws Halt, UnusableCopy {
         List<String> where = List.of(on.nodeId(), on.volumeId(), CommandWords.quoted(version));
         NodeCommands.Output result =
                 run(
                         List.of(etcd),
                         call(where, "replay_member", files.toString(), to.toString()),
-                        Map.of());
+                        origin.variables());
         if (result.exit() == NodeCommands.Exit.COPY_UNUSABLE) {
             throw new UnusableCopy(result.failure().orElseThrow());
         }
@@ -285,7 +300,8 @@ public record NodeActions(
                             String.join(",", peers));
             List<String> call =
                     call(arguments, "stage_database", database.toString(), member.disk.nodeId());
-            results.add(begin(etcd, call));
+            results.add(
+                    Connection.beside(() -> run(List.of(etcd), call, member.origin.variables())));
         }
         List<NodeCommands.Output> outputs = results.stream().map(Supplier::get).toList();
         // If any node can restore it, the database is not at fault.
@@ -295,10 +311,6 @@ public record NodeActions(
         for (NodeCommands.Output output : outputs) {
             output.haltIfFailed();
         }
-    }
-
-    private Supplier<NodeCommands.Output> begin(String etcd, List<String> call) {
-        return Connection.beside(() -> run(List.of(etcd), call, Map.of()));
     }
 
     private static List<String> onVolume(MemberDisk member, String function, String... arguments) {

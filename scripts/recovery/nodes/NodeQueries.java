@@ -24,6 +24,7 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Registration;
+import scripts.recovery.state.Reported;
 import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.WalScan;
 
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -67,7 +69,25 @@ public final class NodeQueries {
     /** By question. The programs of a node do not change. */
     private final Map<List<String>, RestoreSupport> support = new HashMap<>();
 
-    public NodeQueries(ClusterShell commands, Ec2Queries ec2) {
+    private final Consumer<String> progress;
+
+    /** Which of a member's files are meant. */
+    public enum Part {
+        ALL,
+        WAL,
+        /** The database and the Raft snapshots. */
+        SNAP;
+
+        private List<String> arguments() {
+            return this == ALL ? List.of() : List.of(name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    /**
+     * @param progress is told how far a transfer is
+     */
+    public NodeQueries(ClusterShell commands, Ec2Queries ec2, Consumer<String> progress) {
+        this.progress = progress;
         this.commands = commands;
         this.ec2 = ec2;
     }
@@ -274,29 +294,52 @@ public final class NodeQueries {
      * Copies the last two WAL files, compressed, to FOLDER/2.gz and 1.gz. Returns why that failed.
      */
     public Optional<String> fetchWal(String etcd, MemberDisk member, String token, Path folder) {
-        return fetch("fetch_wal", etcd, member, token, folder);
+        return fetch("fetch_wal", etcd, member, token, Part.ALL, folder);
     }
 
     /** Copies a member's data directory to FOLDER/data. Returns why that failed. */
-    public Optional<String> fetchMember(String etcd, MemberDisk member, String token, Path folder) {
-        return fetch("fetch_member", etcd, member, token, folder);
+    public Optional<String> fetchMember(
+            String etcd, MemberDisk member, String token, Part part, Path folder) {
+        return fetch("fetch_member", etcd, member, token, part, folder);
     }
 
     private Optional<String> fetch(
-            String function, String etcd, MemberDisk member, String token, Path folder) {
+            String function, String etcd, MemberDisk member, String token, Part part, Path folder) {
         List<String> call =
-                List.of(
+                call(
+                        part.arguments(),
                         function,
                         folder.toString(),
                         member.nodeId(),
                         member.volumeId(),
                         CommandWords.quoted(token));
-        return ask(etcd, call).failure();
+        return transfer(etcd, call);
+    }
+
+    private Optional<String> transfer(String etcd, List<String> call) {
+        return commands.run(Map.of("ETCD", etcd), call, progress).failure();
+    }
+
+    /** A value that changes whenever one of these files does. */
+    public Reported<String> stamp(String etcd, MemberDisk member, String token, Part part) {
+        NodeCommands.Output answer =
+                ask(
+                        etcd,
+                        call(
+                                part.arguments(),
+                                "on_node",
+                                member.nodeId(),
+                                "file_stamp",
+                                member.volumeId(),
+                                CommandWords.quoted(token)));
+        return answer.isSuccess() && answer.data().size() == 1
+                ? Reported.read(answer.data().get(0))
+                : Reported.unread(answer.failure().orElse("The answer is malformed."));
     }
 
     /** Writes a compressed etcd snapshot of a running member. Returns why that failed. */
     public Optional<String> fetchDatabase(String etcd, String node, Path to) {
-        return ask(etcd, List.of("fetch_database", to.toString(), node)).failure();
+        return transfer(etcd, List.of("fetch_database", to.toString(), node));
     }
 
     /** By node, the hash of its data at this revision. Empty if the hashes cannot be compared. */

@@ -3,6 +3,7 @@ package scripts.recovery.observe;
 import aws.AwsFailure;
 import aws.Connection;
 
+import cluster.Facts;
 import cluster.Problem;
 import cluster.Snapshot;
 
@@ -28,6 +29,7 @@ import sets.SnapshotSet;
 import store.BackupStore;
 import store.Lifecycles;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -53,8 +55,15 @@ public final class CachedReadings implements Readings {
         this.wals = new WalReader(nodes, databases);
     }
 
-    Inspection inspection() {
+    Inspection inspection(Facts facts) {
+        databases.kept().snapshots(facts.snapshots()).forEach(inspection::add);
         return inspection;
+    }
+
+    /** The next run then reads only what has changed. */
+    public void keepIn(Path evidence) {
+        databases.kept().keepSnapshots(inspection.snapshots());
+        databases.keepIn(evidence);
     }
 
     @Override

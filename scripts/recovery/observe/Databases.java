@@ -27,6 +27,9 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.UnusableCopy;
 
+import store.BackupFiles;
+import store.BackupStores;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,7 +43,8 @@ import java.util.stream.Stream;
 
 /**
  * Copies backups and snapshot contents to this machine, once per run, and verifies them. They
- * contain every Secret, so they are deleted when the process ends.
+ * contain every Secret, so they are deleted when the process ends, unless its plan awaits a
+ * confirmation.
  */
 public final class Databases implements AutoCloseable {
 
@@ -61,7 +65,19 @@ public final class Databases implements AutoCloseable {
     private final Map<KeyCopy, Once<Boolean>> gaps = new HashMap<>();
     private Optional<PrivateFolder> folder = Optional.empty();
 
-    public Databases(Connection connection, Console console) {
+    private final Handover handover;
+    private final KeptReadings kept;
+    private Optional<Path> evidence = Optional.empty();
+
+    /** The latest backup stays unpacked, because a WAL may be applied to it next. */
+    private Optional<OpenedBackup> unpacked = Optional.empty();
+
+    /**
+     * @param subject tells the cluster from all others
+     */
+    public Databases(Connection connection, Console console, String subject) {
+        this.handover = new Handover(new EvidenceFolders(console.env()), subject);
+        this.kept = new KeptReadings(handover, this);
         this.connection = connection;
         this.console = console;
     }
@@ -70,23 +86,57 @@ public final class Databases implements AutoCloseable {
      * @param url of the backup's folder
      */
     LocalCopy backup(String url) throws Halt, UnusableCopy {
-        return once(copies, url, into -> download(url, into));
+        return copies.get(
+                url,
+                () -> {
+                    Optional<BackupStores.Stamp> stamp = stamp(url);
+                    long bytes = stamp.map(BackupStores.Stamp::bytes).orElse(0L);
+                    return kept.copy(
+                            stamp.map(found -> url + " " + found),
+                            copying(url, into -> download(url, bytes, into)));
+                });
+    }
+
+    /** If the listing fails, the download says why. */
+    private Optional<BackupStores.Stamp> stamp(String url) {
+        try {
+            return BackupStores.stamp(connection, url);
+        } catch (AwsFailure unknown) {
+            return Optional.empty();
+        }
+    }
+
+    KeptReadings kept() {
+        return kept;
+    }
+
+    public void keepNothing() {
+        evidence = Optional.empty();
+    }
+
+    /** The copies are moved there when the run ends. */
+    void keepIn(Path evidenceFolder) {
+        evidence = Optional.of(evidenceFolder);
     }
 
     LocalCopy member(Inspected snapshot) throws Halt, UnusableCopy {
-        return once(copies, snapshot.resource(), into -> extract(snapshot, into));
+        String id = snapshot.resource();
+        return copies.get(
+                id, () -> kept.copy(Optional.of(id), copying(id, into -> extract(snapshot, into))));
     }
 
     Readings.Salvaged salvage(Inspected snapshot, Optional<LocalCopy> base)
             throws Halt, UnusableCopy {
         Optional<Path> database = base.map(LocalCopy::path);
-        return once(
-                salvagedByBase.computeIfAbsent(database, any -> new Once<>()),
-                snapshot.resource(),
+        String id = snapshot.resource();
+        Copying<Readings.Salvaged> join =
                 into -> {
-                    MemberFiles.extractAll(images(), snapshot, activeCopy(snapshot), into);
+                    MemberFiles.extractAll(images(into), snapshot, activeCopy(snapshot), into);
                     return Salvaging.join(into, snapshot.data().version(), database, newFolder());
-                });
+                };
+        return salvagedByBase
+                .computeIfAbsent(database, any -> new Once<>())
+                .get(id, () -> kept.salvage(Optional.of(id), base, copying(id, join)));
     }
 
     /** A new private folder. */
@@ -102,26 +152,23 @@ public final class Databases implements AutoCloseable {
         console.err().println("Reading " + location);
     }
 
-    private <T> T once(Once<T> known, String location, Copying<T> copying)
-            throws Halt, UnusableCopy {
-        return known.get(
-                location,
-                () -> {
-                    try {
-                        announce(location);
-                        return copying.into(newFolder());
-                    } catch (Flaw damaged) {
-                        throw new UnusableCopy(
-                                location + " is not restorable: " + damaged.getMessage() + ".");
-                    } catch (AwsFailure failure) {
-                        if (ReadFailures.isFinal(failure)) {
-                            throw new UnusableCopy(failure.getMessage() + ".");
-                        }
-                        throw ReadFailures.ofAws(failure);
-                    } catch (IOException | UncheckedIOException e) {
-                        throw ReadFailures.ofThisMachine(location, e);
-                    }
-                });
+    private <T> Once.Reading<T> copying(String location, Copying<T> copying) {
+        return () -> {
+            try {
+                announce(location);
+                return copying.into(newFolder());
+            } catch (Flaw damaged) {
+                throw new UnusableCopy(
+                        location + " is not restorable: " + damaged.getMessage() + ".", damaged);
+            } catch (AwsFailure failure) {
+                if (ReadFailures.isFinal(failure)) {
+                    throw new UnusableCopy(failure.getMessage() + ".");
+                }
+                throw ReadFailures.ofAws(failure);
+            } catch (IOException | UncheckedIOException e) {
+                throw ReadFailures.ofThisMachine(location, e);
+            }
+        };
     }
 
     /** Empty if the database does not have the namespace. */
@@ -184,28 +231,59 @@ public final class Databases implements AutoCloseable {
         }
     }
 
-    private LocalCopy download(String url, Path into) throws IOException {
-        String version = OpenedBackup.recordedVersion(connection, url, into).text();
-        try {
-            OpenedBackup opened = OpenedBackup.download(connection, url, into);
-            return new LocalCopy(
-                    opened.packed(), version, Files.size(opened.database()), opened.verify());
-        } finally {
-            Files.deleteIfExists(MemberFiles.database(into));
+    private LocalCopy download(String url, long bytes, Path into) throws IOException {
+        if (unpacked.isPresent()) {
+            Files.delete(unpacked.get().database());
+            unpacked = Optional.empty();
         }
+        String version = OpenedBackup.recordedVersion(connection, url, into).text();
+        Download shown =
+                new Download("S3", into.resolve(BackupFiles.DATA), bytes, console::progress);
+        try (shown) {
+            OpenedBackup opened = OpenedBackup.download(connection, url, into);
+            LocalCopy copy =
+                    new LocalCopy(
+                            opened.packed(),
+                            version,
+                            Files.size(opened.database()),
+                            opened.verify());
+            unpacked = Optional.of(opened);
+            return copy;
+        } finally {
+            if (unpacked.isEmpty()) {
+                Files.deleteIfExists(MemberFiles.database(into));
+            }
+        }
+    }
+
+    /** Where its database is read fastest. */
+    Path sourceOf(LocalCopy copy) {
+        boolean isUnpacked =
+                unpacked.filter(backup -> backup.packed().equals(copy.path())).isPresent();
+        return isUnpacked ? copy.path().getParent() : copy.path();
     }
 
     private static Copy activeCopy(Inspected snapshot) {
         return snapshot.activeCopy().orElseThrow(() -> Flaw.damaged("it has no data directory"));
     }
 
-    private Workplace.ImageSource images() {
-        return (of, reading) -> SnapshotReader.open(connection, of.resource(), console, reading);
+    private Workplace.ImageSource images(Path into) {
+        return (of, reading) -> {
+            Download shown =
+                    new Download(
+                            of.resource(),
+                            MemberFiles.database(into),
+                            of.data().databaseBytes(),
+                            console::progress);
+            try (shown) {
+                SnapshotReader.open(connection, of.resource(), console.quiet(), reading);
+            }
+        };
     }
 
     private LocalCopy extract(Inspected snapshot, Path into) throws IOException {
         Copy copy = activeCopy(snapshot);
-        MemberFiles.extract(images(), snapshot, copy, into);
+        MemberFiles.extract(images(into), snapshot, copy, into);
         JoinedData joined = JoinedData.of(into, copy);
         // The plan has ranked the snapshot by the end of its WAL.
         if (joined.lastIndex() < Math.min(copy.data().commit(), copy.data().lastIndex())) {
@@ -216,11 +294,19 @@ public final class Databases implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            if (folder.isPresent()) {
-                folder.get().close();
+        PrivateFolder temporary = folder.orElse(null);
+        try (temporary) {
+            handover.deleteEarlier();
+            if (evidence.isPresent()) {
+                handover.store(evidence.get())
+                        .ifPresent(
+                                path ->
+                                        console.err()
+                                                .println(
+                                                        "Kept until the next run, with every Secret: "
+                                                                + path));
             }
-        } catch (IOException left) {
+        } catch (IOException | UncheckedIOException left) {
             console.err().println("WARNING: " + left.getMessage());
         }
     }

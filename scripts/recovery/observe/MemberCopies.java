@@ -6,11 +6,13 @@ import image.DatabaseFile;
 import image.Flaw;
 
 import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.nodes.NodeQueries.Part;
 import scripts.recovery.plan.Readings;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Position;
+import scripts.recovery.state.Reported;
 import scripts.recovery.state.UnusableCopy;
 
 import store.BackupFiles;
@@ -19,6 +21,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,9 +33,16 @@ import java.util.Optional;
  * files on the node stay as they are.
  */
 final class MemberCopies {
+    /** One member's files. The stamps are from before any of them was copied. */
+    private static final class Fetched {
+        private final Map<Part, Reported<String>> stamps = new EnumMap<>(Part.class);
+        private Optional<Path> folder = Optional.empty();
+        private boolean hasDatabase;
+    }
+
     private final NodeQueries nodes;
     private final Databases databases;
-    private final Once<Path> folders = new Once<>();
+    private final Map<String, Fetched> fetched = new HashMap<>();
     private final Once<Readings.Salvaged> results = new Once<>();
 
     MemberCopies(NodeQueries nodes, Databases databases) {
@@ -40,24 +54,44 @@ final class MemberCopies {
             String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
             throws Halt, UnusableCopy {
         String name = member.locationOf(token);
-        return results.get(
-                name + base.map(LocalCopy::path),
+        boolean isServing = member.serves(etcd) && member.starts(token);
+        Once.Reading<Readings.Salvaged> reading =
                 () -> {
                     try {
-                        boolean isServing = member.serves(etcd) && member.starts(token);
                         return isServing && base.isEmpty()
                                 ? saveSnapshot(etcd, member, name)
                                 : join(etcd, member, token, base);
                     } catch (Flaw unfit) {
-                        throw new UnusableCopy(unfit.getMessage() + ".");
+                        throw new UnusableCopy(unfit.getMessage() + ".", unfit);
                     } catch (IOException | UncheckedIOException e) {
                         throw ReadFailures.ofThisMachine(name, e);
                     }
+                };
+        return results.get(
+                name + base.map(LocalCopy::path),
+                () -> {
+                    Reported<String> stamp =
+                            fetched(etcd, member, token)
+                                    .stamps
+                                    .get(base.isPresent() ? Part.WAL : Part.ALL);
+                    Optional<String> key =
+                            stamp.ifRead()
+                                    .filter(any -> !isServing)
+                                    .map(found -> name + " " + member.state() + " " + found);
+                    return databases.kept().salvage(key, base, reading);
                 });
     }
 
+    private Fetched fetched(String etcd, MemberDisk member, String token) {
+        Fetched files = fetched.computeIfAbsent(member.locationOf(token), any -> new Fetched());
+        for (Part part : List.of(Part.WAL, Part.ALL)) {
+            files.stamps.computeIfAbsent(part, any -> nodes.stamp(etcd, member, token, part));
+        }
+        return files;
+    }
+
     void forget(MemberDisk member, String token) {
-        folders.forgetAllOf(member.locationOf(token));
+        fetched.remove(member.locationOf(token));
         results.forgetAllOf(member.locationOf(token));
     }
 
@@ -84,12 +118,11 @@ final class MemberCopies {
 
     private Readings.Salvaged join(
             String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
-            throws Halt, UnusableCopy, IOException {
-        String name = member.locationOf(token);
-        Path files = folders.get(name, () -> fetch(etcd, member, token, name));
+            throws Halt, IOException {
+        Path files = files(etcd, member, token, base.isEmpty());
         // The state file describes only the data that it starts.
         String version = member.starts(token) ? member.state().version() : versionOf(files, base);
-        return Salvaging.join(files, version, base.map(LocalCopy::path), databases.newFolder());
+        return Salvaging.join(files, version, base.map(databases::sourceOf), databases.newFolder());
     }
 
     private static String versionOf(Path files, Optional<LocalCopy> base) throws IOException {
@@ -100,13 +133,30 @@ final class MemberCopies {
         return Files.isRegularFile(database) ? DatabaseFile.clusterVersion(database) : "";
     }
 
-    private Path fetch(String etcd, MemberDisk member, String token, String name) throws Halt {
-        try {
-            databases.announce(name);
-            return ReadFailures.fetch(
-                    name, databases, into -> nodes.fetchMember(etcd, member, token, into));
-        } catch (IOException e) {
-            throw ReadFailures.ofThisMachine(name, e);
+    /** With another database, only the WAL is copied. */
+    private Path files(String etcd, MemberDisk member, String token, boolean needsDatabase)
+            throws Halt, IOException {
+        Fetched files = fetched(etcd, member, token);
+        if (files.folder.isEmpty()) {
+            files.folder =
+                    Optional.of(fetch(etcd, member, token, needsDatabase ? Part.ALL : Part.WAL));
+        } else if (needsDatabase && !files.hasDatabase) {
+            Path database = MemberFiles.database(fetch(etcd, member, token, Part.SNAP));
+            Path target = MemberFiles.database(files.folder.get());
+            if (Files.exists(database)) {
+                Files.createDirectories(target.getParent());
+                Files.move(database, target, StandardCopyOption.REPLACE_EXISTING);
+            }
         }
+        files.hasDatabase |= needsDatabase;
+        return files.folder.get();
+    }
+
+    private Path fetch(String etcd, MemberDisk member, String token, Part part)
+            throws Halt, IOException {
+        String name = member.locationOf(token);
+        databases.announce(part == Part.SNAP ? "the database of " + name : name);
+        return ReadFailures.fetch(
+                name, databases, into -> nodes.fetchMember(etcd, member, token, part, into));
     }
 }

@@ -264,9 +264,10 @@ public final class Observer {
     private ClusterState read(ClusterStateLoader loader) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Console silent = new Console(nowhere, nowhere, false, false, Map.of(), console.time());
-        Inspection inspection = readings.inspection();
+        Facts facts = session.search().facts();
+        Inspection inspection = readings.inspection(facts);
         inspection.begin(session.connection(), silent, loader.report(), true);
-        return loader.load(session.search().facts(), cluster, "", inspection::withContents);
+        return loader.load(facts, cluster, "", inspection::withContents);
     }
 
     /** Every step waits for S3 and for the nodes, so they are read at once if the URL is known. */

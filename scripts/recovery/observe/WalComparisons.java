@@ -1,7 +1,5 @@
 package scripts.recovery.observe;
 
-import scripts.recovery.state.Switchover;
-import scripts.recovery.state.Node;
 import cluster.ProblemCode;
 import cluster.Snapshot;
 
@@ -15,8 +13,10 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.Lead;
 import scripts.recovery.state.LogEntry;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Node;
 import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Switchover;
 import scripts.recovery.state.WalScan;
 
 import java.util.ArrayList;
@@ -58,7 +58,8 @@ final class WalComparisons {
             serving.forEach(disk -> results.remove(FileChecks.Data.of(disk)));
             for (MemberDisk disk : disks) {
                 if (isOfSameCluster(disk, serving) && !serving.contains(disk)) {
-                    lead(etcd, disk, serving, isUnused(etcd, now)).ifPresent(lead -> leads.put(disk.volumeId(), lead));
+                    lead(etcd, disk, serving, isUnused(etcd, now))
+                            .ifPresent(lead -> leads.put(disk.volumeId(), lead));
                 }
             }
         }
@@ -103,6 +104,10 @@ final class WalComparisons {
         }
     }
 
+    private static Lead damaged(WalScan scan) {
+        return new Lead(Lead.Kind.WAL_DAMAGED, notCompared(scan.reason()).evidence());
+    }
+
     private static Lead notCompared(String why) {
         return new Lead(Lead.Kind.POSSIBLE, "Its WAL was not compared with the quorum's. " + why);
     }
@@ -113,10 +118,17 @@ final class WalComparisons {
     }
 
     /** Whether this recovery has switched to the data, and no API server has run since. */
-private static boolean isUnused(String etcd, Observation now) {
-boolean isSwitched = now.record().of(etcd).hasNewIds() || Switchover.of(etcd, now).filter(Switchover::isServed).isPresent(); return isSwitched && now.record().hasStoppedApi() && now.allNodes().stream().noneMatch(Node::runsApiServer); }
+    private static boolean isUnused(String etcd, Observation now) {
+        boolean isSwitched =
+                now.record().of(etcd).hasNewIds()
+                        || Switchover.of(etcd, now).filter(Switchover::isServed).isPresent();
+        return isSwitched
+                && now.record().hasStoppedApi()
+                && now.allNodes().stream().noneMatch(Node::runsApiServer);
+    }
 
-private Optional<Lead> lead(String etcd, MemberDisk disk, List<MemberDisk> serving, boolean isUnused) {
+    private Optional<Lead> lead(
+            String etcd, MemberDisk disk, List<MemberDisk> serving, boolean isUnused) {
         FileChecks.Data data = FileChecks.Data.of(disk);
         boolean isDue =
                 results.containsKey(data)
@@ -134,15 +146,15 @@ private Optional<Lead> lead(String etcd, MemberDisk disk, List<MemberDisk> servi
         return results.getOrDefault(data, Optional.empty());
     }
 
-    private Optional<Lead> read(String etcd, MemberDisk disk, List<MemberDisk> serving, boolean isUnused)
-            throws Halt {
+    private Optional<Lead> read(
+            String etcd, MemberDisk disk, List<MemberDisk> serving, boolean isUnused) throws Halt {
         WalScan scan = queries.lastEntries(etcd, disk);
         return switch (scan.result()) {
             case COMPLETE -> compare(etcd, disk.member(), scan.entries(), serving);
             case DAMAGED ->
                     compare(etcd, disk.member(), scan.entries(), serving)
                             .filter(lead -> lead.kind() != Lead.Kind.TOO_OLD)
-                            .or(() -> Optional.of(notCompared(scan.reason())).filter(any -> !isUnused));
+                            .or(() -> Optional.of(damaged(scan)).filter(any -> !isUnused));
             case UNREAD -> throw new Halt(ProblemCode.COPY_UNREAD, scan.reason());
         };
     }

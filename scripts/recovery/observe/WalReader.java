@@ -41,7 +41,9 @@ final class WalReader {
         String name = member.locationOf(token);
         try {
             return Optional.of(
-                    logs.get(name, () -> fetch(etcd, member, token, "the WAL of " + name)));
+                    logs.get(
+                            name,
+                            () -> unlessUnchanged(etcd, member, token, "the WAL of " + name)));
         } catch (UnusableCopy damaged) {
             return Optional.empty();
         }
@@ -49,6 +51,15 @@ final class WalReader {
 
     void forget(MemberDisk member, String token) {
         logs.forgetAllOf(member.locationOf(token));
+    }
+
+    private Log unlessUnchanged(String etcd, MemberDisk member, String token, String name)
+            throws Halt, UnusableCopy {
+        Optional<String> key =
+                nodes.stamp(etcd, member, token, NodeQueries.Part.WAL)
+                        .ifRead()
+                        .map(stamp -> name + " " + stamp);
+        return databases.kept().wal(key, () -> fetch(etcd, member, token, name));
     }
 
     private Log fetch(String etcd, MemberDisk member, String token, String name)
@@ -59,7 +70,7 @@ final class WalReader {
                             name, databases, into -> nodes.fetchWal(etcd, member, token, into));
             return read(folder.resolve("2.gz"), folder.resolve("1.gz"));
         } catch (Flaw damaged) {
-            throw new UnusableCopy(damaged.getMessage());
+            throw new UnusableCopy(damaged.getMessage(), damaged);
         } catch (IOException | UncheckedIOException e) {
             throw ReadFailures.ofThisMachine(name, e);
         }

@@ -1,10 +1,13 @@
 //SOURCES CachedReadings.java
 //SOURCES Comparisons.java
 //SOURCES Databases.java
+//SOURCES Download.java
 //SOURCES EvidenceFolders.java
 //SOURCES FileChecks.java
 //SOURCES FollowedCluster.java
+//SOURCES Handover.java
 //SOURCES IncidentFile.java
+//SOURCES KeptReadings.java
 //SOURCES MemberCopies.java
 //SOURCES Observer.java
 //SOURCES Once.java

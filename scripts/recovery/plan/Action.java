@@ -53,6 +53,9 @@ public enum Action {
     ON_VOLUMES(0, Stops.AS_DECLARED, Starts.AS_DECLARED, Effect.MAY_ADD_MEMBERS),
     DECIDE(0, Stops.NOBODY, Starts.NOBODY),
     AWAIT_SNAPSHOTS(60, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_WAITS),
+    /** Its targets are the failed volumes whose snapshots may have the latest writes. */
+    AWAIT_FAILED_SNAPSHOTS(
+            120, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_PREPARES, Effect.ONLY_WAITS),
     AWAIT_LEADER(30, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_WAITS),
     AWAIT_UPGRADE(120, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_WAITS),
     START_SERVING(60, Stops.NOBODY, Starts.NOBODY, Effect.MAY_ADD_MEMBERS),

@@ -24,10 +24,15 @@ import java.util.stream.Stream;
  * rebuild may follow that keeps at least the same writes.
  */
 public final class ConfirmedData {
-    /** The copy with which an etcd cluster was to get its quorum back. */
-    private record Kept(DataCopy copy, DataLoss loss) {}
+    /**
+     * The copy with which an etcd cluster was to get its quorum back.
+     *
+     * @param isLastResort whether it loses writes, and was accepted only for the case that no
+     *     remount works
+     */
+    private record Kept(DataCopy copy, DataLoss loss, boolean isLastResort) {}
 
-    private final Map<String, Kept> byEtcd = new HashMap<>();
+    private final Map<String, List<Kept>> byEtcd = new HashMap<>();
 
     /** The volumes of the members that served when the plan for a failed one was reviewed. */
     private final Set<String> served = new HashSet<>();
@@ -45,12 +50,8 @@ public final class ConfirmedData {
 
     public static ConfirmedData of(RecoveryPlan reviewed) {
         ConfirmedData data = new ConfirmedData(!reviewed.isAbort());
-        for (RecoveryPoint point : reviewed.recoveryPoints()) {
-            reviewed.strategy()
-                    .selection(point.etcd())
-                    .flatMap(Selection::used)
-                    .ifPresent(copy -> data.byEtcd.put(point.etcd(), new Kept(copy, point.loss())));
-        }
+        data.add(reviewed, false);
+        reviewed.fallback().ifPresent(plan -> data.add(plan, true));
         for (FailedVolume failed : reviewed.failedVolumes()) {
             if (failed.commits()) {
                 data.served.add(failed.id());
@@ -60,6 +61,17 @@ public final class ConfirmedData {
             }
         }
         return data;
+    }
+
+    private void add(RecoveryPlan plan, boolean isFallback) {
+        for (RecoveryPoint point : plan.recoveryPoints()) {
+            boolean isLastResort = isFallback && point.loss().compareTo(DataLoss.POSSIBLE) >= 0;
+            List<Kept> all = byEtcd.computeIfAbsent(point.etcd(), any -> new ArrayList<>());
+            plan.strategy()
+                    .selection(point.etcd())
+                    .flatMap(Selection::used)
+                    .ifPresent(copy -> all.add(new Kept(copy, point.loss(), isLastResort)));
+        }
     }
 
     public boolean isReviewed() {
@@ -79,10 +91,25 @@ public final class ConfirmedData {
     }
 
     private boolean keepsConfirmed(Rebuild rebuild, RecoveryPlan plan) {
-        Kept kept = byEtcd.get(rebuild.etcd());
+        return byEtcd.getOrDefault(rebuild.etcd(), List.of()).stream()
+                .filter(kept -> !kept.isLastResort || hasTriedEverything(rebuild.etcd(), plan))
+                .anyMatch(kept -> keeps(kept, rebuild, plan));
+    }
+
+    /** Whether every failed volume is given up, and no snapshot of one is still to come. */
+    private static boolean hasTriedEverything(String etcd, RecoveryPlan plan) {
+        return !plan.has(Action.SAVE_FAILED)
+                && plan.now().record().of(etcd).volumeRepairs().stream()
+                        .allMatch(
+                                repair ->
+                                        plan.givesUp(repair)
+                                                && !repair.isBeingSaved(plan.now().facts()));
+    }
+
+    private static boolean keeps(Kept kept, Rebuild rebuild, RecoveryPlan plan) {
         Optional<Selection> selection = plan.strategy().selection(rebuild.etcd());
         Optional<DataCopy> used = selection.flatMap(Selection::used);
-        if (kept == null || used.isEmpty()) {
+        if (used.isEmpty()) {
             return false;
         }
         // The snapshot of a failed volume is announced in the plan, and can only add writes.
@@ -105,11 +132,20 @@ public final class ConfirmedData {
         return !readings.isEmpty() && readings.stream().allMatch(used.get()::includes);
     }
 
-    /** Whether the next step saves a volume that has served until this run stopped it. */
+    /**
+     * Whether the next step may still yield later writes, so that a question about the data comes
+     * too early.
+     */
     public boolean awaitsLastWrites(RecoveryPlan plan) {
         PlannedStep next = plan.steps().get(0);
-        return next.action() == Action.SAVE_FAILED
-                && next.nodes().stream().anyMatch(served::contains);
+        boolean hasLastResort =
+                byEtcd.values().stream().flatMap(List::stream).anyMatch(Kept::isLastResort);
+        return switch (next.action()) {
+            case AWAIT_FAILED_SNAPSHOTS -> true;
+            case SAVE_FAILED -> hasLastResort || next.nodes().stream().anyMatch(served::contains);
+            case REMOUNT_FAILED -> hasLastResort && new Consent(plan).unacceptedRisk().isEmpty();
+            default -> false;
+        };
     }
 
     /** A run that has stopped a serving quorum does not ask whether it may bring that back. */

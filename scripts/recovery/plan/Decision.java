@@ -129,8 +129,9 @@ record Decision(
         Commits commits = now.commits(etcd);
         EtcdRecord record = record(etcd);
         boolean hasShrunk = commits.votesNeeded() < now.etcd(etcd).quorum();
+        // The snapshots from before a remount do not show the members that have joined it since.
         boolean isUnknownToEc2 =
-                record.hasNewQuorum() || servesAfterRemount(etcd) || hasShrunk && mayRebuild();
+                record.hasNewQuorum() || now.servesAfterRemount(etcd) || hasShrunk && mayRebuild();
         if (usual.restoresQuorum(etcd) && !isUnknownToEc2) {
             return Choice.onVolumes(etcd); // EtcdGuard asks whether this quorum has the right data.
         }
@@ -151,15 +152,6 @@ record Decision(
                         || hasLostSeveral(etcd)
                         || !now.placement(etcd).leftOut().isEmpty();
         return needsNodes ? Choice.onNodes(etcd) : Choice.onVolumes(etcd);
-    }
-
-    /** The snapshots from before the remount do not show the members that have joined it since. */
-    private boolean servesAfterRemount(String etcd) {
-        return now.disks(etcd).stream()
-                .anyMatch(
-                        disk ->
-                                disk.serves(etcd)
-                                        && record(etcd).volumeRepair(disk.volumeId()).isPresent());
     }
 
     /** A single member has nothing to be compared with. */

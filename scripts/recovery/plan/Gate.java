@@ -63,6 +63,9 @@ public record Gate(Observation now, Strategy usual) {
         ahead.forEach(copy -> risks.add(leftBehind(copy, choice)));
         if (choice.rebuild().filter(Rebuild::replacesDatabase).isEmpty()) {
             risks.addAll(ofReplacedMembers(choice, Lead.Kind.POSSIBLE));
+            if (!hasBegun(choice)) {
+                risks.addAll(ofReplacedMembers(choice, Lead.Kind.WAL_DAMAGED));
+            }
             missedByQuorum(etcd).ifPresent(risks::add);
             leavesBackup |= missed(etcd, now).filter(ExpectedData::isBackup).isPresent();
         }
@@ -83,6 +86,15 @@ public record Gate(Observation now, Strategy usual) {
         return new Verdict(etcd, findings, risks, notes(choice));
     }
 
+    /** A confirmed replacement is finished, even if the release that began it gave no warning. */
+    private boolean hasBegun(Choice choice) {
+        return now.record()
+                .of(choice.etcd())
+                .begun()
+                .map(Rebuild::key)
+                .equals(choice.rebuild().map(Rebuild::key));
+    }
+
     private static boolean hasBackup(List<DataCopy> copies) {
         return copies.stream().anyMatch(copy -> copy.is(DataCopy.Kind.S3_BACKUP));
     }
@@ -90,6 +102,9 @@ public record Gate(Observation now, Strategy usual) {
     /** The copies that could not be compared. */
     private List<Problem> notes(Choice choice) {
         List<Problem> notes = new ArrayList<>(ofReplacedMembers(choice, Lead.Kind.TOO_OLD));
+        if (hasBegun(choice)) {
+            notes.addAll(ofReplacedMembers(choice, Lead.Kind.WAL_DAMAGED));
+        }
         if (choice.rebuild().filter(Rebuild::replacesDatabase).isPresent()) {
             missedByQuorum(choice.etcd())
                     .map(
@@ -158,7 +173,10 @@ public record Gate(Observation now, Strategy usual) {
                         .selection(etcd)
                         .map(Selection::maySurvivorsBeBehind)
                         .orElse(!plan.failedVolumes().isEmpty());
-        return !plan.now().serves(etcd) && (hasDamagedMember || mayBeBehind);
+        return !plan.now().serves(etcd)
+                && (hasDamagedMember
+                        || mayBeBehind
+                        || plan.has(Action.AWAIT_FAILED_SNAPSHOTS, etcd));
     }
 
     Optional<Problem> missedByQuorum(String etcd) {

@@ -54,6 +54,35 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
                 return abort;
             }
         }
+        RecoveryPlan plan = withRepairs(now, history, doubts);
+        return plan.with(new SnapshotWait(plan, history).steps(), fallback(plan, history));
+    }
+
+    /**
+     * One confirmation covers it too. The stop of a member that serves is never worth older data.
+     */
+    private Optional<RecoveryPlan> fallback(RecoveryPlan plan, History history) {
+        List<FailedVolume> remounted =
+                plan.failedVolumes().stream().filter(FailedVolume::mayRecover).toList();
+        boolean isQuorumAtStake =
+                remounted.stream().anyMatch(each -> !plan.now().serves(each.etcd()));
+        if (!plan.hasWork()
+                || !isQuorumAtStake
+                || request.target().isPresent()
+                || remounted.stream().anyMatch(FailedVolume::commits)) {
+            return Optional.empty();
+        }
+        VolumeRepairs retiring =
+                VolumeRepairs.of(
+                        plan.now().afterFailedRemounts(remounted),
+                        history,
+                        request.offersRebuilds());
+        return Optional.of(onUsableVolumes(retiring.expected(), history, plan.strategy().doubts()))
+                .filter(then -> then.refusal().isEmpty() && then.strategy().risks().isEmpty())
+                .filter(then -> then.strategy().hasRebuilds() && !then.recoveryPoints().isEmpty());
+    }
+
+    private RecoveryPlan withRepairs(Observation now, History history, List<Doubt> doubts) {
         VolumeRepairs repairs = VolumeRepairs.of(now, history, request.offersRebuilds());
         RecoveryPlan plan = afterRepairs(repairs, doubts);
         if (repairs.failed().isEmpty()) {
@@ -223,7 +252,8 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
                         List.of(),
                         true,
                         Optional.empty(),
-                        List.of());
+                        List.of(),
+                        Optional.empty());
         return undo.whyNoAbort().map(plan::refused).orElse(plan);
     }
 
@@ -264,7 +294,8 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
                 bumps.warnings(),
                 false,
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /** What is done on the nodes replaces the usual steps for its etcd cluster. */

@@ -9,6 +9,7 @@ import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.VolumeRepair;
 
 import sets.RecoveryPoint;
 
@@ -36,6 +37,8 @@ import java.util.Set;
  * @param isAbort whether the steps return to the state before the recovery
  * @param refusal why the request cannot be carried out
  * @param failedVolumes those that it repairs
+ * @param fallback the plan that follows if no remount succeeds, unless that needs no other data or
+ *     must ask anyway
  */
 public record RecoveryPlan(
         Observation now,
@@ -47,7 +50,8 @@ public record RecoveryPlan(
         List<Problem> warnings,
         boolean isAbort,
         Optional<Halt> refusal,
-        List<FailedVolume> failedVolumes) {
+        List<FailedVolume> failedVolumes,
+        Optional<RecoveryPlan> fallback) {
 
     RecoveryPlan refused(Halt why) {
         return new RecoveryPlan(
@@ -60,7 +64,8 @@ public record RecoveryPlan(
                 List.of(),
                 isAbort,
                 Optional.of(why),
-                failedVolumes);
+                failedVolumes,
+                fallback);
     }
 
     /** This plan of an expected state, after the steps that lead there from the observed one. */
@@ -77,7 +82,8 @@ public record RecoveryPlan(
                 warnings,
                 false,
                 refusal,
-                failedVolumes);
+                failedVolumes,
+                fallback);
     }
 
     /** This plan of the state after the repairs, with the steps from the observed one. */
@@ -92,7 +98,24 @@ public record RecoveryPlan(
                 warnings,
                 false,
                 Optional.empty(),
-                repairs.failed());
+                repairs.failed(),
+                fallback);
+    }
+
+    /** A refusal stays only if there is no step to take. */
+    RecoveryPlan with(List<PlannedStep> all, Optional<RecoveryPlan> ifRemountsFail) {
+        return new RecoveryPlan(
+                now,
+                expected,
+                strategy,
+                all,
+                recoveryPoints,
+                bumps,
+                warnings,
+                isAbort,
+                refusal.filter(any -> all.isEmpty()),
+                failedVolumes,
+                ifRemountsFail);
     }
 
     /** What is left of it if its steps are not taken yet. */
@@ -107,7 +130,8 @@ public record RecoveryPlan(
                 List.of(),
                 false,
                 refusal,
-                failedVolumes);
+                failedVolumes,
+                fallback);
     }
 
     /** The keys of the rebuilds and repairs, which a plain --yes does not confirm. */
@@ -115,6 +139,13 @@ public record RecoveryPlan(
         List<String> keys = new ArrayList<>(rebuilds().stream().map(Rebuild::key).toList());
         failedVolumes.forEach(volume -> keys.add(volume.key()));
         return keys;
+    }
+
+    /** Whether the volume is retired, or will be. */
+    boolean givesUp(VolumeRepair repair) {
+        return repair.stage() == VolumeRepair.Stage.RETIRING
+                || failedVolumes.stream()
+                        .anyMatch(each -> each.id().equals(repair.volume()) && !each.mayRecover());
     }
 
     public boolean hasWork() {
@@ -162,7 +193,7 @@ public record RecoveryPlan(
     public boolean losesMoreThan(RecoveryPlan earlier) {
         for (RecoveryPoint point : recoveryPoints) {
             Optional<RecoveryPoint> before =
-                    earlier.recoveryPoints.stream()
+                    earlier.fallback.orElse(earlier).recoveryPoints.stream()
                             .filter(each -> each.etcd().equals(point.etcd()))
                             .findFirst();
             if (before.map(point::losesMoreThan)
@@ -276,6 +307,9 @@ public record RecoveryPlan(
         failedVolumes.forEach(
                 each -> lines.add(each.key() + (each.mayRecover() ? " remount" : " retire")));
         lines.addAll(stopKeys());
+        fallback.stream()
+                .flatMap(other -> other.rebuilds().stream())
+                .forEach(rebuild -> lines.add("or " + rebuild.key() + " " + rebuild.loss()));
         // Another fault can make the same steps stop the API, which the reviewed plan did not say.
         if (steps.stream().noneMatch(step -> new Impact(step, this).isForSwitch())
                 && downtime().stopsApi()) {

@@ -105,9 +105,18 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
     private boolean isUnsaved(FailedVolume volume) {
         boolean isSaved = volume.repair().isUnderWay() && volume.savedIn().isPresent();
         for (PlannedStep step : history.steps()) {
-            boolean isOfVolume = step.nodes().contains(volume.id());
+            boolean isOfVolume =
+                    step.nodes().contains(volume.id())
+                            && !step.action().has(Action.Effect.ONLY_WAITS);
             if (isOfVolume || step.action() == Action.STOP_NODES) {
-                isSaved = step.action() == Action.SAVE_FAILED || volume.repair().isUnderWay();
+                boolean isStillSaved =
+                        isSaved
+                                && step.action() == Action.REMOUNT_FAILED
+                                && volume.isUnchangedByRemount();
+                isSaved =
+                        step.action() == Action.SAVE_FAILED
+                                || volume.repair().isUnderWay()
+                                || isStillSaved;
             }
         }
         return !isSaved;
@@ -129,7 +138,9 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
     private boolean wasTried(FailedVolume volume) {
         return history.stuck().contains(volume.id())
                 || history.has(Action.STOP_NODES)
-                || history.steps().stream().anyMatch(step -> step.nodes().contains(volume.id()));
+                || history.steps().stream()
+                        .filter(step -> !step.action().has(Action.Effect.ONLY_WAITS))
+                        .anyMatch(step -> step.nodes().contains(volume.id()));
     }
 
     /** One step for each volume. The stop of its node remounts a volume too. */

@@ -35,6 +35,7 @@
 //SOURCES SafetyCopy.java
 //SOURCES Salvages.java
 //SOURCES Selection.java
+//SOURCES SnapshotWait.java
 //SOURCES StepOrder.java
 //SOURCES Strategy.java
 //SOURCES Survivors.java

@@ -6,6 +6,8 @@ import cluster.ProblemCode;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.Action;
+import scripts.recovery.plan.Forecast;
+import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
@@ -34,6 +36,7 @@ final class Closing {
     private final MemberWaits waits;
     private final Progress progress;
     private Optional<String> newSet = Optional.empty();
+    private boolean isAnnounced;
 
     Closing(
             Watch seen,
@@ -106,9 +109,7 @@ final class Closing {
         }
         seen.record().stoppedApi(false);
         waits.onNodes().awaitApiServers(working);
-        if (!seen.history().has(Action.RESUME_API)) {
-            announceApi();
-        }
+        announceApi();
     }
 
     /** On a node that lacks a member, it may exit at once. It is ready as soon as the member is. */
@@ -123,9 +124,32 @@ final class Closing {
         }
     }
 
+    /** API servers that kept running accept writes as soon as the alarm is gone. */
+    void announceIfDisarmed() {
+        boolean isDisarmed =
+                seen.history().has(Action.DISARM) || seen.history().has(Action.DISARM_CORRUPT);
+        if (isDisarmed
+                && seen.now().isApiUp()
+                && seen.now().acceptsWrites()
+                && !seen.plan().downtime().stopsApi()) {
+            announceApi(seen.plan().steps());
+        }
+    }
+
     private void announceApi() {
-        if (!seen.now().commits("main").hasAlarm()) {
-            progress.announce("Ready", "The Kubernetes API is back.");
+        announceApi(seen.plan().steps().stream().skip(1).toList());
+    }
+
+    private void announceApi(List<PlannedStep> left) {
+        if (isAnnounced || seen.now().commits("main").hasAlarm()) {
+            return;
+        }
+        isAnnounced = true;
+        progress.announce("Ready", "The Kubernetes API is back.");
+        if (!left.isEmpty() && !new Forecast(seen.plan(), left).downtime().stopsApi()) {
+            left.forEach(step -> progress.detail("Still to do: " + step.does()));
+            progress.detail(
+                    "Ctrl-C is safe, and the API stays up. recover --yes finishes the rest.");
         }
     }
 
@@ -140,7 +164,12 @@ final class Closing {
     void takeSet() throws Halt {
         // etcd-manager does not sync the keys of a new member, so an early snapshot can lack them.
         attempt("sync", () -> nodes.syncFiles(seen.now().nodeIds()));
+        if (awaitsBackup()) {
+            progress.detail("Waiting up to 2 minutes for etcd-manager's first S3 backup");
+        }
         waitWhile(this::awaitsBackup, FIRST_BACKUP);
+        progress.detail(
+                "EBS can take minutes. Snapshots that have begun complete after Ctrl-C too.");
         newSet = volumes.takeSet();
         progress.haltIfInterrupted();
         if (newSet.isEmpty()) {

@@ -230,8 +230,11 @@ record ControlLoop(
             record.begun().ifPresent(seen.record()::abandon);
         }
         boolean onlyPrepares = step.action().has(Action.Effect.ONLY_PREPARES);
+        // Once it has begun, only a rejoin is still compared with other copies.
+        boolean awaitsCopies = plan.has(Action.AWAIT_FAILED_SNAPSHOTS) && onlyPrepares;
         if (!plan.onlyLacksApi()
                 && !plan.isPreview()
+                && !awaitsCopies
                 && planned.filter(rebuild -> !onlyPrepares || !rebuild.discarded().isEmpty())
                         .isPresent()) {
             record.begin(planned.get());

@@ -6,6 +6,7 @@ import cluster.Snapshot;
 import cluster.VolumeHealth;
 
 import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.plan.Action;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.EtcdRecord;
@@ -18,15 +19,21 @@ import scripts.recovery.state.VolumeRepair;
 import scripts.recovery.state.VolumeRepair.Stage;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Saves, remounts and retires failed volumes. Each method can be repeated. */
 record FailedVolumeActions(
         Watch seen, NodeActions nodes, VolumeActions volumes, Journal journal, Progress progress) {
     /** AWS does not document whether the snapshot of a failed volume ever completes. */
     private static final Duration LONGEST_SNAPSHOT = Duration.ofMinutes(3);
+
+    /** If only the file system has failed, it is a snapshot like any other. */
+    private static final Duration LONGEST_OF_WORKING_DEVICE = Duration.ofMinutes(15);
 
     private static final Duration LONGEST_WHILE_SERVING = Duration.ofMinutes(30);
     private static final Duration LONGEST_START = Duration.ofSeconds(90);
@@ -44,29 +51,53 @@ record FailedVolumeActions(
             record(failed, set.map(failed.repair()::savedIn).orElse(failed.repair()));
             boolean isAtStake =
                     failed.isOnlyCopy() && (failed.commits() || failed.isOnNodeToStop());
-            if (isAtStake
-                    || failed.mayBeAheadOfQuorum()
-                    || !failed.mayRecover() && plan.strategy().comparesCopies(failed.etcd())) {
+            if (isAtStake || failed.mayBeAheadOfQuorum()) {
                 compared.add(failed);
             }
         }
         if (set.isPresent() && plan.strategy().notCompared().isEmpty()) {
-            plan.rebuilds().forEach(rebuild -> seen.record().copied(rebuild.key()));
+            Stream.concat(Stream.of(plan), plan.fallback().stream())
+                    .flatMap(each -> each.rebuilds().stream())
+                    .forEach(rebuild -> seen.record().copied(rebuild.key()));
         }
         journal.save();
         List<String> ids = compared.stream().map(FailedVolume::id).toList();
-        List<Snapshot> taken =
-                set.isEmpty() || ids.isEmpty()
-                        ? List.of()
-                        : volumes.awaitSnapshots(
-                                set.get(),
-                                ids,
-                                compared.stream().allMatch(FailedVolume::commits)
-                                        ? LONGEST_WHILE_SERVING
-                                        : LONGEST_SNAPSHOT);
-        compared.stream()
-                .filter(failed -> !failed.mayRecover())
-                .forEach(failed -> warnUnlessSaved(failed, taken));
+        if (set.isPresent() && !ids.isEmpty()) {
+            volumes.awaitSnapshots(
+                    set.get(),
+                    ids,
+                    compared.stream().allMatch(FailedVolume::commits)
+                            ? LONGEST_WHILE_SERVING
+                            : LONGEST_SNAPSHOT);
+        }
+    }
+
+    void awaitSnapshots(PlannedStep step) throws Halt {
+        Instant begun = progress.clock().instant();
+        for (String etcd : step.etcds()) {
+            for (VolumeRepair repair : seen.record().of(etcd).volumeRepairs()) {
+                if (step.nodes().contains(repair.volume())) {
+                    Instant limit =
+                            begun.plus(
+                                    hasWorkingDevice(repair)
+                                            ? LONGEST_OF_WORKING_DEVICE
+                                            : LONGEST_SNAPSHOT);
+                    String set = repair.sets().get(repair.sets().size() - 1);
+                    volumes.awaitSnapshots(
+                            set,
+                            List.of(repair.volume()),
+                            Duration.between(progress.clock().instant(), limit));
+                }
+            }
+        }
+    }
+
+    private boolean hasWorkingDevice(VolumeRepair repair) {
+        Set<VolumeHealth> signs = seen.now().facts().signsOf(repair.volume());
+        return Set.of(VolumeHealth.UNMOUNTABLE, VolumeHealth.READ_ONLY, VolumeHealth.RUINED)
+                        .contains(repair.health())
+                && !signs.contains(VolumeHealth.IMPAIRED)
+                && !signs.contains(VolumeHealth.IO_DISABLED);
     }
 
     /** The copy is in addition to the snapshot, so it may fail. */
@@ -89,23 +120,50 @@ record FailedVolumeActions(
         }
     }
 
-    private void warnUnlessSaved(FailedVolume failed, List<Snapshot> taken) {
-        Optional<Snapshot> own =
-                taken.stream().filter(each -> each.volume().equals(failed.id())).findFirst();
-        if (own.filter(Snapshot::isCompleted).isPresent()) {
+    /** Names the retired volumes whose snapshots a choice of data could not use. */
+    void warnOfUncompared() {
+        RecoveryPlan plan = seen.plan();
+        for (String etcd : plan.now().etcdNames()) {
+            if (plan.strategy().comparesCopies(etcd)
+                    && plan.failedVolumes().isEmpty()
+                    && !plan.has(Action.AWAIT_FAILED_SNAPSHOTS)) {
+                seen.record().of(etcd).volumeRepairs().stream()
+                        .filter(repair -> repair.stage() == Stage.RETIRING)
+                        .forEach(repair -> warnUnlessSaved(etcd, repair));
+            }
+        }
+    }
+
+    private void warnUnlessSaved(String etcd, VolumeRepair repair) {
+        Optional<Snapshot> own = repair.snapshot(seen.now().facts());
+        boolean isUnread =
+                seen.plan().strategy().selections().stream()
+                        .flatMap(each -> each.ranking().copies().stream())
+                        .anyMatch(
+                                copy ->
+                                        copy.position().isEmpty()
+                                                && own.map(Snapshot::id)
+                                                        .equals(Optional.of(copy.name())));
+        if (own.filter(Snapshot::isCompleted).isPresent() && !isUnread) {
             return;
         }
         String why =
                 own.filter(each -> !each.isFailed())
-                        .map(each -> "Its snapshot " + each.id() + " has not completed in time.")
+                        .map(
+                                each ->
+                                        "Its snapshot "
+                                                + each.id()
+                                                + (each.isCompleted()
+                                                        ? " cannot be read."
+                                                        : " has not completed in time."))
                         .orElse("EC2 could not snapshot it.");
         seen.record()
                 .followUp(
                         Problem.warning(
                                 ProblemCode.SNAPSHOT_NOT_COMPARED,
-                                failed.id(),
-                                "It is unknown whether the failed volume of "
-                                        + failed.name()
+                                repair.volume(),
+                                "It is unknown whether this failed volume of "
+                                        + etcd
                                         + " has later writes. "
                                         + why,
                                 "See runbooks/volume-failed.md, Follow-up"));

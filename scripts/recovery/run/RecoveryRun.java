@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** One run of recover: it checks that the plan can finish, has it confirmed, and carries it out. */
@@ -116,6 +117,12 @@ public final class RecoveryRun {
                 return isClosed ? Result.CLOSED : Result.HEALTHY;
             }
             return confirmAndApply(answer, lock);
+        } catch (Halt stopped) {
+            if (Set.of(ProblemCode.LOSS_NOT_CONFIRMED, ProblemCode.PLAN_DIFFERS)
+                    .contains(stopped.code())) {
+                seen.readings().keepIn(evidence.folder());
+            }
+            throw stopped;
         }
     }
 
@@ -218,6 +225,7 @@ public final class RecoveryRun {
             throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
         }
         if (!answer.isYes() && !answer.onTerminal().getAsBoolean()) {
+            seen.readings().keepIn(evidence.folder());
             return Result.PLANNED;
         }
         boolean hasSeenPlan = !answer.isYes() || answer.planId().equals(Optional.of(plan().id()));

@@ -1,5 +1,7 @@
 package scripts.recovery.run;
 
+import aws.Connection;
+
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.RaftPosition;
@@ -34,8 +36,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * Restores one database on every member that has an etcd-manager, next to its old data and under a
@@ -53,6 +58,18 @@ record Staging(
 
     /** Where and how the data is staged. It is decided while the nodes' programs can be seen. */
     private record Target(List<MemberDisk> members, String version, boolean bumps) {}
+
+    /**
+     * A compressed etcd snapshot on this machine.
+     *
+     * @param origins by member, those that still have it
+     * @param check waits for the check of its contents, which runs while it is staged
+     */
+    private record Packed(Path file, Map<String, NodeActions.Origin> origins, Progress.Work check) {
+        NodeActions.Origin originOn(MemberDisk disk) {
+            return origins.getOrDefault(disk.member(), NodeActions.Origin.ELSEWHERE);
+        }
+    }
 
     /**
      * A revision above any that clients have seen. The old cluster may be gone, and may have been
@@ -98,7 +115,7 @@ record Staging(
     }
 
     private void stageSource(Target target) throws Halt, UnusableCopy {
-        Path database = database(target);
+        Packed database = database(target);
         RaftPosition end =
                 rebuild.salvage().isEmpty()
                         ? null
@@ -186,7 +203,10 @@ record Staging(
         long revision = revisionOf(member);
         Path file = newFile();
         nodes.fetchDatabase(rebuild.etcd(), member.nodeId(), file);
-        stage(file, target, null);
+        stage(
+                new Packed(file, Map.of(member.member(), NodeActions.Origin.MEMBER), () -> {}),
+                target,
+                null);
         return revision;
     }
 
@@ -200,7 +220,7 @@ record Staging(
     /**
      * @param end of the WAL from which the database was made; null if it is from none
      */
-    private void stage(Path database, Target target, RaftPosition end) throws Halt, UnusableCopy {
+    private void stage(Packed database, Target target, RaftPosition end) throws Halt, UnusableCopy {
         Observation now = seen.now();
         long known =
                 Math.max(
@@ -214,18 +234,21 @@ record Staging(
         List<MemberDisk> disks = seen.disks(rebuild);
         for (MemberDisk disk : disks) {
             if (MemberDisk.names(target.members()).contains(disk.member())) {
-                members.add(new NodeActions.Recipient(disk, urls.get(disks.indexOf(disk))));
+                members.add(
+                        new NodeActions.Recipient(
+                                disk, urls.get(disks.indexOf(disk)), database.originOn(disk)));
             } else {
                 absent.add(disk.member());
             }
         }
         nodes.stage(
                 rebuild.etcd(),
-                database,
+                database.file(),
                 new ManagerState(token, target.version()),
                 revision,
                 members,
                 urls);
+        database.check().run();
         seen.record()
                 .of(rebuild.etcd())
                 .staged(
@@ -282,29 +305,60 @@ record Staging(
         return seen.disks(rebuild).stream().filter(disk -> disk.node().isPresent()).toList();
     }
 
-    /** A compressed etcd snapshot on this machine. */
-    private Path database(Target target) throws Halt, UnusableCopy {
+    private Packed database(Target target) throws Halt, UnusableCopy {
         LocalCopy data = new RebuildChecks(seen.sources(), seen.now()).checkBackup(rebuild);
+        Optional<MemberDisk> owner =
+                target.members().stream().filter(this::hasDatabase).findFirst();
+        MemberDisk first = owner.orElse(target.members().get(0));
+        NodeActions.Origin origin =
+                owner.isPresent() ? NodeActions.Origin.MEMBER : NodeActions.Origin.ELSEWHERE;
         if (!Files.isDirectory(data.path())) {
-            return data.path();
+            return new Packed(data.path(), Map.of(first.member(), origin), () -> {});
         }
         Path file = newFile();
         try {
-            nodes.replay(
-                    rebuild.etcd(), target.members().get(0), target.version(), data.path(), file);
+            nodes.replay(rebuild.etcd(), first, origin, target.version(), data.path(), file);
             long index =
                     rebuild.salvage().isEmpty()
                             ? 0
                             : seen.sources().salvage(rebuild, seen.now()).position().index();
-            RebuildChecks.checkNoCorruption(Salvaging.verify(file, index), rebuild);
-            return file;
+            Supplier<Progress.Work> result = Connection.beside(() -> verify(file, index));
+            return new Packed(
+                    file,
+                    Map.of(first.member(), NodeActions.Origin.INBOX),
+                    () -> result.get().run());
         } catch (UnusableCopy unusable) {
             throw rejected(unusable.getMessage());
-        } catch (Flaw damaged) {
-            throw rejected("The replayed data failed its check: " + damaged.getMessage());
-        } catch (IOException e) {
-            throw ReadFailures.ofThisMachine("the replayed data", e);
         }
+    }
+
+    /**
+     * Returns what follows from the result, because only the run's own thread may change the
+     * record.
+     */
+    private Progress.Work verify(Path replayed, long index) {
+        try {
+            RebuildChecks.checkNoCorruption(Salvaging.verify(replayed, index), rebuild);
+            return () -> {};
+        } catch (UnusableCopy | Flaw damaged) {
+            return () -> {
+                throw rejected("The replayed data failed its check: " + damaged.getMessage());
+            };
+        } catch (IOException e) {
+            return () -> {
+                throw ReadFailures.ofThisMachine("the replayed data", e);
+            };
+        }
+    }
+
+    private boolean hasDatabase(MemberDisk disk) {
+        return rebuild.origin() == Rebuild.Origin.MEMBER_FILES
+                && rebuild.salvage()
+                        .filter(
+                                from ->
+                                        from.usesOwnDatabase()
+                                                && from.member().equals(disk.member()))
+                        .isPresent();
     }
 
     /** The next plan uses the next best copy, and needs its own confirmation. */

@@ -72,6 +72,8 @@ final class StepActions {
         Promises promises = new Promises(seen, programs, progress);
         promises.check(step);
         return () -> {
+            closing.announceIfDisarmed();
+            failedVolumes().warnOfUncompared();
             promises.beforeStart(step);
             if (step.action().has(Action.Effect.MAY_ADD_MEMBERS)) {
                 compareUnlessKnown();
@@ -137,6 +139,7 @@ final class StepActions {
             case ON_VOLUMES -> () -> onVolumes(step.onVolumes().orElseThrow());
             case DECIDE -> throw new IllegalStateException("The guard halts before a decision.");
             case AWAIT_SNAPSHOTS -> volumes::awaitEarlierSnapshots;
+            case AWAIT_FAILED_SNAPSHOTS -> () -> failedVolumes().awaitSnapshots(step);
             case AWAIT_LEADER -> () -> forEach(step, this::awaitLeader);
             case AWAIT_UPGRADE -> closing::awaitUpgrade;
             case START_SERVING -> closing::startServing;

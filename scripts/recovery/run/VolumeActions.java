@@ -156,13 +156,12 @@ public final class VolumeActions {
         await(seen.now().facts().snapshots().values());
     }
 
-    /** Returns the set's snapshots of these volumes, as they are after at most this time. */
-    List<Snapshot> awaitSnapshots(String set, List<String> volumes, Duration longest) throws Halt {
+    /** Waits for the set's snapshots of these volumes, for at most this time. */
+    void awaitSnapshots(String set, List<String> volumes, Duration longest) throws Halt {
         List<Snapshot> taken =
                 new ArrayList<>(tools.ec2().snapshotsOfSet(set, seen.now().cluster()));
         taken.removeIf(snapshot -> !volumes.contains(snapshot.volume()));
         await(taken, VolumeActions::pending, longest);
-        return tools.ec2().snapshots(taken.stream().map(Snapshot::id).toList());
     }
 
     private static List<String> pending(Collection<Snapshot> snapshots) {

@@ -4,7 +4,6 @@ import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Reason;
 import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Volume;
 import cluster.VolumeHealth;
 
@@ -71,7 +70,8 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
                 id(),
                 now.facts().health(volume),
                 known.map(VolumeRepair::stage).orElse(VolumeRepair.Stage.FOUND),
-                known.map(VolumeRepair::sets).orElse(List.of()));
+                known.map(VolumeRepair::sets).orElse(List.of()),
+                commits() || known.filter(VolumeRepair::hasServed).isPresent());
     }
 
     /** Whether it gets a remount. Otherwise it is retired, and its member counts as lost. */
@@ -119,10 +119,18 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
     public boolean mayBeAheadOfQuorum() {
         List<Node> serving =
                 now.nodes().stream().filter(node -> node.member(etcd).serves()).toList();
-        return etcd.equals("main")
-                && !commits()
-                && serving.stream()
-                        .anyMatch(node -> Comparison.hasJoinedLately(etcd, node, serving));
+        boolean hasNewMember =
+                serving.stream().anyMatch(node -> Comparison.hasJoinedLately(etcd, node, serving));
+        return etcd.equals("main") && !commits() && (hasNewMember || isLeftBehindByRemount());
+    }
+
+    /** The fsck of another volume can have cut the WAL with which the quorum was formed. */
+    private boolean isLeftBehindByRemount() {
+        return !mayRecover() && hasSnapshot() && now.servesAfterRemount(etcd);
+    }
+
+    private boolean hasSnapshot() {
+        return repair().snapshot(now.facts()).filter(each -> !each.isFailed()).isPresent();
     }
 
     /** Whether its member still serves, because etcd does not use what has failed. */
@@ -138,15 +146,16 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     /** The latest snapshot that this recovery has taken of it, if that has completed. */
     public Optional<Snapshot> savedIn() {
-        Optional<String> latest = repair().sets().stream().reduce((earlier, later) -> later);
-        return now.facts().snapshots().values().stream()
-                .filter(
-                        each ->
-                                latest.isPresent()
-                                        && each.volume().equals(id())
-                                        && each.isCompleted())
-                .filter(each -> SnapshotRecord.of(each).set().equals(latest))
-                .findFirst();
+        return repair().snapshot(now.facts()).filter(Snapshot::isCompleted);
+    }
+
+    /**
+     * Whether its snapshot from before the remount has every write, because the mount has failed.
+     */
+    public boolean isUnchangedByRemount() {
+        boolean isUnmounted =
+                node().filter(node -> node.volume(volume).mountError().isPresent()).isPresent();
+        return isUnmounted && !repair().hasServed() && hasSnapshot();
     }
 
     /** etcd-manager itself tries every minute to mount a volume that is not mounted. */

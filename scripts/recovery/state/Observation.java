@@ -97,6 +97,16 @@ public record Observation(
         return with(facts, etcds, restarted, leads, later).expecting(repaired);
     }
 
+    /** The state if these volumes have had their remount, and still fail. */
+    public Observation afterFailedRemounts(List<FailedVolume> volumes) {
+        RecoveryRecord later = RecordFile.copy(record);
+        volumes.forEach(
+                each ->
+                        later.of(each.etcd())
+                                .repairing(each.repair().in(VolumeRepair.Stage.REMOUNTED)));
+        return with(facts, etcds, nodes, leads, later);
+    }
+
     private Observation with(
             Facts newFacts,
             List<EtcdCluster> newEtcds,
@@ -274,6 +284,17 @@ public record Observation(
             }
         }
         return empty;
+    }
+
+    /** Whether a member serves from a volume that had failed. */
+    public boolean servesAfterRemount(String etcd) {
+        return disks(etcd).stream()
+                .anyMatch(
+                        disk ->
+                                disk.serves(etcd)
+                                        && record.of(etcd)
+                                                .volumeRepair(disk.volumeId())
+                                                .isPresent());
     }
 
     public boolean hasLeaders() {

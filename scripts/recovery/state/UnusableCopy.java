@@ -2,6 +2,8 @@ package scripts.recovery.state;
 
 import cluster.ProblemCode;
 
+import image.Flaw;
+
 /**
  * Why a copy of the data cannot be restored, however often it is tried. Only this lets a plan use
  * an older copy. A failure of this machine, the network or a node says nothing about the data, and
@@ -12,6 +14,10 @@ public final class UnusableCopy extends Exception {
 
     public UnusableCopy(String message) {
         super(message);
+    }
+
+    public UnusableCopy(String message, Flaw damage) {
+        super(message, damage);
     }
 
     /** For a copy that has no alternative, because it was named or confirmed. */

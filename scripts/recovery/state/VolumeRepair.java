@@ -1,9 +1,13 @@
 package scripts.recovery.state;
 
+import cluster.Facts;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
 import cluster.VolumeHealth;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a recovery has done about a failed volume. The record stores it, because a volume that is
@@ -11,8 +15,10 @@ import java.util.List;
  *
  * @param health how it failed last
  * @param sets the snapshot sets that this recovery has taken of it
+ * @param hasServed whether its member was seen to commit while the volume had failed
  */
-public record VolumeRepair(String volume, VolumeHealth health, Stage stage, List<String> sets) {
+public record VolumeRepair(
+        String volume, VolumeHealth health, Stage stage, List<String> sets, boolean hasServed) {
     /** A stage is stored before its first change. */
     public enum Stage {
         FOUND,
@@ -26,13 +32,26 @@ public record VolumeRepair(String volume, VolumeHealth health, Stage stage, List
     }
 
     public VolumeRepair in(Stage next) {
-        return new VolumeRepair(volume, health, next, sets);
+        return new VolumeRepair(volume, health, next, sets, hasServed);
     }
 
     public VolumeRepair savedIn(String set) {
         List<String> all = new ArrayList<>(sets);
         all.add(set);
-        return new VolumeRepair(volume, health, stage, all);
+        return new VolumeRepair(volume, health, stage, all, hasServed);
+    }
+
+    /** The latest snapshot that this recovery has taken of it, in any state. */
+    public Optional<Snapshot> snapshot(Facts facts) {
+        Optional<String> latest = sets.stream().reduce((earlier, later) -> later);
+        return facts.snapshots().values().stream()
+                .filter(each -> latest.isPresent() && each.volume().equals(volume))
+                .filter(each -> SnapshotRecord.of(each).set().equals(latest))
+                .findFirst();
+    }
+
+    public boolean isBeingSaved(Facts facts) {
+        return snapshot(facts).filter(each -> !each.isCompleted() && !each.isFailed()).isPresent();
     }
 
     /** Whether its member may have been stopped for it. It was saved before that. */

@@ -61,6 +61,13 @@ record CopiesView(RecoveryPlan plan) {
                         .filter(at -> at.index() > 0)
                         .map(at -> "Raft index " + at.index())
                         .orElse("");
+        boolean awaitsRemount =
+                copy.is(DataCopy.Kind.MEMBER)
+                        && plan.failedVolumes().stream()
+                                .anyMatch(each -> each.id().equals(copy.name()));
+        if (awaitsRemount) {
+            return Row.of(Tone.PLAIN, "   ?").and(copy.description(), "", "", "not read yet");
+        }
         return Row.of(isUsed ? Tone.GOOD : Tone.PLAIN, isUsed ? "used" : "  --")
                 .and(copy.description(), position, age, standing);
     }

@@ -43,6 +43,7 @@ public record LastLines(RecoveryRun run) {
         } else {
             blocks.addAll(points);
         }
+        new FallbackView(run.plan()).rows().forEach(rows::add);
         List<String> risks =
                 run.plan().strategy().risks().stream().map(Problem::code).distinct().toList();
         if (!risks.isEmpty()) {

@@ -155,6 +155,7 @@ public record RecoverReport(RecoveryRun run) {
         fillSteps(json);
         json.put(
                 "planned_api", run.plan().hasWork() ? word(new LastLines(run).plannedApi()) : null);
+        new FallbackView(run.plan()).fill(json.putArray("if_remount_fails"));
         WayBack wayBack = new WayBack(now);
         json.put("new_set", run.newSet().orElse(null));
         json.put("return_set", wayBack.first().orElse(null));

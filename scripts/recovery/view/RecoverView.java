@@ -202,6 +202,9 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         if (run.plan().mayLeaveWrites()) {
             return "Possible. Another copy may have writes that the quorum lacks.";
         }
+        if (run.plan().fallback().isPresent()) {
+            return "None if the remount works. If it shows older data, you are asked first.";
+        }
         if (run.plan().has(Action.REMOUNT_FAILED) && !run.plan().strategy().endsWithQuestion()) {
             return "None. If a remount fails or shows older data, you are asked before any loss.";
         }

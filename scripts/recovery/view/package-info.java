@@ -2,6 +2,7 @@
 //SOURCES CauseView.java
 //SOURCES CopiesView.java
 //SOURCES DoubtView.java
+//SOURCES FallbackView.java
 //SOURCES LastLines.java
 //SOURCES RecoverReport.java
 //SOURCES RecoverView.java

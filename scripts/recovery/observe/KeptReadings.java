@@ -1,0 +1,219 @@
+package scripts.recovery.observe;
+
+import cluster.RaftPosition;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+
+import image.Copy;
+import image.DatabaseFile;
+import image.Flaw;
+import image.Inspected;
+import image.Log;
+import image.Member;
+
+import scripts.recovery.plan.Readings;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.LocalCopy;
+import scripts.recovery.state.Position;
+import scripts.recovery.state.UnusableCopy;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Reads a source only if the {@link Handover} has no result under its key. Without a key, nothing
+ * shows that it is unchanged.
+ */
+final class KeptReadings {
+    private static final String SNAPSHOTS = "snapshots";
+
+    // These have only the types that JSON has. Null stands for "none".
+    private record OfCopy(String version, long bytes, DatabaseFile contents) {
+        static OfCopy of(LocalCopy copy) {
+            return new OfCopy(copy.version(), copy.bytes(), copy.contents());
+        }
+
+        LocalCopy at(Optional<Path> files) {
+            return new LocalCopy(files.orElseThrow(), version, bytes, contents);
+        }
+    }
+
+    private record OfSalvage(
+            OfCopy copy,
+            RaftPosition end,
+            long commit,
+            long revision,
+            long writes,
+            boolean isWhole) {}
+
+    private record OfFolder(
+            String folder,
+            String token,
+            String movedAt,
+            String writtenAt,
+            Member data,
+            String database,
+            long applied,
+            long revision) {
+        static OfFolder of(Copy copy) {
+            return new OfFolder(
+                    copy.folder(),
+                    copy.token(),
+                    copy.movedAt().map(Instant::toString).orElse(null),
+                    copy.writtenAt().map(Instant::toString).orElse(null),
+                    copy.data(),
+                    copy.database(),
+                    copy.applied(),
+                    copy.revision());
+        }
+
+        Copy toCopy() {
+            return new Copy(
+                    folder,
+                    token,
+                    Optional.ofNullable(movedAt).map(Instant::parse),
+                    Optional.ofNullable(writtenAt).map(Instant::parse),
+                    data,
+                    database,
+                    applied,
+                    revision);
+        }
+    }
+
+    private record OfSnapshot(String id, Member data, List<OfFolder> folders) {}
+
+    private final Handover handover;
+    private final Databases databases;
+    private final Map<Path, String> keysOfCopies = new HashMap<>();
+
+    KeptReadings(Handover handover, Databases databases) {
+        this.handover = handover;
+        this.databases = databases;
+    }
+
+    LocalCopy copy(Optional<String> key, Once.Reading<LocalCopy> reading)
+            throws Halt, UnusableCopy {
+        if (key.isEmpty()) {
+            return reading.read();
+        }
+        Optional<Handover.Entry<OfCopy>> kept = handover.take(key.get(), OfCopy.class, databases);
+        LocalCopy copy =
+                kept.isPresent() ? kept.get().facts().at(kept.get().files()) : reading.read();
+        handover.put(key.get(), new Handover.Entry<>(OfCopy.of(copy), Optional.of(copy.path())));
+        keysOfCopies.put(copy.path(), key.get());
+        return copy;
+    }
+
+    /**
+     * @param source the key of the files with the WAL
+     */
+    Readings.Salvaged salvage(
+            Optional<String> source,
+            Optional<LocalCopy> base,
+            Once.Reading<Readings.Salvaged> reading)
+            throws Halt, UnusableCopy {
+        Optional<String> database =
+                base.isEmpty()
+                        ? Optional.of("its own")
+                        : base.map(LocalCopy::path).map(keysOfCopies::get);
+        if (source.isEmpty() || database.isEmpty()) {
+            return reading.read();
+        }
+        String key = source.get() + " with " + database.get();
+        Optional<Handover.Entry<OfSalvage>> kept = handover.take(key, OfSalvage.class, databases);
+        if (kept.isPresent()) {
+            OfSalvage facts = kept.get().facts();
+            return new Readings.Salvaged(
+                    facts.copy.at(kept.get().files()),
+                    new Position(facts.end, facts.commit, OptionalLong.of(facts.revision)),
+                    facts.writes,
+                    facts.isWhole);
+        }
+        Readings.Salvaged found = unlessDamaged(key, reading);
+        Position at = found.position();
+        OfSalvage facts =
+                new OfSalvage(
+                        OfCopy.of(found.files()),
+                        at.end(),
+                        at.commit(),
+                        at.revision().orElseThrow(),
+                        found.writes(),
+                        found.isWhole());
+        handover.put(key, new Handover.Entry<>(facts, Optional.of(found.files().path())));
+        return found;
+    }
+
+    Log wal(Optional<String> key, Once.Reading<Log> reading) throws Halt, UnusableCopy {
+        if (key.isEmpty()) {
+            return reading.read();
+        }
+        Optional<Handover.Entry<Log>> kept = handover.take(key.get(), Log.class, databases);
+        Log log = kept.isPresent() ? kept.get().facts() : unlessDamaged(key.get(), reading);
+        handover.put(key.get(), new Handover.Entry<>(log, Optional.empty()));
+        return log;
+    }
+
+    /** Damage is a result too. A denied read is not, because the operator can change that. */
+    private <T> T unlessDamaged(String source, Once.Reading<T> reading) throws Halt, UnusableCopy {
+        String key = "damage of " + source;
+        Optional<Handover.Entry<String>> kept = handover.take(key, String.class, databases);
+        if (kept.isPresent()) {
+            throw new UnusableCopy(kept.get().facts());
+        }
+        try {
+            return reading.read();
+        } catch (UnusableCopy unusable) {
+            if (unusable.getCause() instanceof Flaw) {
+                handover.put(key, new Handover.Entry<>(unusable.getMessage(), Optional.empty()));
+            }
+            throw unusable;
+        }
+    }
+
+    /** A snapshot's contents never change, but its tags can. */
+    List<Inspected> snapshots(Map<String, Snapshot> existing) {
+        List<Inspected> all = new ArrayList<>();
+        for (OfSnapshot kept :
+                handover.take(SNAPSHOTS, OfSnapshot[].class, databases)
+                        .map(Handover.Entry::facts)
+                        .orElse(new OfSnapshot[0])) {
+            Snapshot snapshot = existing.get(kept.id);
+            if (snapshot != null && snapshot.tier().equals("standard")) {
+                SnapshotRecord tags = SnapshotRecord.of(snapshot);
+                all.add(
+                        new Inspected(
+                                kept.id,
+                                tags.etcd(),
+                                tags.member(),
+                                kept.data,
+                                kept.folders.stream().map(OfFolder::toCopy).toList(),
+                                false,
+                                0));
+            }
+        }
+        return all;
+    }
+
+    void keepSnapshots(Collection<Inspected> read) {
+        OfSnapshot[] all =
+                read.stream()
+                        .filter(each -> each.data().health() != Member.Health.UNREADABLE)
+                        .map(
+                                each ->
+                                        new OfSnapshot(
+                                                each.resource(),
+                                                each.data(),
+                                                each.copies().stream().map(OfFolder::of).toList()))
+                        .toArray(OfSnapshot[]::new);
+        if (all.length > 0) {
+            handover.put(SNAPSHOTS, new Handover.Entry<>(all, Optional.empty()));
+        }
+    }
+}

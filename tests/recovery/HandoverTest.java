@@ -1,0 +1,98 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import nodes.Hook;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import support.Harness;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The run that confirms a plan reuses what the plan has read, unless that may have changed. */
+@Tag("ci")
+class HandoverTest extends ModelFixture {
+    private String[] command;
+
+    @BeforeEach
+    void plan() {
+        start("DAMAGED", "OLDER", "OLDER");
+        command = confirming();
+    }
+
+    private List<Path> kept() throws IOException {
+        try (Stream<Path> files = Files.walk(home)) {
+            return files.filter(file -> file.toString().contains("/copies-")).toList();
+        }
+    }
+
+    private long blockReads() {
+        return outage.account.cloud().journal().stream()
+                .filter(call -> call.action().equals("GetSnapshotBlock"))
+                .count();
+    }
+
+    @Test
+    void nothing_is_read_twice_and_no_copy_is_left() throws IOException {
+        assertEquals(
+                "rwx------",
+                PosixFilePermissions.toString(Files.getPosixFilePermissions(kept().get(0))));
+        Hook fetch = outage.nodes.on("fetch_member", "fetch_wal");
+        long blocks = blockReads();
+        assertTrue(outage.recover().err().contains("with every Secret"));
+        assertEquals(blocks, blockReads());
+
+        Harness.Ran ran = outage.recover(command).mustEnd("done", 0);
+
+        assertFalse(fetch.hasApplied() || ran.err().contains("Reading"), ran.err());
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+        assertEquals(List.of(), kept());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_write_after_the_plan_is_restored_too(boolean hasStamps) {
+        if (!hasStamps) {
+            outage.nodes.on("file_stamp").fail();
+            command = confirming();
+        }
+        change("a", data -> data.with(Combination.keys(Combination.ALL + 1)));
+
+        outage.recover(command).mustEnd("done", 0);
+
+        assertEquals(Combination.keys(Combination.ALL + 1), outage.keys());
+    }
+
+    @Test
+    void a_backup_that_was_overwritten_is_read_again() {
+        int keys =
+                Combination.parse("DAMAGED set=OLDER backup=OLDER damage=DATABASE").keysInBackup();
+        backUp(outage.data("main", "", keys + 1), ModelOutage.timeOf(keys));
+
+        assertTrue(outage.recover().err().contains("Reading s3://"));
+    }
+
+    @Test
+    void a_damaged_copy_is_read_again() throws IOException {
+        for (Path file : kept()) {
+            if (file.endsWith("db") || file.endsWith("files") && Files.isRegularFile(file)) {
+                Files.writeString(file, "garbage");
+            }
+        }
+
+        assertTrue(outage.recover(command).mustEnd("done", 0).err().contains("Reading s3://"));
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+}
