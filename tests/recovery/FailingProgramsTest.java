@@ -62,6 +62,7 @@ class FailingProgramsTest {
             MANIFESTS=$HERE/manifests ASIDE=$HERE/aside RECORD=$HERE/record LOCK=$HERE/lock PROBES=$HERE/probes
             PATH=$HERE/stubs:$HERE/programs:$PATH
             mount_points() { echo "$HERE/master-vol-1"; }
+            fatal_error() { :; } # etcd 3.4 prints the time in it
             log_file() { echo "$HERE/$ETCD.log"; }
             etcd_ports() { [ $ETCD != main ] || echo "$PORT"; }
             manager_processes() { echo 1; }
