@@ -41,7 +41,9 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import report.Outcome;
 import change.ProposedPlan;
+import scripts.copies.DailyCopy;
 import sets.Labels;
+import sets.SetFindings;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
@@ -62,7 +64,7 @@ import sets.SnapshotSets;
             "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1",
             "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1 --to-profile backups --set nightly --yes"})
 public final class CopySnapshots extends PlannedCommand {
-    @Option(names = "--to-region", paramLabel = "REGION", required = true, converter = TextForm.Region.class,
+    @Option(names = "--to-region", paramLabel = "REGION", required = true, converter = TextForm.DestinationRegion.class,
             description = "the destination region (required)")
     private String to;
 
@@ -90,8 +92,17 @@ public final class CopySnapshots extends PlannedCommand {
     private boolean noWait;
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class, defaultValue = "12h",
-            description = "exit 21 if a copy does not complete within this time (default: ${DEFAULT-VALUE})")
+            description = "exit 21 if a copy does not complete (with --no-wait: start) within this time (default: ${DEFAULT-VALUE})")
     private Duration timeout;
+
+    private boolean isOnceADay;
+
+    /** For a job that is repeated until the day has a complete copy. */
+    public static CopySnapshots onceADay() {
+        CopySnapshots command = new CopySnapshots();
+        command.isOnceADay = true;
+        return command;
+    }
 
     @Override
     protected void checkUsage() {
@@ -121,12 +132,29 @@ public final class CopySnapshots extends PlannedCommand {
     protected Outcome work() {
         Connection here = session().connection();
         Connection there = session().connect(to, Optional.ofNullable(profile));
-        Ec2Queries queriesThere = new Ec2Queries(there);
         Facts facts = session().queries().facts();
         String cluster = names().clusters(facts).get(0);
         List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
         names().mustHaveTrace(facts.withSnapshots(snapshots), cluster);
         List<SnapshotSet> sets = toCopy(snapshots, cluster, here.region());
+        if (isOnceADay) {
+            DailyCopy today = DailyCopy.of(cluster, new Ec2Queries(there).snapshotsOfCluster(cluster), report().startedAt());
+            if (today.covers(sets)) {
+                return Outcome.UNCHANGED;
+            }
+            List<Problem> lasting = today.lastingFailures();
+            if (!lasting.isEmpty()) {
+                throw refuse(lasting, commands().same(List.of()));
+            }
+            sets = today.unfinished(SnapshotSets.of(cluster, snapshots)).orElse(sets);
+        }
+        return copy(sets, facts, there);
+    }
+
+    private Outcome copy(List<SnapshotSet> sets, Facts facts, Connection there) {
+        Connection here = session().connection();
+        Ec2Queries queriesThere = new Ec2Queries(there);
+        String cluster = sets.get(0).cluster();
         String source = sets.get(0).set();
         report().sets().replace(sets);
         List<String> zones = queriesThere.zones();
@@ -135,11 +163,13 @@ public final class CopySnapshots extends PlannedCommand {
         List<Snapshot> standing = queriesThere.snapshotsOfSet(source, cluster);
         CopyPlan first = planned.apply(standing);
         first.warnings().forEach(report()::add);
+        SetFindings.failed(sets, Problem.Severity.WARNING).forEach(report()::add);
+        SetFindings.failed(SnapshotSets.of(cluster, standing), Problem.Severity.WARNING).forEach(report()::add);
         if (profile != null) {
             refuseUnshared(uncopied(sets, here.region(), standing), source, here.region());
         }
         SnapshotCopier.How how = new SnapshotCopier.How(here.region(), Optional.ofNullable(key), (int) within.toMinutes(),
-                Optional.ofNullable(lockDays), noWait ? Duration.ZERO : timeout);
+                Optional.ofNullable(lockDays), timeout, !noWait && !timeout.isZero());
         SnapshotCopier copier = new SnapshotCopier(there, how, first.tags(),
                 of -> CopyPlan.copyOf(of, here.region(), queriesThere.snapshotsOfSet(source, cluster)), this::say);
         List<String> toName = set == null ? List.of("--set", source) : List.of();

@@ -116,7 +116,7 @@ public final class Scheduled implements Callable<Integer> {
                     + "(default with a state store: 2h)")
     private Duration maxBackupAge;
 
-    @Option(names = "--to-region", paramLabel = "REGION", converter = TextForm.Region.class,
+    @Option(names = "--to-region", paramLabel = "REGION", converter = TextForm.DestinationRegion.class,
             description = "also copy the latest snapshot set to this region daily, apply the retention there, and fail if the latest "
                     + "copy is older than " + SecondRegion.MAX_AGE)
     private String toRegion;

@@ -162,9 +162,10 @@ public final class VerifySnapshots extends OpsCommand {
         inspection.begin(session().connection(), console(), report(), false);
         boolean isNamed = !report().cluster().isEmpty();
         Facts seen = session().queries().volumesAndNodes();
-        List<String> clusters = names().clusters(seen);
+        List<String> clusters = scope().clusters(seen);
         List<Snapshot> snapshots = session().queries().snapshotsOfSets(isNamed ? Optional.of(clusters.get(0)) : Optional.empty());
         List<Snapshot> ofNamed = isNamed ? snapshots : List.of();
+        names().clusters(seen, clusters, Copies.newestIfCopy(ofNamed).isEmpty());
         clusters.forEach(c -> names().mustHaveTrace(seen.withSnapshots(ofNamed), c));
         Clusters index = new Clusters(seen.withSnapshots(snapshots));
         Instant now = console().time().instant();
@@ -332,6 +333,7 @@ public final class VerifySnapshots extends OpsCommand {
         report().count("stale", judged.stream().filter(f -> f.stale().isPresent()).count());
         SnapshotSets.byVerdict(judged.stream().flatMap(f -> f.all().stream()).toList()).forEach(report()::count);
         judged.forEach(f -> report().add(f.problem()));
+        judged.forEach(f -> f.failures().forEach(report()::add));
         List<Problem> skewed = SetFindings.of(counting, false, Optional.ofNullable(maxSkew));
         skewed.forEach(report()::add);
         sayWhatToTake();

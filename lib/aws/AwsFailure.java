@@ -208,7 +208,7 @@ public final class AwsFailure extends RuntimeException {
         if (CREDENTIAL_CODES.contains(code) || code.equals("HTTP 401")) {
             return Kind.BAD_CREDENTIALS;
         }
-        if (TOO_FAST.contains(code) || THROTTLES.contains(code)) {
+        if (isThrottling(code)) {
             return Kind.THROTTLED;
         }
         if (status >= 500) {
@@ -297,5 +297,31 @@ public final class AwsFailure extends RuntimeException {
     /** Whether the same call may succeed a moment later. */
     public boolean isPassing() {
         return mayHaveHadEffect() || kind == Kind.THROTTLED;
+    }
+
+    /** Whether AWS has refused a call only for now, because of a limit. */
+    public static boolean isThrottling(String code) {
+        return TOO_FAST.contains(code) || THROTTLES.contains(code);
+    }
+
+    /**
+     * What to do about a failed read. Empty if the message says it.
+     *
+     * @param ifRefused the advice if the service itself has refused the call
+     */
+    public String advice(String ifRefused) {
+        if (permanent.isPresent() || kind == Kind.UNTRUSTED) {
+            return "";
+        }
+        if (isPassing()) {
+            return "Run the command again. If it still fails, check the network path to AWS.";
+        }
+        if (kind == Kind.NO_CREDENTIALS || kind == Kind.BAD_CREDENTIALS) {
+            return "Check your AWS credentials.";
+        }
+        if (code.startsWith("KMS.") || getMessage().contains("kms:")) {
+            return "Check that the KMS key is enabled, and that its key policy and your role allow kms:Decrypt.";
+        }
+        return ifRefused;
     }
 }

@@ -26,7 +26,6 @@ import process.Daemon;
 import process.Stop;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProcessCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
@@ -93,6 +92,12 @@ public final class Connection {
      */
     public static Connection open(
             Optional<String> region, Optional<String> profile, Optional<URI> endpoint, Map<String, String> env) {
+        return open(region, profile, endpoint, env, warning -> { });
+    }
+
+    /** @param onOtherIdentity gets a warning if a configured role fails and other credentials are used */
+    public static Connection open(Optional<String> region, Optional<String> profile, Optional<URI> endpoint,
+            Map<String, String> env, Consumer<String> onOtherIdentity) {
         String name = AwsSettings.encodedProfile(AwsSettings.profile(profile, env));
         ProfileFile files = AwsSettings.checked(env, name);
         Endpoints endpoints = new Endpoints(endpoint, env, files, name);
@@ -108,7 +113,9 @@ public final class Connection {
         return configured(() -> {
             Endpoints.ProcessSettings process = new Endpoints.ProcessSettings(endpoints);
             Optional<SignIn> signIn = SignIn.of(files, name);
-            AwsCredentialsProvider sdk = provider(profile.isPresent(), signIn, files, name);
+            Caller caller = new Caller(found, profile);
+            AwsCredentialsProvider chain = new CredentialChain(files, name, caller, onOtherIdentity);
+            AwsCredentialsProvider sdk = provider(profile.isPresent(), signIn, files, name, chain);
             Optional<SignIn.Missing> incomplete = IncompleteProfile.find(files, name);
             AwsCredentialsProvider credentials = () -> transport.signIn(() -> {
                 // The default chain may find credentials elsewhere, so it is tried first.
@@ -121,7 +128,7 @@ public final class Connection {
                     throw incomplete.isPresent() ? incomplete.get() : SignIn.meaning(failure, signIn, files);
                 }
             });
-            return new Connection(new Caller(found, profile), transport, credentials, endpoints, Optional.of(process));
+            return new Connection(caller, transport, credentials, endpoints, Optional.of(process));
         });
     }
 
@@ -129,9 +136,10 @@ public final class Connection {
      * Where the user signs in for the profile, nobody else is asked when that has expired: the machine's own role would be another
      * user. The AWS CLI does the same.
      */
-    private static AwsCredentialsProvider provider(boolean isNamed, Optional<SignIn> signIn, ProfileFile files, String name) {
+    private static AwsCredentialsProvider provider(boolean isNamed, Optional<SignIn> signIn, ProfileFile files, String name,
+            AwsCredentialsProvider chain) {
         if (!isNamed && (signIn.isEmpty() || hasKeys())) {
-            return DefaultCredentialsProvider.builder().profileFile(files).profileName(name).build();
+            return chain;
         }
         if (signIn.filter(SignIn::isWithCode).isPresent()) { // the AWS CLI asks for the code, and keeps what it got
             return ProcessCredentialsProvider.builder()
@@ -142,7 +150,7 @@ public final class Connection {
 
     private static boolean hasKeys() {
         return Stream.of(SdkSystemSetting.AWS_ACCESS_KEY_ID, SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE)
-                .anyMatch(setting -> setting.getStringValue().filter(value -> !value.isBlank()).isPresent());
+                .anyMatch(CredentialChain::isSet);
     }
 
     /** Makes something of the user's settings. What the SDK throws then is about a setting, of whatever class it is. */

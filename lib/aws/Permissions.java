@@ -146,7 +146,7 @@ public final class Permissions {
                     new If("NumericEquals", "ec2:SnapshotLockDuration", t -> t.values("--lock"))), "ec2:LockSnapshot"),
             row("EncryptCopies", t -> changes(t, COPY), t -> regions(t).stream().map(r -> in(r, t).arn("kms", "*:key/*"))
                     .toList(), List.of(BY_EC2), "kms:CreateGrant",
-                    "kms:Decrypt", "kms:DescribeKey", "kms:GenerateDataKeyWithoutPlaintext", "kms:ReEncrypt*"),
+                    "kms:Decrypt", "kms:DescribeKey", "kms:GenerateDataKey", "kms:GenerateDataKeyWithoutPlaintext", "kms:ReEncrypt*"),
 
             row("FixTags", t -> changes(t, FIX), t -> named(t, "volume", "*", t.values("--volume")), List.of(HAS_KEYS,
                     new If("ForAllValues:String", "aws:TagKeys", Permissions::fixedKeys)), "ec2:CreateTags", "ec2:DeleteTags"),

@@ -3,6 +3,7 @@
 //SOURCES CaBundle.java
 //SOURCES CallLog.java
 //SOURCES Connection.java
+//SOURCES CredentialChain.java
 //SOURCES Endpoints.java
 //SOURCES IncompleteProfile.java
 //SOURCES KeyStates.java

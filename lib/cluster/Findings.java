@@ -42,6 +42,7 @@ public final class Findings {
             startOrder(etcd);
             madeAnew(etcd);
             problems.addAll(NewerData.of(etcd, judged, facts));
+            problems.addAll(VolumeHealth.degraded(etcd, facts));
             oddities(etcd);
         }
         List<String> etcds = judged.stream().map(EtcdCluster::etcd).toList();

@@ -13,7 +13,7 @@ import java.util.Map;
  */
 public record Snapshot(
         String id, String volume, String state, int progress, Instant startAt, int sizeGib, boolean encrypted,
-        String kmsKey, String tier, String account, Map<String, String> tags) {
+        String kmsKey, String tier, String account, Map<String, String> tags, String stateMessage) {
 
     /** Our word for a snapshot that EC2 does not show any more. */
     public static final String GONE = "gone";
@@ -22,14 +22,19 @@ public record Snapshot(
         tags = Map.copyOf(tags);
     }
 
+    public Snapshot(String id, String volume, String state, int progress, Instant startAt, int sizeGib, boolean encrypted,
+            String kmsKey, String tier, String account, Map<String, String> tags) {
+        this(id, volume, state, progress, startAt, sizeGib, encrypted, kmsKey, tier, account, tags, "");
+    }
+
     public Snapshot inState(String other) {
-        return new Snapshot(id, volume, other, progress, startAt, sizeGib, encrypted, kmsKey, tier, account, tags);
+        return new Snapshot(id, volume, other, progress, startAt, sizeGib, encrypted, kmsKey, tier, account, tags, stateMessage);
     }
 
     public Snapshot withTag(String key, String value) {
         Map<String, String> all = new HashMap<>(tags);
         all.put(key, value);
-        return new Snapshot(id, volume, state, progress, startAt, sizeGib, encrypted, kmsKey, tier, account, all);
+        return new Snapshot(id, volume, state, progress, startAt, sizeGib, encrypted, kmsKey, tier, account, all, stateMessage);
     }
 
     public boolean isCompleted() {
@@ -38,5 +43,13 @@ public record Snapshot(
 
     public boolean isFailed() {
         return state.equals("error") || state.equals(GONE);
+    }
+
+    /** The reason for a failed snapshot, as a sentence. */
+    public String whyFailed() {
+        if (state.equals(GONE)) {
+            return "EC2 no longer shows it.";
+        }
+        return stateMessage.isEmpty() ? "EC2 gives no reason." : "EC2 says: " + stateMessage.replaceFirst("\\.$", "") + ".";
     }
 }

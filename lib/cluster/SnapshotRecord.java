@@ -96,7 +96,7 @@ public record SnapshotRecord(
             }
         }
         return new Snapshot(s.id(), s.volume().intern(), s.state().intern(), s.progress(), s.startAt(), s.sizeGib(),
-                s.encrypted(), s.kmsKey().intern(), s.tier().intern(), s.account().intern(), kept);
+                s.encrypted(), s.kmsKey().intern(), s.tier().intern(), s.account().intern(), kept, s.stateMessage());
     }
 
     /** The record comes first: a copied snapshot names no volume of ours (CopySnapshot: "an arbitrary volume ID"). */

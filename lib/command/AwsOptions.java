@@ -15,6 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import report.CommandWords;
 import cluster.Generation;
+import java.util.function.Consumer;
 
 /** The options that say where AWS is, as whom it is asked, and which readers must be satisfied. */
 public final class AwsOptions {
@@ -47,9 +48,9 @@ public final class AwsOptions {
         return isDebug;
     }
 
-    Connection connect(Map<String, String> env) {
-        Connection opened = Connection.open(Optional.ofNullable(region), Optional.ofNullable(profile), Optional.ofNullable(endpoint),
-                env);
+    Connection connect(Map<String, String> env, Consumer<String> onOtherIdentity) {
+        Connection opened = Connection.open(Optional.ofNullable(region), Optional.ofNullable(profile), Optional.ofNullable(endpoint), env,
+                onOtherIdentity);
         disputedRegion = ignoredRegion(env, opened.region()).map(ignored -> opened.region());
         return opened;
     }

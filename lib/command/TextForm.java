@@ -118,6 +118,13 @@ public abstract class TextForm implements ITypeConverter<String> {
         }
     }
 
+    /** A schedule first calls this region at night, so a mistake must show now. It may be newer than the SDK. */
+    public static final class DestinationRegion extends TextForm {
+        public DestinationRegion() {
+            super("[a-z]{2,5}(-[a-z]+)+-\\d{1,2}", "is not a region such as eu-west-1");
+        }
+    }
+
     /** How much of something is wanted. */
     public static final class Amount implements ITypeConverter<Integer> {
         @Override

@@ -29,7 +29,7 @@ public interface ClusterSearch {
 
     List<Snapshot> snapshotsOfCluster(String cluster);
 
-    /** A volume that EC2 reports as impaired, with or without disabling its I/O. */
+    /** A volume that EC2 reports as degraded, or as impaired with or without disabling its I/O. */
     record Impairment(String volume, VolumeHealth sign) {}
 
     List<Impairment> impaired();

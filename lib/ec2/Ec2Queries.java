@@ -47,6 +47,7 @@ import cluster.SnapshotRecord;
 import aws.AwsFailure;
 import aws.Connection;
 import aws.Pages;
+import aws.Retries;
 
 /** The one class that reads EC2. Every list is read to its last page. */
 public final class Ec2Queries implements ClusterSearch {
@@ -58,6 +59,8 @@ public final class Ec2Queries implements ClusterSearch {
     private static final int FEW = 100;
     /** EC2 takes up to 200 filter values in one request, in all filters together. */
     private static final int MOST_VALUES = 200;
+    /** A volume has the status warning if it is degraded or severely degraded (EBS User Guide, "Volume status checks"). */
+    private static final List<String> UNHEALTHY = List.of("impaired", "warning");
 
     private final Ec2Client ec2;
     private final Connection connection;
@@ -164,7 +167,7 @@ public final class Ec2Queries implements ClusterSearch {
         Pages pages = new Pages(doing);
         boolean isMore;
         do {
-            Page<Snapshot> few = connection.ask(doing, () -> page(ec2.describeSnapshots(
+            Page<Snapshot> few = ask(doing, () -> page(ec2.describeSnapshots(
                     r -> r.ownerIds("self").maxResults(FEW).filters(recorded).nextToken(pages.token()))));
             records.addAll(few.items);
             isMore = pages.goOn(few.nextToken);
@@ -241,19 +244,22 @@ public final class Ec2Queries implements ClusterSearch {
     public List<Impairment> impaired() {
         return paged("describing impaired volumes in " + region, token -> {
             var reply = ec2.describeVolumeStatus(r -> r.maxResults(PAGE).nextToken(token)
-                    .filters(filter("volume-status.status", List.of("impaired"))));
+                    .filters(filter("volume-status.status", UNHEALTHY)));
             return new Page<>(reply.volumeStatuses().stream().map(Ec2Queries::impairment).toList(), reply.nextToken());
         });
     }
 
     /** The same among these volumes. It fails if one of them is gone. */
     public List<Impairment> impaired(Collection<String> ids) {
-        return inBatches(ids, batch -> connection.ask("describing the status of " + String.join(", ", batch),
-                () -> ec2.describeVolumeStatus(r -> r.volumeIds(batch).filters(filter("volume-status.status", List.of("impaired"))))
+        return inBatches(ids, batch -> ask("describing the status of " + String.join(", ", batch),
+                () -> ec2.describeVolumeStatus(r -> r.volumeIds(batch).filters(filter("volume-status.status", UNHEALTHY)))
                         .volumeStatuses().stream().map(Ec2Queries::impairment).toList()));
     }
 
     private static Impairment impairment(VolumeStatusItem item) {
+        if (item.volumeStatus() != null && "warning".equals(item.volumeStatus().statusAsString())) {
+            return new Impairment(text(item.volumeId()), VolumeHealth.DEGRADED);
+        }
         boolean isIoDisabled = item.volumeStatus() != null && item.volumeStatus().details().stream()
                 .anyMatch(check -> "io-enabled".equals(check.nameAsString()) && "failed".equals(check.status()));
         return new Impairment(text(item.volumeId()), isIoDisabled ? VolumeHealth.IO_DISABLED : VolumeHealth.IMPAIRED);
@@ -302,7 +308,7 @@ public final class Ec2Queries implements ClusterSearch {
 
     private List<Long> loadedOfBatch(List<String> ids) {
         String doing = "describing the status of " + String.join(", ", ids);
-        var reply = connection.ask(doing, () -> ec2.describeVolumeStatus(r -> r.volumeIds(ids)));
+        var reply = ask(doing, () -> ec2.describeVolumeStatus(r -> r.volumeIds(ids)));
         List<Long> loaded = new ArrayList<>();
         for (VolumeStatusItem volume : reply.volumeStatuses()) {
             InitializationStatusDetails details = volume.initializationStatusDetails();
@@ -316,7 +322,7 @@ public final class Ec2Queries implements ClusterSearch {
     /** The names of the zones that volumes can be made in. */
     public List<String> zones() {
         Filter ordinary = filter("zone-type", List.of("availability-zone"));
-        var reply = connection.ask("describing availability zones in " + region,
+        var reply = ask("describing availability zones in " + region,
                 () -> ec2.describeAvailabilityZones(r -> r.filters(ordinary)));
         return reply.availabilityZones().stream().map(z -> text(z.zoneName())).sorted().toList();
     }
@@ -494,7 +500,7 @@ public final class Ec2Queries implements ClusterSearch {
     public List<String> lockedOf(List<String> snapshots) {
         return inBatches(snapshots, batch -> {
             String doing = "describing the locks of " + String.join(", ", batch);
-            return locked(connection.ask(doing, () -> ec2.describeLockedSnapshots(r -> r.snapshotIds(batch))));
+            return locked(ask(doing, () -> ec2.describeLockedSnapshots(r -> r.snapshotIds(batch))));
         });
     }
 
@@ -559,6 +565,10 @@ public final class Ec2Queries implements ClusterSearch {
                 r -> r.ownerIds(owners).maxResults(PAGE).filters(filters).nextToken(token))));
     }
 
+    private <T> T ask(String doing, Supplier<T> call) {
+        return Retries.unthrottled(stop(), () -> connection.ask(doing, call));
+    }
+
     /** One page of a list, and the token of the next page. */
     private record Page<T>(List<T> items, String nextToken) {
     }
@@ -572,7 +582,7 @@ public final class Ec2Queries implements ClusterSearch {
         Pages pages = new Pages(doing);
         Page<T> read;
         do {
-            read = connection.ask(doing, () -> page.apply(pages.token()));
+            read = ask(doing, () -> page.apply(pages.token()));
             all.addAll(read.items);
         } while (!isEnough.test(read.items) && pages.goOn(read.nextToken));
         return all;
@@ -624,7 +634,8 @@ public final class Ec2Queries implements ClusterSearch {
         return new Snapshot(present(s.snapshotId(), "snapshotId"), text(s.volumeId()), text(s.stateAsString()),
                 percent(s.progress()), SnapshotRecord.startAt(tags(s.tags()), present(s.startTime(), "startTime")),
                 number(s.volumeSize()), Boolean.TRUE.equals(s.encrypted()), text(s.kmsKeyId()),
-                s.storageTier() == null ? "standard" : s.storageTierAsString(), text(s.ownerId()), tags(s.tags()));
+                s.storageTier() == null ? "standard" : s.storageTierAsString(), text(s.ownerId()), tags(s.tags()),
+                text(s.stateMessage()));
     }
 
     static Map<String, String> tags(List<Tag> tags) {

@@ -98,7 +98,9 @@ public final class SnapshotReader implements AutoCloseable {
     private Inspected read(Snapshot snapshot) {
         MemberReader.Found found;
         int fetched = 0;
-        if (!snapshot.isCompleted() || !snapshot.tier().equals("standard")) {
+        if (snapshot.isFailed()) {
+            found = unread("the snapshot has failed. " + snapshot.whyFailed());
+        } else if (!snapshot.isCompleted() || !snapshot.tier().equals("standard")) {
             found = unread("the snapshot is " + (snapshot.isCompleted() ? "archived" : snapshot.state())
                     + "; only completed, unarchived snapshots can be read");
         } else {

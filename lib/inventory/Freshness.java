@@ -13,6 +13,7 @@ import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import cluster.SnapshotRecord;
+import sets.SetFindings;
 import sets.SetProof;
 import sets.SnapshotSet;
 
@@ -104,7 +105,24 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
         }
         return new Problem(code.word(), severity,
                 counts.map(SnapshotSet::set).orElse(etcd), etcd + " of " + cluster + ": " + String.join("; ", words),
-                stale.map(ProblemCode::remedy).orElse(""));
+                stale.map(this::remedy).orElse(""));
+    }
+
+    private String remedy(ProblemCode code) {
+        if (code != ProblemCode.STALE_SET && code != ProblemCode.NO_SET) {
+            return code.remedy();
+        }
+        if (!failures().isEmpty()) {
+            return "see " + ProblemCode.SNAPSHOT_FAILED.word();
+        }
+        boolean areCopies = !all.isEmpty() && Copies.newestIfCopy(all.get(0).snapshots()).isPresent();
+        return areCopies ? "run copy-snapshots in the cluster's region, and check the schedule" : code.remedy();
+    }
+
+    /** Why newer snapshot sets have failed. */
+    public List<Problem> failures() {
+        List<SnapshotSet> newer = passed.stream().limit(SHOWN).map(Passed::set).toList();
+        return SetFindings.failed(newer, stale.isPresent() ? Severity.ERROR : Severity.WARNING);
     }
 
     /** Whether a newer set went wrong. A pending one is only not ready yet. */

@@ -1,5 +1,6 @@
 package report;
 
+import cluster.OwnTags;
 import cluster.EtcdCluster;
 import cluster.Problem;
 import cluster.Problem.Severity;
@@ -35,14 +36,20 @@ record ExpectedProblems(Report report) {
         if (isRestore && hasChange("untag", resource)) {
             return note(problem, problem.summary() + ". The restore retires this volume");
         }
-        boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());
+        if (isRestore && problem.is(ProblemCode.CLUSTER_UNSEEN) && usesCopies()) {
+return note(problem, problem.summary() + ". The snapshot set is a copy from another region or account"); }
+boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());
         if (isBlank && hasChange("create_volume", resource)) {
             return note(problem, "the volume is intentionally empty. It resyncs from the quorum");
         }
         return Optional.empty();
     }
 
-    private boolean isUsed(String snapshot) {
+    private boolean usesCopies() {
+return report.sets().all().stream().flatMap(set -> set.snapshots().stream()).anyMatch(snapshot -> snapshot.tags().containsKey(OwnTags.COPY_OF));
+}
+
+private boolean isUsed(String snapshot) {
         return report.changes().all().stream()
                 .anyMatch(c -> snapshot.equals(c.after().get("snapshot")));
     }

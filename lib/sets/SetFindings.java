@@ -1,5 +1,6 @@
 package sets;
 
+import cluster.OwnTags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import cluster.Reason;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
+import cluster.Snapshot;
 
 /** What speaks against sets that were just taken. With an error, a set is less than what was asked for. */
 public final class SetFindings {
@@ -34,8 +36,35 @@ public final class SetFindings {
                 skewed.add(skewed(set, ofSkew));
             }
         }
+        pending.addAll(failed(sets, Severity.ERROR));
         pending.addAll(skewed);
         return pending;
+    }
+
+    /** The failed snapshots that no other has replaced. */
+    public static List<Problem> failed(List<SnapshotSet> sets, Severity severity) {
+        List<Problem> failed = new ArrayList<>();
+        for (SnapshotSet set : sets) {
+            for (SnapshotSet.Part part : set.parts()) {
+                Snapshot snapshot = part.snapshot();
+                if (snapshot.isFailed()) {
+                    String summary = set.etcd() + "/" + part.member() + " of snapshot set " + set.set() + " failed. " + snapshot.whyFailed();
+                    failed.add(new Problem(ProblemCode.SNAPSHOT_FAILED.word(), severity, snapshot.id(), summary, advice(snapshot)));
+                }
+            }
+        }
+        return failed;
+    }
+
+    /** For a denied key, EC2 says "Given key ID is not accessible", and not which (EBS User Guide, "Copy an Amazon EBS snapshot"). */
+    public static String advice(Snapshot failed) {
+        boolean isCopy = failed.tags().containsKey(OwnTags.COPY_OF);
+        String command = isCopy ? "copy-snapshots" : "snapshot-all";
+        if (!failed.stateMessage().matches("(?is).*\\b(key|kms)\\b.*")) {
+            return "Run " + command + " again.";
+        }
+        String keys = isCopy ? "The KMS keys of both regions" : "The volume's KMS key";
+        return keys + " must be enabled, and allowed by the key policy, the role and its permissions boundary. Then run " + command + " again.";
     }
 
     /** What cannot be snapshotted. */

@@ -53,7 +53,7 @@ public final class StateStoreReader implements AutoCloseable {
         try {
             return text(file).orElse("").strip();
         } catch (AwsFailure failure) {
-            notes.accept(unread(file, failure.getMessage()));
+            notes.accept(unread(file, failure, true));
         } catch (DamagedFile defect) {
             notes.accept(damaged(file, defect));
         }
@@ -108,9 +108,7 @@ public final class StateStoreReader implements AutoCloseable {
      */
     private static Problem unread(String location, AwsFailure failure, boolean isInPolicy) {
         String hint = ProblemCode.STORE_UNREAD.remedy();
-        if (failure.permanent().isPresent()) {
-            hint = ""; // The message has the advice.
-        } else if (failure.kind() == AwsFailure.Kind.DENIED && !isInPolicy) {
+        if (failure.kind() == AwsFailure.Kind.DENIED && !isInPolicy) {
             hint =
                     "--iam-policy does not cover "
                             + location
@@ -123,8 +121,7 @@ public final class StateStoreReader implements AutoCloseable {
                 ProblemCode.STORE_UNREAD.word(),
                 isMissing ? Severity.WARNING : Severity.NOTE,
                 location,
-                failure.getMessage(),
-                hint);
+                failure.getMessage(), failure.advice(hint));
     }
 
     /** One read of one cluster. */

@@ -124,7 +124,7 @@ public final class BackupCheck {
                         result.found,
                         maxAge(contents.spec(), etcd));
         results.add(newest);
-        storeProblem(newest).ifPresent(report::add);
+        storeProblem(newest, contents).ifPresent(report::add);
     }
 
     /** Checks the control files and lifecycle rules of the stores whose backups were checked. */
@@ -221,14 +221,12 @@ public final class BackupCheck {
                         unread.hint()));
     }
 
-    private Optional<Problem> storeProblem(NewestBackup newest) {
+    private Optional<Problem> storeProblem(NewestBackup newest, StoreContents contents) {
         String of = newest.etcd() + " of " + newest.cluster();
         if (newest.status() == Status.UNKNOWN && isRequired()) {
-            return Optional.of(
-                    Problem.error(
-                            ProblemCode.STORE_UNREAD,
-                            newest.store(),
-                            "The S3 backups of " + of + " were not checked."));
+            Optional<Problem> cause = contents.only(List.of(newest.etcd())).problems().stream().findFirst();
+String summary = "The S3 backups of " + of + " were not checked." + cause.map(found -> " Cause: " + found.summary()).orElse("");
+return Optional.of(Problem.error(ProblemCode.STORE_UNREAD, newest.store(), summary, cause.map(Problem::hint).orElse("")));
         }
         if (newest.status() == Status.MISSING) {
             return Optional.of(

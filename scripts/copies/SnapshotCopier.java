@@ -16,12 +16,12 @@ import cluster.Problem;
 import aws.AwsFailure;
 import aws.Connection;
 import aws.Retries;
-import ec2.Admission;
 import change.ChangeMaker;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 import ec2.LabelFallback;
 import process.Stop;
+import sets.SetFindings;
 
 /**
  * Copies snapshots into the region of its connection. CopySnapshot takes no client token, so before each call the region is
@@ -30,6 +30,7 @@ import process.Stop;
 public final class SnapshotCopier implements ChangeMaker {
     private static final List<Duration> LOOKS = Retries.seconds(1, 2, 5, 10);
     private static final Duration NEWS = Duration.ofSeconds(30);
+    private static final Duration SLOT_PAUSE = Duration.ofSeconds(20);
 
     private final Ec2Queries queries;
     private final Ec2Writer writer;
@@ -48,9 +49,11 @@ public final class SnapshotCopier implements ChangeMaker {
      * @param key     the KMS key of the copies; without it the key that the account uses in the region
      * @param minutes the time in which EC2 must complete each copy; 0 leaves it to EC2
      * @param lock    days for which each copy is locked
-     * @param longest how long to wait until all copies are completed; zero for not at all
+     * @param longest how long to wait for EC2 to accept and complete all copies
+     * @param awaitsCompletion false if it is enough that EC2 has accepted them
      */
-    public record How(String from, Optional<String> key, int minutes, Optional<Integer> lock, Duration longest) {
+    public record How(String from, Optional<String> key, int minutes, Optional<Integer> lock, Duration longest,
+            boolean awaitsCompletion) {
     }
 
     /** Finds the copy of a snapshot that stands. */
@@ -124,11 +127,15 @@ public final class SnapshotCopier implements ChangeMaker {
         /** Waits while EC2 makes as many copies as it takes at once. Other tools' copies count too. */
         @Override
         public Optional<Duration> pause(AwsFailure failure, int attempt) {
-            if (!failure.isPassing() || isLate()) {
+            if (!failure.isPassing()) {
                 return Optional.empty();
             }
+            Optional<Duration> usual = Retries.Step.super.pause(failure, attempt);
+            if (usual.isPresent() || isLate()) {
+                return usual;
+            }
             told.accept("Still waiting to copy " + source + ": " + failure.code());
-            return Optional.of(Admission.PAUSE);
+            return Optional.of(SLOT_PAUSE);
         }
     }
 
@@ -158,7 +165,7 @@ public final class SnapshotCopier implements ChangeMaker {
     @Override
     public String settled(PlannedChange change) {
         String copy = change.resource();
-        if (!how.longest.isZero()) {
+        if (how.awaitsCompletion) {
             awaitCompletion(copy);
         }
         if (how.lock.isPresent()) {
@@ -169,6 +176,9 @@ public final class SnapshotCopier implements ChangeMaker {
     }
 
     private static String inWords(List<Snapshot> now) {
+        if (!now.isEmpty() && now.get(0).isFailed()) {
+            return "in the state error. " + now.get(0).whyFailed() + " " + SetFindings.advice(now.get(0));
+        }
         return now.isEmpty() ? "gone" : now.get(0).state() + ", " + now.get(0).progress() + "%";
     }
 }

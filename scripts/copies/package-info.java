@@ -1,4 +1,5 @@
 //SOURCES CopyPlan.java
+//SOURCES DailyCopy.java
 //SOURCES SnapshotCopier.java
 
 /**

@@ -1,5 +1,7 @@
 package scripts.schedule;
 
+import aws.AwsFailure;
+import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -45,7 +47,10 @@ public record LambdaHandler(Console console) {
                             CopySnapshots::new));
 
     /** Lambda would end these without a report. */
-    private static final Set<String> LONG = Set.of("snapshot-all", "prune-snapshots");
+    private static final Set<String> LONG = Set.of("snapshot-all", "prune-snapshots", "copy-snapshots");
+
+/** Marks the events of the template's copy job. */
+static final String ONCE_A_DAY = "once_a_day";
 
     /**
      * What AWS Lambda calls. The event is {@code {"command": "snapshot-all", "args": ["--cluster",
@@ -55,7 +60,8 @@ public record LambdaHandler(Console console) {
     public void handle(InputStream event, OutputStream reply) throws IOException {
         JsonNode asked = new ObjectMapper().readTree(event);
         String command = asked.path("command").asText();
-        Supplier<ReportingCommand> entry = ALLOWED.get(command);
+        boolean isDailyCopy = command.equals("copy-snapshots") && asked.path(ONCE_A_DAY).asBoolean();
+Supplier<ReportingCommand> entry = isDailyCopy ? CopySnapshots::onceADay : ALLOWED.get(command);
         if (entry == null) {
             throw new IllegalArgumentException(
                     "'"
@@ -81,7 +87,7 @@ public record LambdaHandler(Console console) {
                                         false,
                                         false,
                                         console.env(),
-                                        InstantSource.system()));
+                                        console.time()));
         ObjectMapper json = new ObjectMapper();
         JsonNode report =
                 out.size() == 0 ? json.createObjectNode() : json.readTree(out.toByteArray());
@@ -95,25 +101,26 @@ public record LambdaHandler(Console console) {
         String outcome = report.path("outcome").asText("usage error");
         // A cluster that is not healthy was still snapshotted as a whole. The other commands are
         // there to tell of it.
-        if (code != 0 && !(command.equals("snapshot-all") && outcome.equals("degraded"))) {
+        boolean isSaved = command.equals("snapshot-all") && outcome.equals("degraded");
+// The next run continues, and the check of the copies fails if that takes too long.
+boolean isPostponed = isDailyCopy && wasOnlyThrottled(report);
+if (code != 0 && !isSaved && !isPostponed) {
             throw new IllegalStateException(
                     command + " exited " + code + ": " + outcome + problems(report));
         }
         reply.write(report.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String problems(JsonNode report) {
-        StringBuilder problems = new StringBuilder();
-        report.path("problems")
-                .forEach(
-                        problem ->
-                                problems.append(
-                                        !problem.path("severity").asText().equals("error")
-                                                ? ""
-                                                : "; "
-                                                        + problem.path("code").asText()
-                                                        + " "
-                                                        + problem.path("summary").asText()));
-        return problems.toString();
-    }
+private static boolean wasOnlyThrottled(JsonNode report) {
+List<JsonNode> errors = errors(report);
+return !errors.isEmpty() && errors.stream().allMatch(error -> AwsFailure.isThrottling(error.path("code").asText()));
+}
+
+private static List<JsonNode> errors(JsonNode report) {
+return report.path("problems").valueStream().filter(problem -> problem.path("severity").asText().equals("error")).toList();
+}
+
+private static String problems(JsonNode report) {
+return errors(report).stream().map(error -> "; " + error.path("code").asText() + " " + error.path("summary").asText()).collect(Collectors.joining());
+}
 }

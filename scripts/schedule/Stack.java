@@ -24,6 +24,10 @@ public final class Stack {
 
     /** The cluster is a parameter, so that one template serves every cluster of every account. */
     private static final String CLUSTER = "${Cluster}";
+    private static final String BOUNDARY = "PermissionsBoundary";
+    private static final Map<String, Object> BOUNDARY_PARAMETER = map("Type", "String", "Default", "",
+            "AllowedPattern", "^(arn:[a-z-]+:iam::(aws|[0-9]{12}):policy/.+)?$",
+            "Description", "Optional ARN of the IAM policy that every role gets as its permissions boundary");
 
     private Stack() {
     }
@@ -38,7 +42,8 @@ public final class Stack {
         resources.put("Failures", resource("SQS::Queue", "MessageRetentionPeriod", 1_209_600, "SqsManagedSseEnabled", true));
         resources.put("Alarms", resource("SNS::Topic",
                 "Subscription", List.of(map("Protocol", "email", "Endpoint", ref("Email")))));
-        Map<String, List<Job>> byRole = Job.byRole(schedule.jobs(CLUSTER));
+        List<Job> all = schedule.jobs(CLUSTER).stream().map(Stack::repeated).toList();
+        Map<String, List<Job>> byRole = Job.byRole(all);
         byRole.forEach((role, jobs) -> addFunction(resources, role, jobs, target));
         // A lasting warning must not keep the alarm for failures from changing its state, which is when it sends an email.
         resources.put("DangerAlarm", resource("CloudWatch::Alarm",
@@ -56,7 +61,7 @@ public final class Stack {
                 "RoleName", name("start", "${AWS::Region}"));
         ofFleet.put("Condition", "HasFleet");
         resources.put("FleetRole", ofFleet);
-        schedule.jobs(CLUSTER).forEach(job -> resources.put(words(job.name()) + "Schedule", schedule(job)));
+        all.forEach(job -> resources.put(words(job.name()) + "Schedule", schedule(job)));
         return map("AWSTemplateFormatVersion", "2010-09-09",
                 "Description", "Scheduled snapshots of a kops cluster's etcd volumes, with checks, pruning and alarms",
                 "Parameters", map(
@@ -71,11 +76,22 @@ public final class Stack {
                         "Name", map("Type", "String", "Default", "", "AllowedPattern", NAME, "Description",
                                 "Prefix for the function names (default: the stack name). Required in a CloudFormation StackSet, because"
                                         + " its stack names are too long"),
+                        BOUNDARY, BOUNDARY_PARAMETER,
                         "Fleet", map("Type", "String", "Default", "", "Description",
                                 "Optional id of another account that may also invoke the functions")),
-                "Conditions", map("HasFleet", isGiven("Fleet"), "HasName", isGiven("Name"),
+                "Conditions", map("HasFleet", isGiven("Fleet"), "HasName", isGiven("Name"), "HasBoundary", isGiven(BOUNDARY),
                         "HasRegionalBucket", map("Fn::Equals", List.of(ref("BucketPerRegion"), "yes"))),
                 "Resources", substituted(resources));
+    }
+
+    /** A function cannot wait until EC2 accepts the day's copy, so it tries again every hour. */
+    private static Job repeated(Job job) {
+        Recurrence hourly = Recurrence.hourly(job.when().offset().toMinutesPart());
+        return isCopy(job.words()) ? new Job(job.name(), job.role(), hourly, job.words()) : job;
+    }
+
+    private static boolean isCopy(List<String> words) {
+        return words.get(0).equals("copy-snapshots");
     }
 
     private static Map<String, Object> isGiven(String parameter) {
@@ -139,7 +155,11 @@ public final class Stack {
     }
 
     private static String event(List<String> words) {
-        return new ObjectMapper().valueToTree(map("command", words.get(0), "args", words.subList(1, words.size()))).toString();
+        Map<String, Object> event = map("command", words.get(0), "args", words.subList(1, words.size()));
+        if (isCopy(words)) {
+            event.put(LambdaHandler.ONCE_A_DAY, true);
+        }
+        return new ObjectMapper().valueToTree(event).toString();
     }
 
     private static String words(String name) {
@@ -157,6 +177,7 @@ public final class Stack {
      */
     static Map<String, Object> role(Map<String, Object> who, Map<String, Object> policies, Object... more) {
         Map<String, Object> properties = map(more);
+        properties.put(BOUNDARY, map("Fn::If", List.of("HasBoundary", ref(BOUNDARY), ref("AWS::NoValue"))));
         properties.put("AssumeRolePolicyDocument", policy(List.of(
                 map("Effect", "Allow", "Principal", who, "Action", "sts:AssumeRole"))));
         properties.put("Policies", policies.entrySet().stream()
@@ -220,7 +241,9 @@ public final class Stack {
             return map("AWSTemplateFormatVersion", "2010-09-09",
                     "Description", "Invokes the etcd-ops functions in multiple accounts in parallel",
                     "Parameters", map("Stack", map("Type", "String", "Default", "etcd-ops",
-                            "Description", "Name parameter of the stacks in the target accounts, or their stack name if it is not set")),
+                            "Description", "Name parameter of the stacks in the target accounts, or their stack name if it is not set"),
+                            BOUNDARY, BOUNDARY_PARAMETER),
+                    "Conditions", map("HasBoundary", isGiven(BOUNDARY)),
                     "Resources", substituted(map(
                             "Role", role(service("states"), map("start", policy(List.of(
                                     allow("sts:AssumeRole", "arn:${AWS::Partition}:iam::*:role/${Stack}-start-${AWS::Region}"),

@@ -16,6 +16,10 @@ import java.util.stream.StreamSupport;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayInputStream;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.Optional;
 import practice.Cloud;
 import process.Clock;
 import report.Console;
@@ -30,6 +34,7 @@ import scripts.recovery.nodes.NodeCommands;
 import scripts.SnapshotAll;
 import scripts.VerifyQuorumVolumes;
 import scripts.VerifySnapshots;
+import scripts.schedule.LambdaHandler;
 
 /** Runs a command in this JVM as its user would, against an HTTP endpoint, and keeps everything that the command showed. */
 public final class Harness {
@@ -203,6 +208,20 @@ public final class Harness {
             RecoveryRules.check(facts, ran, List.of(args));
         });
         return ran;
+    }
+
+    /** Invokes the Lambda function, and returns the error that Lambda would count. */
+    public Optional<String> lambda(String event) throws IOException {
+        Map<String, String> variables = new HashMap<>(env);
+        variables.putAll(Map.of("AWS_REGION", "eu-central-1", "AWS_ENDPOINT_URL", endpoint.toString()));
+        PrintStream log = new PrintStream(OutputStream.nullOutputStream());
+        try {
+            new LambdaHandler(new Console(log, log, false, false, variables, clock))
+                    .handle(new ByteArrayInputStream(event.getBytes(StandardCharsets.UTF_8)), log);
+            return Optional.empty();
+        } catch (IllegalStateException error) {
+            return Optional.of(error.getMessage());
+        }
     }
 
     public Ran inspect(String... args) {

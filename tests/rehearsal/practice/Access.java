@@ -192,9 +192,9 @@ final class Access {
         return may(TO_ENCRYPT.stream(), key);
     }
 
-    /** EBS User Guide, "Copy an Amazon EBS snapshot": the same for a copy, and DescribeKey. */
+    /** EBS User Guide, "Copy an Amazon EBS snapshot": the same for a copy, and two more. */
     boolean mayCopyWith(String key) {
-        return may(Stream.concat(TO_ENCRYPT.stream(), Stream.of("DescribeKey")), key);
+        return may(Stream.concat(TO_ENCRYPT.stream(), Stream.of("DescribeKey", "GenerateDataKey")), key);
     }
 
     private boolean may(Stream<String> actions, String key) {

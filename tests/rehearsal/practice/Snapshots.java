@@ -20,6 +20,7 @@ final class Snapshots {
 
     private final Account account;
     private final Set<String> deleting = new HashSet<>();
+    private final Set<String> deniedKey = new HashSet<>();
     private final Listing<World.Snapshot> listing;
 
     Snapshots(Account account) {
@@ -255,6 +256,9 @@ final class Snapshots {
         account.disks(disks -> disks.copy(source.id(), copy.id(), copy.sizeGib()));
         boolean mayEncrypt = account.access.mayCopyWith(key) & from.access.mayCopyWith(source.kmsKeyId());
         keep(copy, call, !mayEncrypt);
+        if (!mayEncrypt) {
+            deniedKey.add(copy.id());
+        }
         out.element("snapshotId", copy.id()).tags(tags);
     }
 
@@ -296,6 +300,9 @@ final class Snapshots {
                 .element("volumeSize", s.sizeGib()).element("description", s.description())
                 .element("encrypted", s.encrypted()).unlessEmpty("kmsKeyId", s.kmsKeyId())
                 .element("storageTier", s.storageTier()).tags(s.tags());
+        if (s.state().equals("error") && deniedKey.contains(s.id())) { // EBS User Guide, "Copy an Amazon EBS snapshot"
+            out.element("statusMessage", "Given key ID is not accessible");
+        }
     }
 
     private static boolean isAmong(List<String> asked, Set<String> ours) {

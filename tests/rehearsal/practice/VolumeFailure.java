@@ -33,7 +33,9 @@ public record VolumeFailure(
     public enum Status {
         OK,
 
-        /** The check io-performance is stalled. */
+        /** The check io-performance is severely degraded. */
+WARNING,
+/** The check io-performance is stalled. */
         IMPAIRED,
 
         /** The check io-enabled fails until EnableVolumeIO is called. */

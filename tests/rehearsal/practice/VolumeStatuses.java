@@ -46,6 +46,9 @@ final class VolumeStatuses {
     }
 
     private Map<String, String> details(World.Volume v) {
+        if (status(v).equals("warning")) {
+            return new TreeMap<>(Map.of("io-enabled", "passed", "io-performance", "severely-degraded"));
+        }
         if (account.failures.statusOf(v.id()) == VolumeFailure.Status.IMPAIRED) {
             return new TreeMap<>(Map.of("io-enabled", "passed", "io-performance", "stalled"));
         }
@@ -54,6 +57,9 @@ final class VolumeStatuses {
     }
 
     private String status(World.Volume v) {
+        if (account.failures.statusOf(v.id()) == VolumeFailure.Status.WARNING) {
+            return "warning";
+        }
         return v.state().equals("error") || v.state().equals("creating") ? "insufficient-data"
                 : account.failures.statusOf(v.id()) == VolumeFailure.Status.OK ? "ok" : "impaired";
     }
