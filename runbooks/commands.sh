@@ -1230,6 +1230,86 @@ open_copy() { # recovery point, [encryption configuration]
     ) || { close_copy && return 1; }
 }
 
+# jq 1.6 rounds integers above 2^53, so it gets long ones as marked strings. kubectl prints each number at the end of a line.
+QUOTE_INTEGERS='s/ (-?[0-9]{16,})(,?)$/ "etcd-ops-integer:\1"\2/'
+UNQUOTE_INTEGERS='s/"etcd-ops-integer:(-?[0-9]+)"/\1/g'
+
+# Reads these objects, or else the whole namespace, from the copy into $COPY/objects.json.
+read_objects() ( # namespace, [kind/name...]
+    fail() { printf '%s\n' "$*" >&2 && exit 1; }
+    rules() { program=$1 && shift && jq -L runbooks "include \"objects\"; $program" "$@"; }
+    get() { "$COPY/kubectl" get -n "$namespace" -o json --show-managed-fields "$@" >>"$COPY/found.json" 2>"$COPY/errors"; }
+    [ -n "${COPY:-}" ] && [ -x "$COPY/kubectl" ] || fail "No copy is open. Run open_copy first."
+    rm -f "$COPY/objects.json" "$COPY/found.json"
+    namespace=${1:?name a namespace} is_whole=false unread='' && shift
+    if [ $# -gt 0 ]; then
+        get "$@" || fail "$(cat "$COPY/errors")"
+    else
+        is_whole=true
+        get namespace "$namespace" || fail "$(cat "$COPY/errors")"
+        jq -e '.metadata.deletionTimestamp | not' "$COPY/found.json" >/dev/null ||
+            fail "$namespace was already being deleted. Open an earlier recovery point."
+        kinds=$("$COPY/kubectl" api-resources --namespaced --verbs=create,list -o name) || exit
+        get "$(printf '%s\n' "$kinds" | grep -vxE 'events(\.events\.k8s\.io)?' | paste -sd , -)" ||
+            unread=$(grep -v '^Warning:' "$COPY/errors") || exit
+    fi
+    "$COPY/kubectl" api-resources --no-headers >"$COPY/resources" || exit
+    sed -E "$QUOTE_INTEGERS" "$COPY/found.json" |
+        rules "selection($is_whole) + {\$unread}" -s --arg unread "$unread" >"$COPY/objects.json" || exit
+    rules 'left_out_lines, "To restore:", "  " + (.objects[] | id)' -r "$COPY/objects.json" || exit
+    [ -z "$unread" ] || fail "Some kinds could not be read: $unread"
+)
+
+# Compares the live objects with those of read_objects. With --yes, it first creates the missing ones. It changes no other object.
+restore_objects() ( # [--yes]
+    fail() { printf '%s\n' "$*" >&2 && exit 1; }
+    rules() {
+        jq -L runbooks -rc --slurpfile found "$COPY/live.json" --rawfile resources "$COPY/resources" \
+            "include \"objects\"; (\$found | map(items) | by_id) as \$live | $1" "$COPY/objects.json"
+    }
+    read_live() {
+        : >"$COPY/live.json" && rules references >"$COPY/references.json" || exit
+        kubectl get -f "$COPY/references.json" --ignore-not-found -o json --show-managed-fields >"$COPY/found.json" 2>"$COPY/errors" ||
+            fail "$(cat "$COPY/errors")"
+        sed -E "$QUOTE_INTEGERS" "$COPY/found.json" >"$COPY/live.json" || exit
+    }
+    # Without --raw, kubectl would rewrite last-applied-configuration, and the next apply would remove what its file lacks.
+    create() { # condition
+        rules ".objects[] | select($1)"' | select($live[id] == null) | id, collection($resources), del(.metadata.managedFields)' |
+            sed -E "$UNQUOTE_INTEGERS" | while read -r id && read -r url && read -r object; do
+            if printf '%s\n' "$object" | kubectl create --raw "$url?fieldManager=etcd-ops" -f - >/dev/null 2>"$COPY/errors"; then
+                printf '%s created\n' "$id"
+            else
+                grep -v '(AlreadyExists)' "$COPY/errors" >&2
+            fi
+        done
+        read_live
+    }
+    restore_owners() {
+        rules '.objects[] | select($live[id] | awaits_owners) | id, .metadata.namespace // "default", owners_patch' |
+            while read -r id && read -r namespace && read -r patch; do
+                printf '%s\n' "$patch" | kubectl patch -n "$namespace" "$id" --type merge --patch-file /dev/stdin >/dev/null
+            done
+        read_live
+    }
+    case $* in '' | --yes) ;; *) fail "Usage: restore_objects [--yes]" ;; esac
+    [ -n "${COPY:-}" ] && [ -s "$COPY/objects.json" ] || fail "No objects were read. Run read_objects first."
+    read_live
+    if [ "$*" = --yes ]; then
+        create is_prerequisite
+        if [ "$(rules 'any(findings($live)[]; .blocks) and any(.objects[]; is_prerequisite | not)')" = false ]; then
+            create 'is_prerequisite | not'
+        else
+            echo "Workloads are created only once their accounts, claims and settings are there."
+        fi
+        restore_owners
+    else
+        rules left_out_lines
+    fi
+    rules '(.unread | select(. != "") | "Some kinds could not be read: " + .), comparison_lines($live)' &&
+        [ "$(rules 'findings($live) == [] and .unread == ""')" = true ]
+)
+
 # Stops the API server of open_copy, and deletes its folder.
 close_copy() {
     case ${COPY:-} in */etcd-ops-*-copy.??????) ;; *) return 0 ;; esac

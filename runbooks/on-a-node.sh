@@ -621,7 +621,7 @@ stop_here() ( # volume...
     echo "$name: etcd $ETCD and the API server are stopped"
 )
 
-# Stops only the etcd-manager of a failed volume, and unmounts the volume. The API server may still serve from other members.
+# Stops only the etcd-manager of a failed volume, and unmounts the volume. The API server keeps running, but uses only this member.
 release_failed() ( # volume
     check_manifest "etcd-$ETCD" && find_runtime && refuse_hanging "$1" || exit
     without_kubelet remove_manager && release_volume "$1" && echo "$INSTANCE: etcd $ETCD is stopped, and $1 is unmounted"

@@ -76,6 +76,7 @@ import command.ReportingCommand.PageOptions;
 import cluster.SnapshotRecord;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+import store.BackupFiles;
 import store.BackupStore;
 
 /** Reads what a member of etcd would start with from each snapshot, and judges what the members can do together. */
@@ -180,6 +181,9 @@ public final class InspectSnapshot extends ExportingCommand {
         }
         files.stream().filter(file -> !Files.isReadable(file) || Files.isDirectory(file)).findFirst().ifPresent(file -> {
             throw wrongUsage("--file " + file + ": not a readable file");
+        });
+        files.stream().filter(file -> file.endsWith(BackupFiles.META)).findFirst().ifPresent(file -> {
+            throw wrongUsage("--file " + file + " only describes a backup. Its data is in " + file.resolveSibling(BackupFiles.DATA));
         });
     }
 
@@ -287,6 +291,7 @@ public final class InspectSnapshot extends ExportingCommand {
         }
         Unserved found = new Unserved(name);
         onThisMachine(() -> found.compare(named, stored, others, copier()));
+        found.reversedOrder().ifPresent(report()::add);
         unserved = Optional.of(found);
     }
 

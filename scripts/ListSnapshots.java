@@ -47,6 +47,7 @@ import scripts.listing.Backup;
 import scripts.listing.BackupList;
 import scripts.listing.Inventory;
 
+import sets.SetFindings;
 import sets.SnapshotSets;
 
 import store.BackupFiles;
@@ -65,7 +66,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import sets.SetFindings;
 
 /** Lists the backups of one or all clusters, including clusters that have no volumes left. */
 @Command(
@@ -155,7 +155,9 @@ public final class ListSnapshots extends OpsCommand {
                 QuorumJudgement.judge(specified, name, scope().generation(), Set.of())) {
             members.put(etcd.etcd(), etcd.membersExpected());
         }
-        Collection<Snapshot> snapshots = facts.snapshots().values(); SetFindings.failed(SnapshotSets.of(name, List.copyOf(snapshots)), Problem.Severity.NOTE).forEach(report()::add);
+        Collection<Snapshot> snapshots = facts.snapshots().values();
+        SetFindings.failed(SnapshotSets.of(name, List.copyOf(snapshots)), Problem.Severity.NOTE)
+                .forEach(report()::add);
         List<String> keys = snapshots.stream().map(Snapshot::kmsKey).toList();
         Set<String> unusable = new KeyStates(session().connection()).unusable(keys).keySet();
         Protection.Holds holds = new Protection.Holds(locked, survey().imagesOf(snapshots));

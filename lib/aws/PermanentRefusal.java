@@ -34,7 +34,11 @@ public record PermanentRefusal(Cause cause, Caller caller) {
     public enum Cause {
         ORGANIZATION_POLICY,
         EXPLICIT_DENY,
-        TAG_POLICY, PERMISSIONS_BOUNDARY, KEY_POLICY, ROLE_TRUST, IDENTITY_TOKEN,
+        TAG_POLICY,
+        PERMISSIONS_BOUNDARY,
+        KEY_POLICY,
+        ROLE_TRUST,
+        IDENTITY_TOKEN,
         REGION_NOT_ENABLED
     }
 
@@ -57,11 +61,19 @@ public record PermanentRefusal(Cause cause, Caller caller) {
         if (message.contains("explicit deny")) {
             return Optional.of(Cause.EXPLICIT_DENY);
         }
-        if (message.contains("no permissions boundary allows")) { return Optional.of(Cause.PERMISSIONS_BOUNDARY); }
-if (message.contains("no resource-based policy allows the kms:")) { return Optional.of(Cause.KEY_POLICY); }
-if (message.contains("sts:AssumeRoleWithWebIdentity")) { return Optional.of(Cause.ROLE_TRUST); }
-if (code.equals("InvalidIdentityToken")) { return Optional.of(Cause.IDENTITY_TOKEN); }
-if (code.startsWith("TagPolicy")) {
+        if (message.contains("no permissions boundary allows")) {
+            return Optional.of(Cause.PERMISSIONS_BOUNDARY);
+        }
+        if (message.contains("no resource-based policy allows the kms:")) {
+            return Optional.of(Cause.KEY_POLICY);
+        }
+        if (message.contains("sts:AssumeRoleWithWebIdentity")) {
+            return Optional.of(Cause.ROLE_TRUST);
+        }
+        if (code.equals("InvalidIdentityToken")) {
+            return Optional.of(Cause.IDENTITY_TOKEN);
+        }
+        if (code.startsWith("TagPolicy")) {
             return Optional.of(Cause.TAG_POLICY);
         }
         boolean isOptIn =
@@ -80,11 +92,14 @@ if (code.startsWith("TagPolicy")) {
                             + " or regions they require, or for an exemption.";
             case EXPLICIT_DENY ->
                     "Adding permissions cannot override an explicit deny. Ask the owner of that policy, or use another role.";
-            case PERMISSIONS_BOUNDARY -> "Adding permissions does not help. Ask the owner of the permissions boundary to allow this action.";
-case KEY_POLICY -> "Ask the owner of the KMS key to allow this role in the key policy.";
-case ROLE_TRUST -> "The role must exist, and its trust policy must allow this service account and namespace.";
-case IDENTITY_TOKEN -> "Check the token's issuer and audience against the account's IAM OIDC provider.";
-case TAG_POLICY ->
+            case PERMISSIONS_BOUNDARY ->
+                    "Adding permissions does not help. Ask the owner of the permissions boundary to allow this action.";
+            case KEY_POLICY -> "Ask the owner of the KMS key to allow this role in the key policy.";
+            case ROLE_TRUST ->
+                    "The role must exist, and its trust policy must allow this service account and namespace.";
+            case IDENTITY_TOKEN ->
+                    "Check the token's issuer and audience against the account's IAM OIDC provider.";
+            case TAG_POLICY ->
                     "Retrying does not help. Give the tag a value that the tag policy allows, or ask the"
                             + " administrators of your AWS organization to allow this one.";
             case REGION_NOT_ENABLED ->

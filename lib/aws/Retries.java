@@ -95,19 +95,28 @@ public final class Retries {
         return false;
     }
 
-    /** Repeats a read that stays throttled for longer than the few seconds in which the SDK repeats it. */
-public static <T> T unthrottled(Stop stop, Supplier<T> read) {
-for (Duration pause : PAUSES) {
-try { return read.get(); } catch (AwsFailure failure) {
-if (!failure.isTooFast()) { throw failure; }
-stop.pause(pause);
-if (stop.isAsked()) { throw failure; }
-}
-}
-return read.get();
-}
+    /**
+     * Repeats a read that stays throttled for longer than the few seconds in which the SDK repeats
+     * it.
+     */
+    public static <T> T unthrottled(Stop stop, Supplier<T> read) {
+        for (Duration pause : PAUSES) {
+            try {
+                return read.get();
+            } catch (AwsFailure failure) {
+                if (!failure.isTooFast()) {
+                    throw failure;
+                }
+                stop.pause(pause);
+                if (stop.isAsked()) {
+                    throw failure;
+                }
+            }
+        }
+        return read.get();
+    }
 
-/** Makes a call that may be made twice, and returns what it got. */
+    /** Makes a call that may be made twice, and returns what it got. */
     public static <T> T asked(Stop stop, Supplier<T> call) {
         List<T> got = new ArrayList<>();
         make(stop, () -> got.add(call.get()));

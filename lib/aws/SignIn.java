@@ -6,6 +6,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileProperty;
+import software.amazon.awssdk.services.sts.model.StsException;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.services.sts.model.StsException;
 
 /**
  * How the user of a profile signs in. The SDK says in many ways that a sign-on has expired, and in
@@ -137,9 +137,13 @@ record SignIn(String what, String command, boolean isOfProgram, boolean isWithCo
     static RuntimeException meaning(
             RuntimeException failure, Optional<SignIn> signIn, ProfileFile files) {
         // STS has refused the role, so signing in again does not help.
-boolean isRoleRefused = failure instanceof StsException sts && "AccessDenied".equals(sts.awsErrorDetails().errorCode());
-if (failure instanceof Missing || isRoleRefused) { return failure; }
-if (signIn.isPresent()) {
+        boolean isRoleRefused =
+                failure instanceof StsException sts
+                        && "AccessDenied".equals(sts.awsErrorDetails().errorCode());
+        if (failure instanceof Missing || isRoleRefused) {
+            return failure;
+        }
+        if (signIn.isPresent()) {
             return signIn.get().meaning(failure);
         }
         String said = String.valueOf(failure.getMessage());

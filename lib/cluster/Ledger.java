@@ -66,12 +66,17 @@ public final class Ledger {
     }
 
     Generation generation() {
-        return generation.orElseGet(() -> volumes.isEmpty() ? ofSnapshots() : Generation.PROTOKUBE); }
+        return generation.orElseGet(() -> volumes.isEmpty() ? ofSnapshots() : Generation.PROTOKUBE);
+    }
 
-/** Snapshots have the tags of their volumes. In a second region, nothing else shows the generation. */
-private Generation ofSnapshots() {
-return Generation.detect(cluster, clusters.records(cluster).stream().map(Snapshot::tags).toList());
-}
+    /**
+     * Snapshots have the tags of their volumes. In a second region, nothing else shows the
+     * generation.
+     */
+    private Generation ofSnapshots() {
+        return Generation.detect(
+                cluster, clusters.records(cluster).stream().map(Snapshot::tags).toList());
+    }
 
     /** Empty where neither a volume nor a node is left that shows one. */
     public Optional<Generation> shownGeneration() {

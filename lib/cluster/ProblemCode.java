@@ -64,6 +64,7 @@ public enum ProblemCode implements ReportCode {
     ZONE_UNKNOWN("the availability zone of the member's node is unknown", "look up the node's zone and specify it: --zone ZONE"),
     SNAPSHOT_FAILED("EC2 could not complete a snapshot or a copy; the summary has its reason",
             "correct that cause, then take or copy the snapshot set again"),
+    ORDER_REVERSED("--not-in names the older recovery point", "to find deleted objects, swap the names"),
     VOLUME_DEGRADED("EC2 reports degraded I/O, which can slow etcd down and cause leader elections",
             "take a snapshot set. If the status stays, see runbooks/volume-failed.md"),
     KEY_UNUSABLE("the volumes' KMS key is unusable (checked only with kms:DescribeKey)",

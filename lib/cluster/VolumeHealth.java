@@ -1,7 +1,7 @@
 package cluster;
 
-import java.util.List;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,8 +33,8 @@ public enum VolumeHealth {
     IMPAIRED("EC2 reports it as impaired"),
     RUINED("Its latest snapshot has a damaged file system"),
     UNKNOWN(""),
-/** It is slow. That decides nothing, so it comes last. */
-DEGRADED("");
+    /** It is slow. That decides nothing, so it comes last. */
+    DEGRADED("");
 
     private final String sentence;
 
@@ -60,13 +60,17 @@ DEGRADED("");
     }
 
     /** A warning for each volume that EC2 reports as degraded. */
-public static List<Problem> degraded(EtcdCluster etcd, Facts facts) {
-String summary = "EC2 reports the status warning for this volume of %s: its I/O is degraded.".formatted(etcd.etcd());
-return etcd.volumes().stream().filter(volume -> facts.signsOf(volume.id()).contains(DEGRADED))
-.map(volume -> Problem.warning(ProblemCode.VOLUME_DEGRADED, volume.id(), summary)).toList();
-}
+    public static List<Problem> degraded(EtcdCluster etcd, Facts facts) {
+        String summary =
+                "EC2 reports the status warning for this volume of %s: its I/O is degraded."
+                        .formatted(etcd.etcd());
+        return etcd.volumes().stream()
+                .filter(volume -> facts.signsOf(volume.id()).contains(DEGRADED))
+                .map(volume -> Problem.warning(ProblemCode.VOLUME_DEGRADED, volume.id(), summary))
+                .toList();
+    }
 
-/** How it fails, as a sentence without the full stop. Empty if it does not. */
+    /** How it fails, as a sentence without the full stop. Empty if it does not. */
     public String sentence() {
         return sentence;
     }

@@ -57,7 +57,8 @@ public record AwsErrors(
         String where = commands.awsOptions(region, profile);
         return switch (refusal.cause()) {
             case ORGANIZATION_POLICY -> "aws organizations describe-organization" + where;
-            case EXPLICIT_DENY, PERMISSIONS_BOUNDARY, KEY_POLICY, ROLE_TRUST, IDENTITY_TOKEN -> "aws sts get-caller-identity" + where;
+            case EXPLICIT_DENY, PERMISSIONS_BOUNDARY, KEY_POLICY, ROLE_TRUST, IDENTITY_TOKEN ->
+                    "aws sts get-caller-identity" + where;
             case TAG_POLICY ->
                     "aws organizations describe-effective-policy --policy-type TAG_POLICY" + where;
             case REGION_NOT_ENABLED ->

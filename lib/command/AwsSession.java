@@ -18,7 +18,8 @@ public final class AwsSession {
     private final Console console;
     private final Stop stop;
     private final Consumer<String> say;
-    private final Consumer<Connection> onOpen; private final Consumer<String> onOtherIdentity;
+    private final Consumer<Connection> onOpen;
+    private final Consumer<String> onOtherIdentity;
     private Connection connection;
     private Ec2Queries queries;
     private Optional<ClusterSearch> search = Optional.empty();
@@ -28,7 +29,9 @@ public final class AwsSession {
             Console console,
             Stop stop,
             Consumer<String> say,
-            Consumer<Connection> onOpen, Consumer<String> onOtherIdentity) { this.onOtherIdentity = onOtherIdentity;
+            Consumer<Connection> onOpen,
+            Consumer<String> onOtherIdentity) {
+        this.onOtherIdentity = onOtherIdentity;
         this.aws = aws;
         this.console = console;
         this.stop = stop;

@@ -108,16 +108,24 @@ public abstract class OpsCommand extends ReportingCommand {
             session = outer.get();
             report().where("", session.connection().region(), scope().cluster().orElse(""));
         } else if (session == null) {
-            session = new AwsSession(aws, console(), stop(), this::say, this::opened, this::warnOfOtherIdentity);
+            session =
+                    new AwsSession(
+                            aws,
+                            console(),
+                            stop(),
+                            this::say,
+                            this::opened,
+                            this::warnOfOtherIdentity);
         }
         return session;
     }
 
     private void warnOfOtherIdentity(String warning) {
-report().add(Problem.warning(ProblemCode.OTHER_IDENTITY, "", warning)); say("Warning: " + warning);
-}
+        report().add(Problem.warning(ProblemCode.OTHER_IDENTITY, "", warning));
+        say("Warning: " + warning);
+    }
 
-private void opened(Connection connection) {
+    private void opened(Connection connection) {
         String region = connection.region();
         report().where("", region, scope().cluster().orElse(""));
         Optional<String> ignored = aws.ignoredRegion(console().env(), region);

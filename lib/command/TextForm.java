@@ -200,9 +200,11 @@ public abstract class TextForm implements ITypeConverter<String> {
             return value.matches(BACKUP) ? value : new SetName().convert(value);
         }
 
+        /** aws s3 ls prints a backup as "PRE name/". */
         @Override
         public List<String> meant(String typed) {
-            return Typed.allFitting(typed, text -> Typed.fits(this, text)).stream().map(this::convert).toList();
+            String name = Typed.bare(typed).replaceAll("^PRE +|/$", "");
+            return Typed.allFitting(name, text -> Typed.fits(this, text)).stream().map(this::convert).toList();
         }
     }
 

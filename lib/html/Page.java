@@ -52,6 +52,7 @@ public record Page(String kind, Tone tone, String verdict, String sentence, List
             .good.dot, .word.good { color: var(--good); } .bad.dot, .word.bad { color: var(--bad); }
             .doubtful.dot, .word.doubtful { color: var(--doubtful); } .plain.dot, .word.plain { color: var(--plain); }
             a { color: inherit; }
+        summary { color: var(--quiet); font-size: 0.875rem; cursor: pointer; }
             .word { font-weight: 600; }
             .rows > li + li { margin-top: 0.9rem; }
             .rows .rows { margin-top: 0.5rem; padding-left: 1.15rem; border-left: 1px solid var(--hair); }

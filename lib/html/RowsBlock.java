@@ -28,9 +28,10 @@ public record RowsBlock(Rows table) implements Block {
     private static String one(Row row) {
         return switch (row.kind()) {
             case PROSE -> "<p class=\"prose\">" + Markup.withIds(row.text()) + "</p>";
-            case COMMENT -> "<p># " + Markup.withPages(RowText.comment(row.text())) + "</p>";
+            case COMMENT -> "<p>" + Markup.withPages(RowText.comment(row.text())) + "</p>";
             case COMMAND -> command(row.text());
-            case LATER, COMMENTED_OUT -> command("# " + row.text());
+            case LATER -> folded("Command, once this step is due", row.text());
+            case COMMENTED_OUT -> folded(row.label().orElse("Command"), row.text());
             case LABELLED ->
                     "<p><b>"
                             + escaped(row.text())
@@ -42,6 +43,13 @@ public record RowsBlock(Rows table) implements Block {
                 yield "<p class=\"row\">" + String.join(" ", cells) + "</p>";
             }
         };
+    }
+
+    /**
+     * A browser does not copy what is folded, so a pasted section runs only the steps that are due.
+     */
+    private static String folded(String label, String line) {
+        return "<details><summary>" + escaped(label) + "</summary>" + command(line) + "</details>";
     }
 
     private static String command(String line) {

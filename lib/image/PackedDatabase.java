@@ -32,7 +32,7 @@ public final class PackedDatabase {
     private static final long LARGEST = 32L << 30;
 
     /** A database file can be longer than its pages. bbolt grows it by 16 MiB at a time. */
-    private static final long UNUSED = 1L << 30;
+    private static final long UNUSED = 128L << 20;
 
     private static final int BUFFER = 1 << 16;
 

@@ -38,7 +38,13 @@ each_command() { # what to do with each name and description. A package has no t
 }
 
 show() { # name, description
-    printf '  %-22s %s\n' "$1" "$2"
+    printf '%s\n' "$2" | awk -v name="$1" '{
+        for (n = 1; n <= NF; n++) {
+            if (length(line " " $n) > 56) { printf "  %-22s%s\n", name, line; name = line = "" }
+            line = line " " $n
+        }
+        printf "  %-22s%s\n", name, line
+    }'
 }
 
 show_version() { # without a build. A package has no sources, so it records the version in a file.

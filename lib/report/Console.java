@@ -13,11 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import process.Daemon;
 import process.Stop;
@@ -32,6 +34,8 @@ public record Console(
     private static final int TEXT_WIDTH = 80;
     /** A terminal that nobody sees may say that it has no columns. */
     private static final int LEAST_WIDTH = 40;
+    private static final String HANGING = "    ";
+    private static final Pattern COMMAND = Pattern.compile("\\b(jbang|aws|kubectl|commands\\.sh|on_node) | --\\S+ .*--");
 
     public Console {
         err = new Stderr(err);
@@ -54,14 +58,31 @@ public record Console(
     /** Progress that every step of a recovery would repeat. */
     public void routine(String step) {
         if (verbosity == Verbosity.ALL) {
-            err.println(step);
+            progress(step);
         }
     }
 
     public void progress(String step) {
         if (!isQuiet()) {
-            err.println(step);
+            wrapped(step).forEach(err::println);
         }
+    }
+
+    /** On a terminal no word is broken. A line with a command stays whole, so that it can be pasted. */
+    private List<String> wrapped(String line) {
+        if (!errIsTerminal || line.length() <= LEAST_WIDTH || COMMAND.matcher(line).find()) {
+            return List.of(line);
+        }
+        int width = width(true);
+        if (line.length() <= width) {
+            return List.of(line);
+        }
+        String indent = " ".repeat(line.length() - line.stripLeading().length());
+        List<String> lines = new ArrayList<>();
+        for (String part : RowText.broken(line.strip(), width - indent.length() - HANGING.length())) {
+            lines.add(indent + (lines.isEmpty() ? "" : HANGING) + part);
+        }
+        return lines;
     }
 
     public static Console system() {

@@ -1,7 +1,7 @@
 package report;
 
-import cluster.OwnTags;
 import cluster.EtcdCluster;
+import cluster.OwnTags;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
@@ -37,8 +37,12 @@ record ExpectedProblems(Report report) {
             return note(problem, problem.summary() + ". The restore retires this volume");
         }
         if (isRestore && problem.is(ProblemCode.CLUSTER_UNSEEN) && usesCopies()) {
-return note(problem, problem.summary() + ". The snapshot set is a copy from another region or account"); }
-boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());
+            return note(
+                    problem,
+                    problem.summary()
+                            + ". The snapshot set is a copy from another region or account");
+        }
+        boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());
         if (isBlank && hasChange("create_volume", resource)) {
             return note(problem, "the volume is intentionally empty. It resyncs from the quorum");
         }
@@ -46,10 +50,12 @@ boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());
     }
 
     private boolean usesCopies() {
-return report.sets().all().stream().flatMap(set -> set.snapshots().stream()).anyMatch(snapshot -> snapshot.tags().containsKey(OwnTags.COPY_OF));
-}
+        return report.sets().all().stream()
+                .flatMap(set -> set.snapshots().stream())
+                .anyMatch(snapshot -> snapshot.tags().containsKey(OwnTags.COPY_OF));
+    }
 
-private boolean isUsed(String snapshot) {
+    private boolean isUsed(String snapshot) {
         return report.changes().all().stream()
                 .anyMatch(c -> snapshot.equals(c.after().get("snapshot")));
     }

@@ -41,7 +41,7 @@ record NextRows(Report report, boolean isVerbose) {
         rows.addAll(steps());
         report.recovery()
                 .rechecks()
-                .forEach(line -> rows.add(Row.commentedOut("After each step: " + line)));
+                .forEach(line -> rows.add(Row.commentedOut(line).and("After each step")));
         List<String> other = new ArrayList<>(report.next());
         other.removeAll(report.undo());
         report.recovery().steps().forEach(step -> other.remove(step.line()));

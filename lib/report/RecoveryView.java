@@ -117,17 +117,21 @@ record RecoveryView(Report report, RecoveryPoint point) {
         }
         boolean isOwnData = point.salvage().isPresent() && point.source().isEmpty();
         if (isOwnData && point.loss() != DataLoss.NONE_IF_SURVIVOR_CURRENT) {
-            return "Any writes after the last readable entry of " + survivors() + ".";
+            return "Any writes after the last readable entry of member " + survivors() + ".";
         }
         if (isRejoin()) {
             return point.loss() == DataLoss.POSSIBLE
-                    ? "All writes that " + survivors() + " missed, including some in another copy."
-                    : "None if " + survivors() + " was up to date.";
+                    ? "All writes that member "
+                            + survivors()
+                            + " missed, including some in another copy."
+                    : "None if member " + survivors() + " was up to date.";
         }
         return switch (point.loss()) {
             case NONE -> "None from this step. The quorum keeps its data.";
             case NONE_IF_SURVIVOR_CURRENT ->
-                    "None if " + survivors() + " was up to date. At worst, all writes since then.";
+                    "None if member "
+                            + survivors()
+                            + " was up to date. At worst, all writes since then.";
             case POSSIBLE -> "Up to all writes since then. Old data can win the leader election.";
             case ALL_SINCE_SNAPSHOT -> "All writes since then. " + noSurvivor();
         };
@@ -149,7 +153,7 @@ record RecoveryView(Report report, RecoveryPoint point) {
         }
         return point.source().isEmpty() && !isRejoin()
                 ? "Did not go back."
-                : "Did not go back if " + survivors() + " was up to date.";
+                : "Did not go back if member " + survivors() + " was up to date.";
     }
 
     private Backup backup() {

@@ -2,6 +2,7 @@ package report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One thing that a report says, and what belongs below it. A terminal and a page show the same
@@ -101,5 +102,10 @@ public record Row(Kind kind, List<Cell> cells, List<Row> below) {
 
     public String text() {
         return cells.get(0).text();
+    }
+
+    /** When a command that is commented out applies. */
+    public Optional<String> label() {
+        return cells.stream().skip(1).map(Cell::text).findFirst();
     }
 }

@@ -106,7 +106,12 @@ public final class RowText {
             switch (row.kind()) {
                 case FACTS -> facts(row.cells(), indent, widths);
                 case LABELLED -> labelled(row, indent);
-                case COMMENTED_OUT -> out.println(" ".repeat(indent) + "# " + row.text());
+                case COMMENTED_OUT ->
+                        out.println(
+                                " ".repeat(indent)
+                                        + "# "
+                                        + row.label().map(label -> label + ": ").orElse("")
+                                        + row.text());
                 case PROSE -> prose(row.text(), " ".repeat(indent));
                 case COMMENT -> prose(comment(row.text()), " ".repeat(indent) + "# ");
                 case LATER -> later(row.text(), " ".repeat(indent));

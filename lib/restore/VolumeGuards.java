@@ -137,7 +137,12 @@ final class VolumeGuards {
                     Problem.error(
                             ProblemCode.SNAPSHOT_NOT_COMPLETED,
                             snapshot.id(),
-                            snapshot.id() + " is " + snapshot.state() + (snapshot.isFailed() ? ". " + snapshot.whyFailed() : progress),
+                            snapshot.id()
+                                    + " is "
+                                    + snapshot.state()
+                                    + (snapshot.isFailed()
+                                            ? ". " + snapshot.whyFailed()
+                                            : progress),
                             snapshot.isFailed()
                                     ? "it cannot be restored. Use another snapshot set"
                                     : "wait for it to complete: aws ec2 wait"

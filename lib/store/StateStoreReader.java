@@ -121,7 +121,8 @@ public final class StateStoreReader implements AutoCloseable {
                 ProblemCode.STORE_UNREAD.word(),
                 isMissing ? Severity.WARNING : Severity.NOTE,
                 location,
-                failure.getMessage(), failure.advice(hint));
+                failure.getMessage(),
+                failure.advice(hint));
     }
 
     /** One read of one cluster. */

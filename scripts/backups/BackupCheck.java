@@ -224,9 +224,19 @@ public final class BackupCheck {
     private Optional<Problem> storeProblem(NewestBackup newest, StoreContents contents) {
         String of = newest.etcd() + " of " + newest.cluster();
         if (newest.status() == Status.UNKNOWN && isRequired()) {
-            Optional<Problem> cause = contents.only(List.of(newest.etcd())).problems().stream().findFirst();
-String summary = "The S3 backups of " + of + " were not checked." + cause.map(found -> " Cause: " + found.summary()).orElse("");
-return Optional.of(Problem.error(ProblemCode.STORE_UNREAD, newest.store(), summary, cause.map(Problem::hint).orElse("")));
+            Optional<Problem> cause =
+                    contents.only(List.of(newest.etcd())).problems().stream().findFirst();
+            String summary =
+                    "The S3 backups of "
+                            + of
+                            + " were not checked."
+                            + cause.map(found -> " Cause: " + found.summary()).orElse("");
+            return Optional.of(
+                    Problem.error(
+                            ProblemCode.STORE_UNREAD,
+                            newest.store(),
+                            summary,
+                            cause.map(Problem::hint).orElse("")));
         }
         if (newest.status() == Status.MISSING) {
             return Optional.of(

@@ -100,7 +100,9 @@ final class BackupReader {
     private static Unread ofAws(AwsFailure failure) {
         boolean isDenied = failure.kind() == AwsFailure.Kind.DENIED;
         return new Unread(
-                failure.getMessage(), failure.advice(isDenied ? ProblemCode.BACKUP_UNREAD.remedy() : ""), isDenied);
+                failure.getMessage(),
+                failure.advice(isDenied ? ProblemCode.BACKUP_UNREAD.remedy() : ""),
+                isDenied);
     }
 
     private Unread onThisMachine(Exception cause) {

@@ -1,66 +1,92 @@
 package scripts.copies;
 
+import cluster.OwnTags;
+import cluster.Problem;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+
+import sets.SetFindings;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
-import cluster.SnapshotRecord;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.Map;
-import java.util.Set;
-import java.time.temporal.ChronoUnit;
-import java.util.stream.Collectors;
+
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import cluster.OwnTags;
-import cluster.Snapshot;
-import cluster.Problem;
-import sets.SetFindings;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 /**
- * What the second region has of one UTC day. AWS Lambda cannot wait for hours until EC2 accepts a copy, so later runs finish it.
+ * What the second region has of one UTC day. AWS Lambda cannot wait for hours until EC2 accepts a
+ * copy, so later runs finish it.
  *
  * @param copies of the snapshots that were taken on this day, including those that failed
  */
 public record DailyCopy(String cluster, List<Snapshot> copies) {
-/** Each failed attempt leaves a snapshot behind. */
-private static final int MOST_ATTEMPTS = 3;
-private static final Set<SnapshotSet.Verdict> ACCEPTED = Set.of(SnapshotSet.Verdict.RESTORABLE, SnapshotSet.Verdict.PENDING);
+    /** Each failed attempt leaves a snapshot behind. */
+    private static final int MOST_ATTEMPTS = 3;
 
-public static DailyCopy of(String cluster, List<Snapshot> inSecondRegion, Instant now) {
- Instant midnight = now.truncatedTo(ChronoUnit.DAYS);
- return new DailyCopy(cluster, inSecondRegion.stream().filter(snapshot -> snapshot.tags().containsKey(OwnTags.COPY_OF))
-   .filter(copy -> !copy.startAt().isBefore(midnight)).toList());
-}
+    private static final Set<SnapshotSet.Verdict> ACCEPTED =
+            Set.of(SnapshotSet.Verdict.RESTORABLE, SnapshotSet.Verdict.PENDING);
 
-/** Whether one copied snapshot set has all these etcd clusters, or will have. Its source may have been pruned since. */
-public boolean covers(List<SnapshotSet> latest) {
- List<String> wanted = latest.stream().map(SnapshotSet::etcd).toList();
- Map<String, List<String>> etcdsBySet = new HashMap<>();
- for (SnapshotSet copied : sets()) {
-  if (ACCEPTED.contains(copied.verdict())) {
-   etcdsBySet.computeIfAbsent(copied.set(), name -> new ArrayList<>()).add(copied.etcd());
-  }
- }
- return etcdsBySet.values().stream().anyMatch(etcds -> etcds.containsAll(wanted));
-}
+    public static DailyCopy of(String cluster, List<Snapshot> inSecondRegion, Instant now) {
+        Instant midnight = now.truncatedTo(ChronoUnit.DAYS);
+        return new DailyCopy(
+                cluster,
+                inSecondRegion.stream()
+                        .filter(snapshot -> snapshot.tags().containsKey(OwnTags.COPY_OF))
+                        .filter(copy -> !copy.startAt().isBefore(midnight))
+                        .toList());
+    }
 
-/** The errors that end the day's attempts, once a snapshot has failed too often. */
-public List<Problem> lastingFailures() {
- Map<String, Long> attempts = copies.stream().filter(Snapshot::isFailed)
-   .collect(Collectors.groupingBy(SnapshotRecord::sourceVolume, Collectors.counting()));
- boolean isLasting = attempts.values().stream().anyMatch(count -> count >= MOST_ATTEMPTS);
- return isLasting ? SetFindings.failed(sets(), Problem.Severity.ERROR) : List.of();
-}
+    /**
+     * Whether one copied snapshot set has all these etcd clusters, or will have. Its source may
+     * have been pruned since.
+     */
+    public boolean covers(List<SnapshotSet> latest) {
+        List<String> wanted = latest.stream().map(SnapshotSet::etcd).toList();
+        Map<String, List<String>> etcdsBySet = new HashMap<>();
+        for (SnapshotSet copied : sets()) {
+            if (ACCEPTED.contains(copied.verdict())) {
+                etcdsBySet
+                        .computeIfAbsent(copied.set(), name -> new ArrayList<>())
+                        .add(copied.etcd());
+            }
+        }
+        return etcdsBySet.values().stream().anyMatch(etcds -> etcds.containsAll(wanted));
+    }
 
-/** The parts of the newest snapshot set whose copy has begun and can still be finished. */
-public Optional<List<SnapshotSet>> unfinished(List<SnapshotSet> atSource) {
- for (SnapshotSet copied : sets()) {
-  List<SnapshotSet> parts = atSource.stream().filter(part -> part.set().equals(copied.set())).toList();
-  boolean isRestorable = parts.stream().allMatch(part -> part.verdict() == SnapshotSet.Verdict.RESTORABLE);
-  if (!parts.isEmpty() && isRestorable) { return Optional.of(parts); }
- }
- return Optional.empty();
-}
+    /** The errors that end the day's attempts, once a snapshot has failed too often. */
+    public List<Problem> lastingFailures() {
+        Map<String, Long> attempts =
+                copies.stream()
+                        .filter(Snapshot::isFailed)
+                        .collect(
+                                Collectors.groupingBy(
+                                        SnapshotRecord::sourceVolume, Collectors.counting()));
+        boolean isLasting = attempts.values().stream().anyMatch(count -> count >= MOST_ATTEMPTS);
+        return isLasting ? SetFindings.failed(sets(), Problem.Severity.ERROR) : List.of();
+    }
 
-private List<SnapshotSet> sets() { return SnapshotSets.of(cluster, copies); }
+    /** The parts of the newest snapshot set whose copy has begun and can still be finished. */
+    public Optional<List<SnapshotSet>> unfinished(List<SnapshotSet> atSource) {
+        for (SnapshotSet copied : sets()) {
+            List<SnapshotSet> parts =
+                    atSource.stream().filter(part -> part.set().equals(copied.set())).toList();
+            boolean isRestorable =
+                    parts.stream()
+                            .allMatch(part -> part.verdict() == SnapshotSet.Verdict.RESTORABLE);
+            if (!parts.isEmpty() && isRestorable) {
+                return Optional.of(parts);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<SnapshotSet> sets() {
+        return SnapshotSets.of(cluster, copies);
+    }
 }

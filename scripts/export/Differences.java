@@ -7,8 +7,12 @@ import data.KubernetesObject;
 import data.KubernetesObject.Lost;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Which objects of Kubernetes a copy lacks beside another one.
@@ -20,6 +24,10 @@ record Differences(List<Lost> lost, String uncompared) {
     private static final int MOST_NAMES = 1000;
 
     private static final int MOST_LINES = 10;
+
+    /** These hold data, and no controller creates them again. */
+    private static final Set<String> SHOWN_FIRST =
+            Set.of("namespaces", "secrets", "persistentvolumeclaims");
 
     void fill(ObjectNode node) {
         node.put("objects_lost", lost.size());
@@ -37,15 +45,40 @@ record Differences(List<Lost> lost, String uncompared) {
     /** For people. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        for (Lost one : lost.subList(0, Math.min(MOST_LINES, lost.size()))) {
-            lines.add("      " + line(one));
-        }
+        lost.stream()
+                .sorted(Comparator.comparing(one -> !SHOWN_FIRST.contains(one.object().kind())))
+                .limit(MOST_LINES)
+                .forEach(one -> lines.add("      " + line(one)));
         if (lost.size() > MOST_LINES) {
             lines.add("      and " + (lost.size() - MOST_LINES) + " more in the report");
         }
         if (!uncompared.isEmpty()) {
             lines.add("      not compared: " + uncompared);
         }
+        return lines;
+    }
+
+    /** The number of objects by namespace and kind, if {@link #lines} does not name them all. */
+    List<String> counts() {
+        if (lost.size() <= MOST_LINES) {
+            return List.of();
+        }
+        Map<String, Map<String, Integer>> counts = new TreeMap<>();
+        for (Lost one : lost) {
+            counts.computeIfAbsent(one.object().namespace(), any -> new TreeMap<>())
+                    .merge(one.object().kind(), 1, Integer::sum);
+        }
+        List<String> lines = new ArrayList<>();
+        counts.forEach(
+                (namespace, kinds) -> {
+                    lines.add(
+                            namespace.isEmpty()
+                                    ? "  Without a namespace"
+                                    : "  In namespace " + namespace);
+                    kinds.forEach(
+                            (kind, count) ->
+                                    lines.add(String.format(Locale.ROOT, "%7d %s", count, kind)));
+                });
         return lines;
     }
 

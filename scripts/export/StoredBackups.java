@@ -84,7 +84,9 @@ record StoredBackups(Copier copier, Consumer<Problem> notes) {
                             Problem.Severity.NOTE,
                             url,
                             cannot.getMessage(),
-                            cannot instanceof AwsFailure failure ? failure.advice(ProblemCode.STORE_UNREAD.remedy()) : ""));
+                            cannot instanceof AwsFailure failure
+                                    ? failure.advice(ProblemCode.STORE_UNREAD.remedy())
+                                    : ""));
         }
         return Optional.empty();
     }

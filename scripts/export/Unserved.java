@@ -1,9 +1,13 @@
 package scripts.export;
 
+import cluster.Problem;
+import cluster.ProblemCode;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import data.KubernetesObject;
+import data.KubernetesObject.Lost;
 
 import image.Flaw;
 import image.Inspected;
@@ -32,7 +36,8 @@ public final class Unserved {
      * @param left the newest copy of its cluster
      * @param served the copy of the same etcd cluster in the other set
      */
-    private record Compared(FoundCopy left, FoundCopy served, Differences differences) {}
+    private record Compared(
+            FoundCopy left, FoundCopy served, Differences differences, boolean isNamed) {}
 
     private final String set;
     private final List<Compared> compared = new ArrayList<>();
@@ -74,7 +79,10 @@ public final class Unserved {
         Set<FoundCopy> left = new LinkedHashSet<>(newestOfEachCluster(all));
         left.addAll(newestOfEachCluster(named));
         for (FoundCopy copy : left) {
-            compare(copy, served, copier);
+            boolean isNamed =
+                    named.stream()
+                            .anyMatch(source -> source.resource().equals(copy.in().resource()));
+            compare(copy, isNamed, served, copier);
         }
     }
 
@@ -88,13 +96,15 @@ public final class Unserved {
         return newest;
     }
 
-    private void compare(FoundCopy copy, List<FoundCopy> served, Copier copier) throws IOException {
+    private void compare(FoundCopy copy, boolean isNamed, List<FoundCopy> served, Copier copier)
+            throws IOException {
         Optional<FoundCopy> now =
                 served.stream().filter(other -> other.etcd().equals(copy.etcd())).findFirst();
         if (now.isEmpty()) {
             gaps.add(description() + " has no readable data for " + copy.etcd());
         } else if (!now.get().place().equals(copy.place())) {
-            compared.add(new Compared(copy, now.get(), differences(copy, now.get(), copier)));
+            compared.add(
+                    new Compared(copy, now.get(), differences(copy, now.get(), copier), isNamed));
         }
     }
 
@@ -135,6 +145,20 @@ public final class Unserved {
         }
     }
 
+    /** A warning if the other recovery point is the older one, so that no deletion can show. */
+    public Optional<Problem> reversedOrder() {
+        String summary =
+                "The "
+                        + description()
+                        + " is older than the inspected data, so deleted objects do not show.";
+        return compared.stream()
+                .filter(Compared::isNamed)
+                .filter(one -> one.served.copy().writtenAt().isPresent())
+                .filter(one -> one.left.writtenAt().isAfter(one.served.writtenAt()))
+                .findFirst()
+                .map(any -> Problem.warning(ProblemCode.ORDER_REVERSED, set, summary));
+    }
+
     /** The result in one line. It rules out a loss only if all data was compared. */
     public String summary() {
         Set<KubernetesObject> lost = new HashSet<>();
@@ -142,6 +166,9 @@ public final class Unserved {
         for (Compared one : compared) {
             one.differences.lost().forEach(loss -> lost.add(loss.object()));
             isComplete &= one.differences.uncompared().isEmpty();
+        }
+        if (reversedOrder().isPresent()) {
+            return "--not-in names the older recovery point. To find deleted objects, swap the names";
         }
         if (lost.isEmpty()) {
             return isComplete
@@ -155,16 +182,42 @@ public final class Unserved {
     /** The details below the summary. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
+        List<Compared> named = compared.stream().filter(Compared::isNamed).toList();
+        Set<Lost> known = new HashSet<>();
+        named.forEach(one -> known.addAll(one.differences.lost()));
         for (Compared one : compared) {
-            String left = one.left.etcd() + " in " + one.left.place();
-            lines.add("The " + description() + ", compared with " + left);
-            List<String> lost = one.differences.lines();
-            lines.addAll(lost.isEmpty() ? List.of("      has every object") : lost);
+            List<Lost> further =
+                    one.differences.lost().stream().filter(loss -> !known.contains(loss)).toList();
+            Differences more = new Differences(further, one.differences.uncompared());
+            if (!one.isNamed && !more.lines().isEmpty()) {
+                lines.add("The latest S3 backup lies between the two, and adds these:");
+                lines.addAll(lines(one.left, more));
+            }
         }
+        named.forEach(one -> lines.addAll(lines(one.left, one.differences)));
         gaps.stream().distinct().forEach(gap -> lines.add("Not compared: " + gap));
         if (lines.isEmpty()) {
             lines.add("There is no other data to compare with " + description() + ".");
         }
+        return lines;
+    }
+
+    private List<String> lines(FoundCopy left, Differences differences) {
+        String place = left.isInS3() ? left.name() : left.place();
+        List<String> lines =
+                new ArrayList<>(
+                        List.of(
+                                "The "
+                                        + description()
+                                        + ", compared with "
+                                        + left.etcd()
+                                        + " in "
+                                        + place));
+        lines.addAll(
+                differences.lines().isEmpty()
+                        ? List.of("      has every object")
+                        : differences.lines());
+        lines.addAll(differences.counts());
         return lines;
     }
 }

@@ -1,7 +1,7 @@
 package scripts.schedule;
 
 import aws.AwsFailure;
-import java.util.stream.Collectors;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -21,13 +21,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Runs a scheduled command in AWS Lambda. */
 public record LambdaHandler(Console console) {
@@ -47,10 +47,11 @@ public record LambdaHandler(Console console) {
                             CopySnapshots::new));
 
     /** Lambda would end these without a report. */
-    private static final Set<String> LONG = Set.of("snapshot-all", "prune-snapshots", "copy-snapshots");
+    private static final Set<String> LONG =
+            Set.of("snapshot-all", "prune-snapshots", "copy-snapshots");
 
-/** Marks the events of the template's copy job. */
-static final String ONCE_A_DAY = "once_a_day";
+    /** Marks the events of the template's copy job. */
+    static final String ONCE_A_DAY = "once_a_day";
 
     /**
      * What AWS Lambda calls. The event is {@code {"command": "snapshot-all", "args": ["--cluster",
@@ -60,8 +61,10 @@ static final String ONCE_A_DAY = "once_a_day";
     public void handle(InputStream event, OutputStream reply) throws IOException {
         JsonNode asked = new ObjectMapper().readTree(event);
         String command = asked.path("command").asText();
-        boolean isDailyCopy = command.equals("copy-snapshots") && asked.path(ONCE_A_DAY).asBoolean();
-Supplier<ReportingCommand> entry = isDailyCopy ? CopySnapshots::onceADay : ALLOWED.get(command);
+        boolean isDailyCopy =
+                command.equals("copy-snapshots") && asked.path(ONCE_A_DAY).asBoolean();
+        Supplier<ReportingCommand> entry =
+                isDailyCopy ? CopySnapshots::onceADay : ALLOWED.get(command);
         if (entry == null) {
             throw new IllegalArgumentException(
                     "'"
@@ -102,25 +105,37 @@ Supplier<ReportingCommand> entry = isDailyCopy ? CopySnapshots::onceADay : ALLOW
         // A cluster that is not healthy was still snapshotted as a whole. The other commands are
         // there to tell of it.
         boolean isSaved = command.equals("snapshot-all") && outcome.equals("degraded");
-// The next run continues, and the check of the copies fails if that takes too long.
-boolean isPostponed = isDailyCopy && wasOnlyThrottled(report);
-if (code != 0 && !isSaved && !isPostponed) {
+        // The next run continues, and the check of the copies fails if that takes too long.
+        boolean isPostponed = isDailyCopy && wasOnlyThrottled(report);
+        if (code != 0 && !isSaved && !isPostponed) {
             throw new IllegalStateException(
                     command + " exited " + code + ": " + outcome + problems(report));
         }
         reply.write(report.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-private static boolean wasOnlyThrottled(JsonNode report) {
-List<JsonNode> errors = errors(report);
-return !errors.isEmpty() && errors.stream().allMatch(error -> AwsFailure.isThrottling(error.path("code").asText()));
-}
+    private static boolean wasOnlyThrottled(JsonNode report) {
+        List<JsonNode> errors = errors(report);
+        return !errors.isEmpty()
+                && errors.stream()
+                        .allMatch(error -> AwsFailure.isThrottling(error.path("code").asText()));
+    }
 
-private static List<JsonNode> errors(JsonNode report) {
-return report.path("problems").valueStream().filter(problem -> problem.path("severity").asText().equals("error")).toList();
-}
+    private static List<JsonNode> errors(JsonNode report) {
+        return report.path("problems")
+                .valueStream()
+                .filter(problem -> problem.path("severity").asText().equals("error"))
+                .toList();
+    }
 
-private static String problems(JsonNode report) {
-return errors(report).stream().map(error -> "; " + error.path("code").asText() + " " + error.path("summary").asText()).collect(Collectors.joining());
-}
+    private static String problems(JsonNode report) {
+        return errors(report).stream()
+                .map(
+                        error ->
+                                "; "
+                                        + error.path("code").asText()
+                                        + " "
+                                        + error.path("summary").asText())
+                .collect(Collectors.joining());
+    }
 }

@@ -29,6 +29,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -74,7 +75,11 @@ class InspectBackupsTest {
             assertEquals(List.of("gone"), ran.json().at("/not_in/0/lost").findValuesAsText("name"));
             assertEquals(List.of("2"), ran.texts("inspected_backups", "keys"));
             String back = tool.inspect(naming(LATER, "--not-in", EARLIER, "-o", "table")).out();
-            assertTrue(back.startsWith("No objects were lost"), back);
+            assertTrue(back.startsWith("--not-in names the older"), back);
+            assertEquals(List.of(), ran.warnings());
+            assertEquals(
+                    List.of("ORDER_REVERSED"),
+                    tool.inspect(naming(LATER + "/", "--not-in", EARLIER + "/")).warnings());
         }
     }
 
@@ -166,5 +171,25 @@ class InspectBackupsTest {
 
         assertEquals("the backup contains no etcd database", refused.getMessage());
         assertFalse(Files.exists(folder.resolve("db")));
+    }
+
+    @Test
+    void the_meta_file_points_to_the_data() throws IOException {
+        Harness.Ran ran = inspect(Files.writeString(folder.resolve("_etcd_backup.meta"), "{}"));
+        assertEquals(2, ran.code());
+        assertTrue(ran.err().contains(folder + "/etcd.backup.gz"), ran.err());
+    }
+
+    @Test
+    void unpacking_stops_soon_after_the_end_of_the_database() throws IOException {
+        Path padded = Files.write(folder.resolve("padded.gz"), BOTH.backup());
+        byte[] mebibyte = EtcdData.gzip(new byte[1 << 20]);
+        for (int n = 0; n < 1024; n++) {
+            Files.write(padded, mebibyte, StandardOpenOption.APPEND);
+        }
+
+        assertThrows(Flaw.class, () -> PackedDatabase.unpack(padded, folder.resolve("db")));
+
+        assertTrue(Files.size(folder.resolve("db")) < 130 << 20);
     }
 }

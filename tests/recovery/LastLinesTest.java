@@ -54,7 +54,7 @@ class LastLinesTest extends ModelFixture {
                 List.of(
                         "Cluster         k8s.mycompany.tld in eu-central-1, account 123456789012",
                         "Recovery point  The data of survivor a",
-                        "Data loss       None if a was up to date.",
+                        "Data loss       None if member a was up to date.",
                         "Kubernetes API  Down."),
                 last(4, screen));
     }

@@ -123,9 +123,15 @@ class PastedBlocksTest {
         SHOWN.put(name, new Shown(ran.out(), json, hasPage ? sections(page) : List.of()));
     }
 
-    /** The text of each section, as a browser copies it. */
+    /** The text of each section, as a browser copies it: without what is folded. */
     private static List<String> sections(Path page) throws Exception {
-        InputSource html = new InputSource(new StringReader(Files.readString(page)));
+        InputSource html =
+                new InputSource(
+                        new StringReader(
+                                Files.readString(page)
+                                        .replaceAll(
+                                                "(<details><summary>[^<]*</summary>).*?</details>",
+                                                "$1</details>")));
         NodeList sections =
                 DocumentBuilderFactory.newInstance()
                         .newDocumentBuilder()
@@ -181,6 +187,7 @@ class PastedBlocksTest {
         Shown verify = SHOWN.get("verify");
         assertTrue(verify.sections().get(0).contains("jbang recover --cluster "));
         List<String> steps = verify.sections().get(1).lines().toList();
+        assertFalse(steps.toString().contains("# "), steps.toString());
         List<String> ran = new PastingShell("bash", folder).paste(steps);
         assertEquals(verify.lines("next").size(), ran.size(), ran.toString());
     }

@@ -52,7 +52,11 @@ class RecoveryPointTest {
         single = RestoreFixture.nodesGone(single.plus(Worlds.set("s", single, TAKEN_AT)));
         String snapshot = Worlds.id("snap", "s/" + volume("main", "a"));
         return Stream.of(
-                Arguments.of(SURVIVOR, "", "none_if_survivor_current", "None if a was up to date"),
+                Arguments.of(
+                        SURVIVOR,
+                        "",
+                        "none_if_survivor_current",
+                        "None if member a was up to date"),
                 Arguments.of(NO_SURVIVOR, "", "all_since_snapshot", "All writes since then"),
                 Arguments.of(
                         SURVIVOR, "--discard-survivors", "all_since_snapshot", "the data of a."),

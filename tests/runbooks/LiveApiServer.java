@@ -10,9 +10,10 @@ import support.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
-/** A real kube-apiserver on an etcd, without nodes or controllers. */
+/** A real kube-apiserver and kube-controller-manager on an etcd, without nodes. */
 final class LiveApiServer implements AutoCloseable {
     private static final String START =
             """
@@ -23,8 +24,23 @@ final class LiveApiServer implements AutoCloseable {
             exec kube-apiserver --etcd-servers "$URL" --cert-dir tls --secure-port $PORT --bind-address 127.0.0.1 \\
               --advertise-address 127.0.0.1 --endpoint-reconciler-type none --token-auth-file tokens \\
               --service-account-issuer live --service-account-key-file key --service-account-signing-key-file key \\
+              --egress-selector-config-file egress.yaml \\
               --service-cluster-ip-range 100.64.0.0/13 --encryption-provider-config "$ENCRYPTION"
             """;
+    private static final String CONTROLLERS =
+            "exec kube-controller-manager --kubeconfig kubeconfig --secure-port 0 --leader-elect=false"
+                    + " --service-account-private-key-file key --root-ca-file tls/apiserver.crt --pvclaimbinder-sync-period 1s";
+
+    /** The proxy does not exist, so a connection to a webhook cannot be from this server. */
+    private static final String EGRESS =
+            """
+            apiVersion: apiserver.k8s.io/v1beta1
+            kind: EgressSelectorConfiguration
+            egressSelections:
+            - {name: cluster, connection: {proxyProtocol: HTTPConnect, transport: {uds: {udsName: none}}}}
+            - {name: controlplane, connection: {proxyProtocol: HTTPConnect, transport: {uds: {udsName: none}}}}
+            """;
+
     private static final String ENCRYPTION =
             """
             apiVersion: apiserver.config.k8s.io/v1
@@ -40,6 +56,7 @@ final class LiveApiServer implements AutoCloseable {
     final Map<String, String> env;
     private final Path folder;
     private final Processes.Started server;
+    private final Processes.Started controllers;
 
     /**
      * @param path has kube-apiserver and kubectl
@@ -60,6 +77,7 @@ final class LiveApiServer implements AutoCloseable {
                         folder + "/cache");
         String values =
                 "PORT=%d URL=%s ENCRYPTION=encryption.yaml%n".formatted(Ports.reserve(), etcdUrl);
+        Files.writeString(folder.resolve("egress.yaml"), EGRESS);
         server = Processes.start(folder, env, "sh", "-c", values + START);
         Await.until(
                 "the live API server",
@@ -72,6 +90,7 @@ final class LiveApiServer implements AutoCloseable {
                                                 "sleep 1; kubectl config current-context && kubectl get --raw /readyz")
                                         .code()
                                 == 0);
+        controllers = Processes.start(folder, env, "sh", "-c", CONTROLLERS);
     }
 
     /** The output of a script that must succeed. */
@@ -83,8 +102,10 @@ final class LiveApiServer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        server.process().destroyForcibly().onExit().join();
-        Files.delete(server.out());
-        Files.delete(server.err());
+        for (Processes.Started program : List.of(controllers, server)) {
+            program.process().destroyForcibly().onExit().join();
+            Files.delete(program.out());
+            Files.delete(program.err());
+        }
     }
 }

@@ -49,18 +49,14 @@ import java.util.stream.Stream;
 /** Pastes restore-objects.md, with a real etcd and a real API server as the live cluster. */
 @Tag("slow")
 class RestoreObjectsTest {
-    private static final List<RunbookPage.Block> BLOCKS =
-            RunbookPage.read("runbooks/restore-objects.md").blocks();
+    private static final RunbookPage PAGE = RunbookPage.read("runbooks/restore-objects.md");
+    private static final List<RunbookPage.Block> BLOCKS = PAGE.blocks();
 
     /** A Gadget in version v2, and any new ConfigMap, would call the webhook. */
     private static final String OBJECTS =
             """
-            kubectl create namespace billing; kubectl create namespace shop
+            kubectl create namespace billing; kubectl create namespace shop --save-config
             kubectl -n billing create secret generic api-key --from-literal key=s3cr3t
-            kubectl -n shop create deployment web --image nginx --replicas 3
-            kubectl -n shop create service clusterip web --tcp 80:8080
-            kubectl -n shop create configmap settings --from-literal colour=old
-            kubectl -n shop create serviceaccount default
             crd() { echo "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: $1s.example.com},
               spec: {group: example.com, scope: Namespaced, names: {kind: $2, plural: $1s}, conversion: $3, versions: [
               {name: v1, served: true, storage: true, schema: $schema}, {name: v2, served: true, storage: false, schema: $schema}]}}"; }
@@ -68,31 +64,62 @@ class RestoreObjectsTest {
             create() { { echo ---; cat; } | kubectl create -f -; }
             client="clientConfig: {url: 'https://127.0.0.1:%d'}"
             crd widget Widget '{strategy: None}' | create
+            crd ciliumendpoint CiliumEndpoint '{strategy: None}' | create
+            kubectl wait --for condition=established crd --all
+            for name in uploads data; do
+              echo "{apiVersion: v1, kind: PersistentVolume, metadata: {name: $name}, spec: {storageClassName: $name,
+                accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, csi: {driver: ebs.csi.aws.com, volumeHandle: $name}}}" | create
+            done
+            await() { kubectl -n shop wait --timeout 2m --for "$@"; }
+            await create serviceaccount/default
+            kubectl apply -f "$SHOP" -l '!side'; kubectl apply -f "$SHOP" -l side --server-side
+            kubectl -n shop scale deployment/web --replicas 6
+            await create pod/db-0; await 'jsonpath={.status.phase}=Bound' pvc --all
+            await 'jsonpath={.metadata.ownerReferences[0].kind}=StatefulSet' pvc/data-db-0
+            kubectl -n shop get pod db-0 -o json | jq '{apiVersion: "example.com/v1", kind: "CiliumEndpoint", metadata: (.metadata
+              | {name, namespace, ownerReferences: [{apiVersion: "v1", kind: "Pod", name, uid}]})}' | create
             crd gadget Gadget "{strategy: Webhook, webhook: {conversionReviewVersions: [v1], $client}}" | create
             kubectl wait --for condition=established crd --all
-            echo '{apiVersion: example.com/v1, kind: Widget, metadata: {name: blue, namespace: shop}, size: 7}' | create
             echo '{apiVersion: example.com/v1, kind: Gadget, metadata: {name: red, namespace: default}}' | create
             echo "{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: hook},
               webhooks: [{name: hook.example.com, sideEffects: None, admissionReviewVersions: [v1], $client,
               rules: [{apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [configmaps]}]}]}" | create
             """;
 
-    /** No controller runs, so the namespace is finalized by hand. */
     private static final String MISTAKE =
             """
             kubectl delete validatingwebhookconfiguration hook; kubectl delete crd gadgets.example.com
             kubectl -n billing delete secret api-key
-            kubectl -n shop delete deployments,services,configmaps,serviceaccounts,widgets --all
-            kubectl delete namespace shop --wait=false
-            kubectl get namespace shop -o json | jq '.spec.finalizers = []' | kubectl replace --raw /api/v1/namespaces/shop/finalize -f -
+            kubectl delete namespace shop
             kubectl -n billing create configmap later --from-literal written=afterwards
             """;
 
     private static final String PROBES =
             """
             stat -c 'folder %a' "$COPY"; "$COPY/kubectl" create configmap probe
-            "$COPY/kubectl" get gadgets.v2.example.com 2>&1 | grep -o 'conversion webhook'
+            read_objects default 2>&1 | grep 'could not be read' | grep -o 'conversion webhook'
             curl -sk -o /dev/null -w 'anonymous %{http_code}\\n' "$(grep -o 'https[^'\\'']*' "$COPY/server/kubeconfig")/api/v1/secrets"
+            """;
+
+    private static final String SHOP =
+            "SHOP='" + Checkout.root().resolve("tests/runbooks/shop.yaml") + "'\n";
+
+    /** The operator pastes what the first run prints. */
+    private static final String PRINTED_COMMANDS =
+            """
+            restore_objects --yes | tee "$COPY/printed"; grep '^kubectl ' "$COPY/printed" | sh -e &&
+              kubectl -n shop wait --for 'jsonpath={.status.phase}=Bound' pvc --all
+            """;
+
+    /**
+     * Under the manager kubectl, a server-side apply reformats last-applied-configuration, even
+     * without a restore.
+     */
+    private static final String NEXT_DEPLOY =
+            """
+            kubectl diff -f "$SHOP" -l '!side' && kubectl diff -f "$SHOP" -l side --server-side &&
+              kubectl diff -f "$SHOP" -l '!side' --server-side --field-manager pipeline &&
+              kubectl apply -f "$SHOP" -l '!side' && sed 's/colour: old/colour: new/' "$SHOP" | kubectl apply -f - -l side --server-side
             """;
 
     @TempDir private Path folder;
@@ -119,8 +146,7 @@ class RestoreObjectsTest {
                 ServerSocketChannel webhook =
                         ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
             int port = webhook.socket().getLocalPort();
-            webhook.close(); // The live server is refused at once.
-            live.shell(OBJECTS.formatted(port));
+            live.shell(SHOP + OBJECTS.formatted(port));
             Instant at = Instant.now().truncatedTo(ChronoUnit.SECONDS);
             images.image("a", "a");
             World world =
@@ -142,11 +168,7 @@ class RestoreObjectsTest {
             world.snapshots().forEach(snapshot -> served.put(snapshot.id(), "snap-a"));
             String point = isEncryptedSet ? "night-1" : at + "-000001";
             try (Cloud cloud =
-                            Cloud.start(
-                                    world, RestoreFixture.quick().disks(images.served(served)));
-                    ServerSocketChannel calls =
-                            ServerSocketChannel.open()
-                                    .bind(new InetSocketAddress("127.0.0.1", port))) {
+                    Cloud.start(world, RestoreFixture.quick().disks(images.served(served)))) {
                 env.putAll(new CommandRunner(cloud, world, Map.of()).settings());
                 env.putAll(live.env);
                 env.put("TMPDIR", Files.createDirectory(folder.resolve("tmp")).toString());
@@ -156,8 +178,8 @@ class RestoreObjectsTest {
 
                 paste(values, isEncryptedSet, live);
 
-                calls.configureBlocking(false);
-                assertNull(calls.accept(), "a webhook was called");
+                webhook.configureBlocking(false);
+                assertNull(webhook.accept(), "a webhook was called");
                 assertEquals(List.of(), leftovers());
                 checkFailures(point, isEncryptedSet);
             }
@@ -185,7 +207,7 @@ class RestoreObjectsTest {
                 .orElseThrow();
     }
 
-    private void paste(String values, boolean isBash, LiveApiServer live) throws Exception {
+    private void paste(String values, boolean isEncrypted, LiveApiServer live) throws Exception {
         String laterObject = "kubectl -n billing get configmap later -o json";
         String before = live.shell(laterObject);
         List<String> steps = new ArrayList<>();
@@ -193,23 +215,27 @@ class RestoreObjectsTest {
         for (RunbookPage.Block block : BLOCKS) {
             if (block.text().startsWith("POINT=")) {
                 steps.add(values);
+            } else if (block.text().startsWith("open_copy") && isEncrypted) {
+                steps.add("on_any_node() { cat \"$ENCRYPTION\"; }");
+                steps.add(String.join("\n", PAGE.lines()).split("```shell")[1].split("```")[0]);
             } else if (block.text().equals("close_copy")) {
+                String read = block("read_objects");
+                String restore = block("--yes");
                 steps.addAll(
                         List.of(
-                                "NAMESPACE=shop",
-                                block("KINDS="),
-                                block("jq -s"),
-                                block("kubectl create"),
-                                block("get -f")));
-                steps.add(
-                        "kubectl -n shop patch configmap settings -p '{\"data\": {\"colour\": \"new\"}}'");
-                steps.addAll(List.of("! " + block("kubectl create"), PROBES, block.text()));
-            } else if (!block.text().startsWith("KINDS=")) {
+                                "NAMESPACE=shop OBJECTS=",
+                                read,
+                                "! restore_objects",
+                                "! kubectl get namespace shop"));
+                steps.addAll(List.of(PRINTED_COMMANDS, restore, "restore_objects"));
+                steps.addAll(List.of("OBJECTS='job/migrate configmap/settings'", read, restore));
+                steps.addAll(List.of(SHOP + NEXT_DEPLOY, "! " + restore, PROBES, block.text()));
+            } else {
                 steps.add(block.text());
             }
         }
         RunbookShell.Session session =
-                isBash
+                isEncrypted
                         ? RunbookShell.paste(steps, env, folder)
                         : RunbookShell.run(steps, env, folder);
 
@@ -223,6 +249,11 @@ class RestoreObjectsTest {
         assertTrue(
                 output.containsAll(
                         List.of(
+                                "  In namespace shop",
+                                "      2 persistentvolumeclaims",
+                                "Left out, because it belongs to a Pod:",
+                                "deployment.apps/web unchanged",
+                                "configmap/settings differs in .data.colour",
                                 "folder 700",
                                 "configmap/probe created",
                                 "conversion webhook",
@@ -230,12 +261,15 @@ class RestoreObjectsTest {
                 shown);
         assertFalse(shown.contains("s3cr3t") || shown.contains("czNjcjN0"), shown);
         assertEquals(
-                "czNjcjN0 3 8080 7 new",
+                "czNjcjN0 6 7312345678901234567 new data Bound registry",
                 live.shell(
                         """
                 get() { kubectl -n $1 get $2 -o "jsonpath={$3} "; }
                 get billing secret/api-key .data.key; get shop deployment/web .spec.replicas
-                get shop service/web '.spec.ports[0].targetPort'; get shop widget/blue .size; get shop configmap/settings .data.colour
+                get shop widget/blue .size; get shop configmap/settings .data.colour
+            get shop pvc/data-db-0 .spec.volumeName; get shop pvc/data-db-0 .status.phase
+            get shop pod/db-0 '.spec.imagePullSecrets[0].name'; get shop ciliumendpoints '.items[*]'
+            [ -n "$(get shop secret/deployer .data.token | tr -d ' ')" ]
                 """));
         assertEquals(before, live.shell(laterObject));
     }

@@ -1,10 +1,5 @@
 package runbooks;
 
-import java.util.LinkedHashMap;
-import java.time.Instant;
-import java.nio.file.Files;
-import java.util.HashMap;
-import java.util.regex.Pattern;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -21,11 +16,16 @@ import practice.Worlds;
 
 import support.RestoreFixture;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** The first trial changes only what it creates, and removes all of that. */
 @Tag("slow")
@@ -76,33 +76,58 @@ class TrialRunbookTest {
     }
 
     @Test
-void the_optional_copy_works_under_its_printed_policy_and_is_removed() throws Exception {
- RunbookTest.mustHaveTools(TRIAL);
- List<String> blocks = Pattern.compile("(?s)```shell\n(.*?)```").matcher(String.join("\n", PAGE.lines())).results().map(block -> block.group(1)).toList();
- World volumes = Worlds.kops("t.invalid", Worlds.REGION, Worlds.TagSet.KOPS_1_26, List.of("main", "events"), new LinkedHashMap<>(Map.of("a", "eu-central-1a")));
- try (Cloud cloud = Cloud.start(volumes.plus(Worlds.set("t", volumes, Instant.now())), RestoreFixture.quick())) {
-  Map<String, String> env = new HashMap<>(environment(cloud));
-  env.putAll(Map.of("TRIAL", "t", "EVIDENCE", folder.toString()));
-  String profile = "[profile trial-copy]\naws_access_key_id = x\naws_secret_access_key = x\n";
-  env.put("AWS_CONFIG_FILE", Files.writeString(folder.resolve("config"), profile).toString());
-  String values = ". runbooks/commands.sh\n" + blocks.get(0) + "KEY=" + Worlds.kmsKey("eu-west-1") + "\n";
+    void the_optional_copy_works_under_its_printed_policy_and_is_removed() throws Exception {
+        RunbookTest.mustHaveTools(TRIAL);
+        List<String> blocks =
+                Pattern.compile("(?s)```shell\n(.*?)```")
+                        .matcher(String.join("\n", PAGE.lines()))
+                        .results()
+                        .map(block -> block.group(1))
+                        .toList();
+        World volumes =
+                Worlds.kops(
+                        "t.invalid",
+                        Worlds.REGION,
+                        Worlds.TagSet.KOPS_1_26,
+                        List.of("main", "events"),
+                        new LinkedHashMap<>(Map.of("a", "eu-central-1a")));
+        try (Cloud cloud =
+                Cloud.start(
+                        volumes.plus(Worlds.set("t", volumes, Instant.now())),
+                        RestoreFixture.quick())) {
+            Map<String, String> env = new HashMap<>(environment(cloud));
+            env.putAll(Map.of("TRIAL", "t", "EVIDENCE", folder.toString()));
+            String profile =
+                    "[profile trial-copy]\naws_access_key_id = x\naws_secret_access_key = x\n";
+            env.put(
+                    "AWS_CONFIG_FILE",
+                    Files.writeString(folder.resolve("config"), profile).toString());
+            String values =
+                    ". runbooks/commands.sh\n"
+                            + blocks.get(0)
+                            + "KEY="
+                            + Worlds.kmsKey("eu-west-1")
+                            + "\n";
 
-  paste(values + blocks.get(1), env);
-  cloud.policy(Files.readString(folder.resolve("copy-policy.json")));
-  paste(values + blocks.get(2), env);
-  assertEquals(2, cloud.snapshots("eu-west-1").size());
-  cloud.policy(String.join("\n", PAGE.lines()).split("```(json)?")[1]);
-  paste(values + blocks.get(3), env);
-  assertEquals(List.of(), cloud.snapshots("eu-west-1"));
- }
-}
+            paste(values + blocks.get(1), env);
+            cloud.policy(Files.readString(folder.resolve("copy-policy.json")));
+            paste(values + blocks.get(2), env);
+            assertEquals(2, cloud.snapshots("eu-west-1").size());
+            cloud.policy(String.join("\n", PAGE.lines()).split("```(json)?")[1]);
+            paste(values + blocks.get(3), env);
+            assertEquals(List.of(), cloud.snapshots("eu-west-1"));
+        }
+    }
 
-private void paste(String text, Map<String, String> env) throws Exception {
- List<String> output = RunbookShell.paste(List.of(text), env, Files.createTempDirectory(folder, "shell")).answers().get(0);
- assertEquals(List.of(), RunbookShell.failures(output), output.toString());
-}
+    private void paste(String text, Map<String, String> env) throws Exception {
+        List<String> output =
+                RunbookShell.paste(List.of(text), env, Files.createTempDirectory(folder, "shell"))
+                        .answers()
+                        .get(0);
+        assertEquals(List.of(), RunbookShell.failures(output), output.toString());
+    }
 
-/** Subshells let each command run after an earlier one failed, as in an interactive shell. */
+    /** Subshells let each command run after an earlier one failed, as in an interactive shell. */
     @Test
     void no_command_writes_if_the_name_is_empty_and_kops_points_at_a_real_cluster()
             throws Exception {

@@ -250,8 +250,8 @@ class ScheduledCopiesTest {
         "--template --region eu-west-1 --to-region eu-west-1, must differ",
         "--template --to-region eu-west-1 --kms-key arn:aws:kms:us-east-1:123456789012:key/a, must be in eu-west-1",
         "--template --to-region eu-west-1a, is not a region",
-"--template --to-region eu-west1, is not a region",
-"--dockerfile --to-region eu-west-1, require --template"
+        "--template --to-region eu-west1, is not a region",
+        "--dockerfile --to-region eu-west-1, require --template"
     })
     void wrong_usage_is_explained(String typed, String why) {
         Harness.Ran ran = scheduled(typed);

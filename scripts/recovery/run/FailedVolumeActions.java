@@ -156,7 +156,9 @@ record FailedVolumeActions(
                                                 + (each.isCompleted()
                                                         ? " cannot be read."
                                                         : " has not completed in time."))
-                        .orElse("EC2 could not snapshot it." + own.map(failed -> " " + failed.whyFailed()).orElse(""));
+                        .orElse(
+                                "EC2 could not snapshot it."
+                                        + own.map(failed -> " " + failed.whyFailed()).orElse(""));
         seen.record()
                 .followUp(
                         Problem.warning(

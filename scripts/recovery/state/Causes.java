@@ -33,7 +33,8 @@ public final class Causes {
     public Causes(Observation now, boolean isRecovering) {
         FailedVolume.in(now).forEach(failed -> findings.add(failed.finding()));
         for (EtcdCluster etcd : now.etcds()) {
-            warnings.addAll(outdatedStatuses(etcd, now)); warnings.addAll(VolumeHealth.degraded(etcd, now.facts()));
+            warnings.addAll(outdatedStatuses(etcd, now));
+            warnings.addAll(VolumeHealth.degraded(etcd, now.facts()));
             warnings.addAll(strangers(now.commits(etcd.etcd())));
             List<MemberHealth> members = members(etcd, now);
             diagnose(etcd, members, now);

@@ -34,8 +34,8 @@ public record VolumeFailure(
         OK,
 
         /** The check io-performance is severely degraded. */
-WARNING,
-/** The check io-performance is stalled. */
+        WARNING,
+        /** The check io-performance is stalled. */
         IMPAIRED,
 
         /** The check io-enabled fails until EnableVolumeIO is called. */

@@ -102,7 +102,8 @@ final class VolumeFailures {
     /** Whether the attached EBS status check of this instance fails. */
     boolean impairs(World.Instance instance) {
         return byVolume.keySet().stream()
-                .filter(volume -> statusOf(volume) != VolumeFailure.Status.OK).filter(volume -> statusOf(volume) != VolumeFailure.Status.WARNING)
+                .filter(volume -> statusOf(volume) != VolumeFailure.Status.OK)
+                .filter(volume -> statusOf(volume) != VolumeFailure.Status.WARNING)
                 .flatMap(volume -> account.volumes.find(volume).stream())
                 .anyMatch(volume -> volume.attachedTo().equals(instance.id()));
     }
