@@ -1244,11 +1244,17 @@ read_objects() ( # namespace, [kind/name...]
     namespace=${1:?name a namespace} is_whole=false unread='' && shift
     if [ $# -gt 0 ]; then
         get "$@" || fail "$(cat "$COPY/errors")"
+        # Without its claims, a StatefulSet would create empty ones.
+        rules claim_patterns -r "$COPY/found.json" >"$COPY/patterns" && claims=$("$COPY/kubectl" get -n "$namespace" pvc -o name) || exit
+        for claim in $(printf '%s\n' "$claims" | grep -xEf "$COPY/patterns"); do
+            get "$claim" || fail "$(cat "$COPY/errors")"
+        done
     else
         is_whole=true
         get namespace "$namespace" || fail "$(cat "$COPY/errors")"
         jq -e '.metadata.deletionTimestamp | not' "$COPY/found.json" >/dev/null ||
             fail "$namespace was already being deleted. Open an earlier recovery point."
+        get "$(rules 'prerequisites - ["namespace", "persistentvolume"] | join(",")' -nr)" || fail "$(cat "$COPY/errors")"
         kinds=$("$COPY/kubectl" api-resources --namespaced --verbs=create,list -o name) || exit
         get "$(printf '%s\n' "$kinds" | grep -vxE 'events(\.events\.k8s\.io)?' | paste -sd , -)" ||
             unread=$(grep -v '^Warning:' "$COPY/errors") || exit
@@ -1256,7 +1262,7 @@ read_objects() ( # namespace, [kind/name...]
     "$COPY/kubectl" api-resources --no-headers >"$COPY/resources" || exit
     sed -E "$QUOTE_INTEGERS" "$COPY/found.json" |
         rules "selection($is_whole) + {\$unread}" -s --arg unread "$unread" >"$COPY/objects.json" || exit
-    rules 'left_out_lines, "To restore:", "  " + (.objects[] | id)' -r "$COPY/objects.json" || exit
+    rules 'left_out_lines, "To restore:", "  " + (.objects[] | id), generated_secrets_lines' -r "$COPY/objects.json" || exit
     [ -z "$unread" ] || fail "Some kinds could not be read: $unread"
 )
 
@@ -1297,11 +1303,8 @@ restore_objects() ( # [--yes]
     read_live
     if [ "$*" = --yes ]; then
         create is_prerequisite
-        if [ "$(rules 'any(findings($live)[]; .blocks) and any(.objects[]; is_prerequisite | not)')" = false ]; then
-            create 'is_prerequisite | not'
-        else
-            echo "Workloads are created only once their accounts, claims and settings are there."
-        fi
+        blockers=$(rules 'blocker_lines($live)') || exit
+        if [ -z "$blockers" ]; then create 'is_prerequisite | not'; else printf '%s\n' "$blockers"; fi
         restore_owners
     else
         rules left_out_lines

@@ -13,10 +13,10 @@ def is_claim: kind == "persistentvolumeclaim";
 # Why an object does not come back with its namespace, or null.
 def reason_to_leave_out($all):
     (.metadata.ownerReferences // []) as $owners
-    | if .metadata.deletionTimestamp then "it was being deleted"
-    elif any($owners[]; .kind == "Pod") then "it belongs to a Pod"
-    # The owner would create an empty one.
+    | if any($owners[]; .kind == "Pod") then "it belongs to a Pod"
+    # Its owner would create an empty one. A deleted claim stays in use until its Pod ends.
     elif is_claim then null
+    elif .metadata.deletionTimestamp then "it was being deleted"
     elif any($owners[]; .controller) then
         if kind == "secret" then "its owner creates it again, PERHAPS WITH OTHER VALUES" else "its owner creates it again" end
     elif kind == "job.batch" then "it would run again"
@@ -54,6 +54,9 @@ def prerequisites: [
 ];
 def is_prerequisite: kind | IN(prerequisites[]);
 
+# A token may belong to an account that an operator has yet to create.
+def holds_back_workloads: is_prerequisite and kind != "service" and (is_token | not);
+
 # A new quota refuses objects until its usage has been counted.
 def position: kind as $kind | [$kind == "resourcequota", (prerequisites | index($kind) // length)];
 
@@ -74,6 +77,17 @@ def selection($is_whole_namespace):
     };
 
 def left_out_lines: .left_out | group_by(.reason)[] | "Left out, because \(.[0].reason):", "  " + .[].id;
+
+# An operator's new password would not open the retained data.
+def generated_secrets_lines:
+    (.objects[0] | id) as $namespace | [.left_out[].id | select(startswith("secret/"))] | select(length > 0)
+    | "WARNING: Secrets are left out. If one has a generated password or key, restore",
+        "it before its owner. Repeat this step with those that you need:",
+        "  OBJECTS='\($namespace) \(join(" "))'";
+
+def claim_patterns:
+    items | select(kind == "statefulset.apps")
+    | "persistentvolumeclaim/\(.spec.volumeClaimTemplates[]?.metadata.name)-\(.metadata.name)-[0-9]+";
 
 # The live objects that the comparison needs.
 def references:
@@ -103,10 +117,12 @@ def patch_command($patch):
 # Kubernetes creates this account with the namespace. A Pod gets its settings only when it is created.
 def account_finding($account):
     (comparable | del(.secrets)) as $wanted | ($account | comparable) as $found
-    | select($wanted * $found != $found)
+    | (($wanted.imagePullSecrets // []) - ($found.imagePullSecrets // [])) as $lacking
+    | ($wanted * $found | if $lacking == [] then . else .imagePullSecrets = $found.imagePullSecrets + $lacking end) as $merged
+    | select($merged != $found)
     | {
         line: "lacks its settings", blocks: true,
-        command: ($account | patch_command($wanted * $found | del(.apiVersion, .kind, .metadata["name", "namespace"])))
+        command: ($account | patch_command($merged | del(.apiVersion, .kind, .metadata["name", "namespace"])))
     };
 
 # The volume keeps the claim's name, so that no other claim can take it.
@@ -121,10 +137,10 @@ def volume_finding($claim; $volume):
 
 def finding($live):
     $live[id] as $found
-    | if $found == null then {line: "is missing", blocks: is_prerequisite}
-    elif $found.metadata.deletionTimestamp then {line: "is being deleted", blocks: is_prerequisite}
+    | if $found == null then {line: "is missing", blocks: holds_back_workloads}
+    elif $found.metadata.deletionTimestamp then {line: "is being deleted", blocks: holds_back_workloads}
     elif is_claim and .spec.volumeName and .spec.volumeName != $found.spec.volumeName then
-        {line: "does not have its volume \(.spec.volumeName)", blocks: true}
+        {line: "does not have its volume \(.spec.volumeName). See Other errors in the runbook", blocks: true}
     elif is_claim and .spec.volumeName and $found.status.phase != "Bound" then
         volume_finding($found; $live["persistentvolume/" + .spec.volumeName])
     elif $found | awaits_owners then {line: "is unfinished. Run restore_objects --yes"}
@@ -134,6 +150,11 @@ def finding($live):
     end;
 
 def findings($live): [.objects[] | {id: id} + finding($live)];
+
+def blocker_lines($live):
+    select(any(.objects[]; (is_prerequisite | not) and $live[id] == null))
+    | [findings($live)[] | select(.blocks).id] | select(length > 0)
+    | "No workload is created until these are right, or removed from objects.json:", "  " + .[];
 
 def comparison_lines($live):
     findings($live) as $findings | (.objects | length) as $count

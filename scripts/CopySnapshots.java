@@ -138,8 +138,8 @@ public final class CopySnapshots extends PlannedCommand {
         names().mustHaveTrace(facts.withSnapshots(snapshots), cluster);
         List<SnapshotSet> sets = toCopy(snapshots, cluster, here.region());
         if (isOnceADay) {
-            DailyCopy today = DailyCopy.of(cluster, new Ec2Queries(there).snapshotsOfCluster(cluster), report().startedAt());
-            if (today.covers(sets)) {
+            DailyCopy today = DailyCopy.of(sets, new Ec2Queries(there).snapshotsOfCluster(cluster), report().startedAt());
+            if (today.isComplete()) {
                 return Outcome.UNCHANGED;
             }
             List<Problem> lasting = today.lastingFailures();

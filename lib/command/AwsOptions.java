@@ -66,9 +66,10 @@ public final class AwsOptions {
     }
 
     /** The same, in another region and perhaps with another profile. */
-    Connection connect(Map<String, String> env, String otherRegion, Optional<String> otherProfile) {
+    Connection connect(Map<String, String> env, String otherRegion, Optional<String> otherProfile,
+            Consumer<String> onOtherIdentity) {
         return Connection.open(Optional.of(otherRegion), otherProfile.or(() -> Optional.ofNullable(profile)),
-                Optional.ofNullable(endpoint), env);
+                Optional.ofNullable(endpoint), env, onOtherIdentity);
     }
 
     /** The region that options and environment name; {@code *} where nobody would know without asking. */

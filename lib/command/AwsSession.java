@@ -63,7 +63,7 @@ public final class AwsSession {
 
     /** Opens a separate connection to another region, optionally with another profile. */
     public Connection connect(String region, Optional<String> profile) {
-        return prepare(aws.connect(console.env(), region, profile));
+        return prepare(aws.connect(console.env(), region, profile, onOtherIdentity));
     }
 
     private Connection prepare(Connection opened) {

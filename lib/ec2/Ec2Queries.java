@@ -387,6 +387,13 @@ public final class Ec2Queries implements ClusterSearch {
                 filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)), filter("instance-state-name", List.of("running")));
     }
 
+    /** What ssh needs to know about a running node. */
+    public record NodeLogin(
+            String instance,
+            Optional<String> privateAddress,
+            Optional<String> publicAddress,
+            Optional<String> image) {}
+
     public List<NodeLogin> logins(Collection<String> instances) {
         return inBatches(instances, batch -> paged("describing instances in " + region, token -> {
             var reply = ec2.describeInstances(r -> r.maxResults(PAGE).filters(filter("instance-id", batch)).nextToken(token));

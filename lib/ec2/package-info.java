@@ -3,7 +3,6 @@
 //SOURCES Ec2Queries.java
 //SOURCES Ec2Writer.java
 //SOURCES LabelFallback.java
-//SOURCES NodeLogin.java
 //SOURCES TimePrefixes.java
 
 /**

@@ -23,41 +23,35 @@ import java.util.stream.Collectors;
  * What the second region has of one UTC day. AWS Lambda cannot wait for hours until EC2 accepts a
  * copy, so later runs finish it.
  *
+ * @param etcds those that a complete copy has
  * @param copies of the snapshots that were taken on this day, including those that failed
  */
-public record DailyCopy(String cluster, List<Snapshot> copies) {
+public record DailyCopy(String cluster, List<String> etcds, List<Snapshot> copies) {
     /** Each failed attempt leaves a snapshot behind. */
     private static final int MOST_ATTEMPTS = 3;
 
     private static final Set<SnapshotSet.Verdict> ACCEPTED =
             Set.of(SnapshotSet.Verdict.RESTORABLE, SnapshotSet.Verdict.PENDING);
 
-    public static DailyCopy of(String cluster, List<Snapshot> inSecondRegion, Instant now) {
-        Instant midnight = now.truncatedTo(ChronoUnit.DAYS);
-        return new DailyCopy(
-                cluster,
-                inSecondRegion.stream()
-                        .filter(snapshot -> snapshot.tags().containsKey(OwnTags.COPY_OF))
-                        .filter(copy -> !copy.startAt().isBefore(midnight))
-                        .toList());
-    }
+/** @param latest the parts of the latest snapshot set. Its copies count even if it is from an earlier day */
+public static DailyCopy of(List<SnapshotSet> latest, List<Snapshot> inSecondRegion, Instant now) {
+ Instant midnight = now.truncatedTo(ChronoUnit.DAYS);
+ List<Snapshot> copies = new ArrayList<>();
+ for (Snapshot snapshot : inSecondRegion) {
+  boolean isOfLatest = latest.get(0).set().equals(snapshot.tags().get(OwnTags.SET));
+  boolean isCurrent = isOfLatest || !snapshot.startAt().isBefore(midnight);
+  if (isCurrent && snapshot.tags().containsKey(OwnTags.COPY_OF)) { copies.add(snapshot); }
+ }
+ return new DailyCopy(latest.get(0).cluster(), latest.stream().map(SnapshotSet::etcd).toList(), copies);
+}
 
-    /**
-     * Whether one copied snapshot set has all these etcd clusters, or will have. Its source may
-     * have been pruned since.
-     */
-    public boolean covers(List<SnapshotSet> latest) {
-        List<String> wanted = latest.stream().map(SnapshotSet::etcd).toList();
-        Map<String, List<String>> etcdsBySet = new HashMap<>();
-        for (SnapshotSet copied : sets()) {
-            if (ACCEPTED.contains(copied.verdict())) {
-                etcdsBySet
-                        .computeIfAbsent(copied.set(), name -> new ArrayList<>())
-                        .add(copied.etcd());
-            }
-        }
-        return etcdsBySet.values().stream().anyMatch(etcds -> etcds.containsAll(wanted));
-    }
+    
+/** Whether EC2 has accepted all copies of one snapshot set. Its source may have been pruned since. */
+public boolean isComplete() {
+return sets().stream().filter(copied -> ACCEPTED.contains(copied.verdict())).collect(Collectors.groupingBy(SnapshotSet::set)).values().stream().anyMatch(this::hasEveryEtcd);
+}
+
+private boolean hasEveryEtcd(List<SnapshotSet> parts) { return parts.stream().map(SnapshotSet::etcd).toList().containsAll(etcds); }
 
     /** The errors that end the day's attempts, once a snapshot has failed too often. */
     public List<Problem> lastingFailures() {
@@ -79,7 +73,7 @@ public record DailyCopy(String cluster, List<Snapshot> copies) {
             boolean isRestorable =
                     parts.stream()
                             .allMatch(part -> part.verdict() == SnapshotSet.Verdict.RESTORABLE);
-            if (!parts.isEmpty() && isRestorable) {
+            if (hasEveryEtcd(parts) && isRestorable) {
                 return Optional.of(parts);
             }
         }

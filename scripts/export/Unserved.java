@@ -1,5 +1,6 @@
 package scripts.export;
 
+import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
 
@@ -168,7 +169,7 @@ public final class Unserved {
             isComplete &= one.differences.uncompared().isEmpty();
         }
         if (reversedOrder().isPresent()) {
-            return "--not-in names the older recovery point. To find deleted objects, swap the names";
+            return "The names may be swapped: this shows " + Plural.of(lost.size(), "later object") + ", and no deleted ones";
         }
         if (lost.isEmpty()) {
             return isComplete

@@ -75,7 +75,7 @@ class InspectBackupsTest {
             assertEquals(List.of("gone"), ran.json().at("/not_in/0/lost").findValuesAsText("name"));
             assertEquals(List.of("2"), ran.texts("inspected_backups", "keys"));
             String back = tool.inspect(naming(LATER, "--not-in", EARLIER, "-o", "table")).out();
-            assertTrue(back.startsWith("--not-in names the older"), back);
+            assertTrue(back.startsWith("The names may be swapped"), back);
             assertEquals(List.of(), ran.warnings());
             assertEquals(
                     List.of("ORDER_REVERSED"),

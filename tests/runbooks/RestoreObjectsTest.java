@@ -228,7 +228,7 @@ class RestoreObjectsTest {
                                 "! restore_objects",
                                 "! kubectl get namespace shop"));
                 steps.addAll(List.of(PRINTED_COMMANDS, restore, "restore_objects"));
-                steps.addAll(List.of("OBJECTS='job/migrate configmap/settings'", read, restore));
+                steps.addAll(List.of("OBJECTS='job/migrate statefulset/db configmap/settings'", read, restore));
                 steps.addAll(List.of(SHOP + NEXT_DEPLOY, "! " + restore, PROBES, block.text()));
             } else {
                 steps.add(block.text());
@@ -254,7 +254,7 @@ class RestoreObjectsTest {
                                 "Left out, because it belongs to a Pod:",
                                 "deployment.apps/web unchanged",
                                 "configmap/settings differs in .data.colour",
-                                "folder 700",
+                                "4 of 4 objects match the copy.", "folder 700",
                                 "configmap/probe created",
                                 "conversion webhook",
                                 "anonymous 401")),
@@ -267,9 +267,9 @@ class RestoreObjectsTest {
                 get() { kubectl -n $1 get $2 -o "jsonpath={$3} "; }
                 get billing secret/api-key .data.key; get shop deployment/web .spec.replicas
                 get shop widget/blue .size; get shop configmap/settings .data.colour
-            get shop pvc/data-db-0 .spec.volumeName; get shop pvc/data-db-0 .status.phase
-            get shop pod/db-0 '.spec.imagePullSecrets[0].name'; get shop ciliumendpoints '.items[*]'
-            [ -n "$(get shop secret/deployer .data.token | tr -d ' ')" ]
+                get shop pvc/data-db-0 .spec.volumeName; get shop pvc/data-db-0 .status.phase
+                get shop pod/db-0 '.spec.imagePullSecrets[0].name'; get shop ciliumendpoints '.items[*]'
+                [ -n "$(get shop secret/deployer .data.token | tr -d ' ')" ]
                 """));
         assertEquals(before, live.shell(laterObject));
     }

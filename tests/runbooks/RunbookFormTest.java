@@ -201,6 +201,7 @@ class RunbookFormTest {
         Set<String> codes = Stream.concat(Arrays.stream(Reason.Code.values()), Arrays.stream(ProblemCode.values()))
                 .map(ReportCode::word).collect(Collectors.toCollection(TreeSet::new));
         Arrays.stream(Verdict.values()).forEach(verdict -> codes.add(verdict.name()));
+        Arrays.stream(ProblemCode.values()).forEach(id -> codes.add(id.name()));
         CODE.matcher(text(page)).results().map(m -> m.group(1)).forEach(code ->
                 assertTrue(codes.contains(code), page.name() + " names " + code));
     }

@@ -1,6 +1,6 @@
 package scripts.recovery.nodes;
 
-import ec2.NodeLogin;
+import ec2.Ec2Queries.NodeLogin;
 
 import scripts.recovery.nodes.NodeCommands.Exit;
 

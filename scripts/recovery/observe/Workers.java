@@ -7,7 +7,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 
 import ec2.Ec2Queries;
-import ec2.NodeLogin;
+import ec2.Ec2Queries.NodeLogin;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.state.Halt;
