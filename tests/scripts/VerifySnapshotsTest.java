@@ -133,7 +133,7 @@ public class VerifySnapshotsTest {
                 row("the newest set lacks a member of events", THREE).set("s1", "2H")
                         .set("s2", "1H", of("events", "c"), VerifySnapshotsTest::missing).ends(fresh, ok, "NEWEST_SET warning"),
                 row("EC2 gave up on a snapshot", THREE).set("s1", "1H", of("main", "a"), s -> s.state("error", "10%"))
-                        .ends(stale, "NO_SET error", ok),
+                        .ends(stale, "NO_SET error", ok, "SNAPSHOT_FAILED error"),
                 row("EC2 gave up on a snapshot, which was taken again", THREE)
                         .set("s1", "1H", of("main", "a"), s -> s.id(Worlds.id("snap", "again")).state("error", "10%"))
                         .set("s1", "50M", of("main", "a").negate(), VerifySnapshotsTest::missing).with("--max-skew", "1h")
