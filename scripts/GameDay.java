@@ -130,7 +130,7 @@ public final class GameDay extends ReportingCommand {
 
     @Override
     protected void table(PrintWriter out) {
-        new DayTable(out, console()::painted).print(day);
+        new DayTable(out, console()).print(day);
     }
 
     @Override

@@ -53,7 +53,9 @@ public record RowsBlock(Rows table) implements Block {
     }
 
     private static String command(String line) {
-        return "<code class=\"command\">" + escaped(line) + "</code>";
+        // A browser would break an option between its hyphens.
+        String text = escaped(line).replaceAll("(?<= )--[a-z-]+", "<span class=\"id\">$0</span>");
+        return "<code class=\"command\">" + text + "</code>";
     }
 
     private static String cell(Row.Cell cell) {

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +33,7 @@ public record Console(
     private static final int TEXT_WIDTH = 80;
     /** A terminal that nobody sees may say that it has no columns. */
     private static final int LEAST_WIDTH = 40;
-    private static final String HANGING = "    ";
+    private static final int HANGING = 4;
     private static final Pattern COMMAND = Pattern.compile("\\b(jbang|aws|kubectl|commands\\.sh|on_node) | --\\S+ .*--");
 
     public Console {
@@ -73,16 +72,12 @@ public record Console(
         if (!errIsTerminal || line.length() <= LEAST_WIDTH || COMMAND.matcher(line).find()) {
             return List.of(line);
         }
-        int width = width(true);
-        if (line.length() <= width) {
-            return List.of(line);
-        }
-        String indent = " ".repeat(line.length() - line.stripLeading().length());
-        List<String> lines = new ArrayList<>();
-        for (String part : RowText.broken(line.strip(), width - indent.length() - HANGING.length())) {
-            lines.add(indent + (lines.isEmpty() ? "" : HANGING) + part);
-        }
-        return lines;
+        return RowText.hanging(line, width(true), HANGING);
+    }
+
+    /** A line for stdout. On a terminal it is broken between words, and continues with this further indentation. */
+    public List<String> fitted(String line, int hanging) {
+        return outIsTerminal ? RowText.hanging(line, width(), hanging) : List.of(line);
     }
 
     public static Console system() {

@@ -188,12 +188,26 @@ public final class RowText {
         broken(text, width - before.length()).forEach(line -> out.println(before + line));
     }
 
+    /** A line that continues with this further indentation if it is too long. */
+    static List<String> hanging(String line, int width, int hanging) {
+        String text = line.stripLeading();
+        String indent = " ".repeat(line.length() - text.length());
+        String first = broken(text, width - indent.length()).get(0);
+        List<String> lines = new ArrayList<>(List.of(indent + first));
+        String rest = text.substring(first.length()).strip();
+        if (!rest.isEmpty()) {
+            String deeper = indent + " ".repeat(hanging);
+            broken(rest, width - deeper.length()).forEach(part -> lines.add(deeper + part));
+        }
+        return lines;
+    }
+
     /** Lines of this length, or of one long word. */
     static List<String> broken(String text, int length) {
         List<String> lines = new ArrayList<>();
         String line = "";
         for (String word : BETWEEN_WORDS.split(text)) {
-            if (!line.isEmpty() && line.length() + 1 + word.length() > length) {
+            if (!line.isEmpty() && TerminalText.columns(line + " " + word) > length) {
                 lines.add(line);
                 line = "";
             }

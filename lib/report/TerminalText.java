@@ -53,6 +53,11 @@ public final class TerminalText extends PrintWriter {
         return colour ? MARK + code + "m" + text + MARK + "0m" : text;
     }
 
+    /** Colours take no room. */
+    static int columns(String text) {
+        return COLOUR.matcher(text).replaceAll("").length();
+    }
+
     private static String withoutPasswords(String text) {
         return text.contains("://") ? PASSWORD.matcher(text).replaceAll("$1***@") : text;
     }

@@ -12,7 +12,6 @@ import sets.SnapshotSets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,25 +32,41 @@ public record DailyCopy(String cluster, List<String> etcds, List<Snapshot> copie
     private static final Set<SnapshotSet.Verdict> ACCEPTED =
             Set.of(SnapshotSet.Verdict.RESTORABLE, SnapshotSet.Verdict.PENDING);
 
-/** @param latest the parts of the latest snapshot set. Its copies count even if it is from an earlier day */
-public static DailyCopy of(List<SnapshotSet> latest, List<Snapshot> inSecondRegion, Instant now) {
- Instant midnight = now.truncatedTo(ChronoUnit.DAYS);
- List<Snapshot> copies = new ArrayList<>();
- for (Snapshot snapshot : inSecondRegion) {
-  boolean isOfLatest = latest.get(0).set().equals(snapshot.tags().get(OwnTags.SET));
-  boolean isCurrent = isOfLatest || !snapshot.startAt().isBefore(midnight);
-  if (isCurrent && snapshot.tags().containsKey(OwnTags.COPY_OF)) { copies.add(snapshot); }
- }
- return new DailyCopy(latest.get(0).cluster(), latest.stream().map(SnapshotSet::etcd).toList(), copies);
-}
+    /**
+     * @param latest the parts of the latest snapshot set. Its copies count even if it is from an
+     *     earlier day
+     */
+    public static DailyCopy of(
+            List<SnapshotSet> latest, List<Snapshot> inSecondRegion, Instant now) {
+        Instant midnight = now.truncatedTo(ChronoUnit.DAYS);
+        List<Snapshot> copies = new ArrayList<>();
+        for (Snapshot snapshot : inSecondRegion) {
+            boolean isOfLatest = latest.get(0).set().equals(snapshot.tags().get(OwnTags.SET));
+            boolean isCurrent = isOfLatest || !snapshot.startAt().isBefore(midnight);
+            if (isCurrent && snapshot.tags().containsKey(OwnTags.COPY_OF)) {
+                copies.add(snapshot);
+            }
+        }
+        return new DailyCopy(
+                latest.get(0).cluster(), latest.stream().map(SnapshotSet::etcd).toList(), copies);
+    }
 
-    
-/** Whether EC2 has accepted all copies of one snapshot set. Its source may have been pruned since. */
-public boolean isComplete() {
-return sets().stream().filter(copied -> ACCEPTED.contains(copied.verdict())).collect(Collectors.groupingBy(SnapshotSet::set)).values().stream().anyMatch(this::hasEveryEtcd);
-}
+    /**
+     * Whether EC2 has accepted all copies of one snapshot set. Its source may have been pruned
+     * since.
+     */
+    public boolean isComplete() {
+        return sets().stream()
+                .filter(copied -> ACCEPTED.contains(copied.verdict()))
+                .collect(Collectors.groupingBy(SnapshotSet::set))
+                .values()
+                .stream()
+                .anyMatch(this::hasEveryEtcd);
+    }
 
-private boolean hasEveryEtcd(List<SnapshotSet> parts) { return parts.stream().map(SnapshotSet::etcd).toList().containsAll(etcds); }
+    private boolean hasEveryEtcd(List<SnapshotSet> parts) {
+        return parts.stream().map(SnapshotSet::etcd).toList().containsAll(etcds);
+    }
 
     /** The errors that end the day's attempts, once a snapshot has failed too often. */
     public List<Problem> lastingFailures() {

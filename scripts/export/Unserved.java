@@ -169,7 +169,9 @@ public final class Unserved {
             isComplete &= one.differences.uncompared().isEmpty();
         }
         if (reversedOrder().isPresent()) {
-            return "The names may be swapped: this shows " + Plural.of(lost.size(), "later object") + ", and no deleted ones";
+            return "The names may be swapped: this shows "
+                    + Plural.of(lost.size(), "later object")
+                    + ", and no deleted ones";
         }
         if (lost.isEmpty()) {
             return isComplete

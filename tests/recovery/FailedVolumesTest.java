@@ -186,6 +186,7 @@ class FailedVolumesTest extends ModelFixture {
         fail(TWO, "ruined");
         String plan = screen();
         assertTrue(plan.contains("Failed remount main gets the data of member a"), plan);
+        assertTrue(plan.contains("No write is lost if member a was"), plan);
         assertFalse(plan.matches(".*used member [bc].*"), plan);
 
         Harness.Ran ran = confirm().mustEnd("done", 0);
@@ -196,6 +197,19 @@ class FailedVolumesTest extends ModelFixture {
         assertTrue(
                 ran.err().matches("(?s).*API is back.*Still to do: add.*Ctrl-C is safe.*"),
                 ran.err());
+    }
+
+    @Test
+    void a_started_API_server_is_not_called_stopped_if_no_node_is_read_afterwards() {
+        fail(TWO, "ruined");
+        outage.nodes
+                .on("start_api_servers")
+                .nth(1)
+                .after(started -> outage.nodes.on(call -> true).fail());
+
+        Harness.Ran ran = confirm();
+
+        assertEquals("[]", ran.json().at("/nodes/0/stopped").toString(), ran.shown());
     }
 
     @Test

@@ -34,8 +34,8 @@ class ProgressLinesTest {
     void a_long_line_continues_indented() {
         assertEquals(
                 List.of(
-                        "Step 3/9 [0:12] Stop etcd and the API servers on all three control-plane",
-                        "    nodes, and detach their volumes"),
+                        "Step 3/9 [0:12] Stop etcd and the API servers on all three control-plane nodes,",
+                        "    and detach their volumes"),
                 printed(STEP, true));
     }
 

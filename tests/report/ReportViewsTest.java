@@ -92,7 +92,8 @@ class ReportViewsTest {
         run(command, "json");
         String above = command.page.substring(0, command.page.indexOf("</section>"));
         assertTrue(
-                above.contains("<code class=\"command\">./jbang snapshot-all --cluster c</code>"),
+                above.contains(
+                        "<code class=\"command\">./jbang snapshot-all <span class=\"id\">--cluster</span> c</code>"),
                 above);
     }
 

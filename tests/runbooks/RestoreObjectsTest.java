@@ -228,7 +228,11 @@ class RestoreObjectsTest {
                                 "! restore_objects",
                                 "! kubectl get namespace shop"));
                 steps.addAll(List.of(PRINTED_COMMANDS, restore, "restore_objects"));
-                steps.addAll(List.of("OBJECTS='job/migrate statefulset/db configmap/settings'", read, restore));
+                steps.addAll(
+                        List.of(
+                                "OBJECTS='job/migrate statefulset/db configmap/settings'",
+                                read,
+                                restore));
                 steps.addAll(List.of(SHOP + NEXT_DEPLOY, "! " + restore, PROBES, block.text()));
             } else {
                 steps.add(block.text());
@@ -254,7 +258,8 @@ class RestoreObjectsTest {
                                 "Left out, because it belongs to a Pod:",
                                 "deployment.apps/web unchanged",
                                 "configmap/settings differs in .data.colour",
-                                "4 of 4 objects match the copy.", "folder 700",
+                                "4 of 4 objects match the copy.",
+                                "folder 700",
                                 "configmap/probe created",
                                 "conversion webhook",
                                 "anonymous 401")),

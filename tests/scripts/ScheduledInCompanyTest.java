@@ -198,12 +198,13 @@ class ScheduledInCompanyTest {
         assertEquals("", template.at("/Parameters/PermissionsBoundary/Default").textValue());
     }
 
-@Test @Tag("ci")
-void a_snapshot_set_of_events_alone_is_not_the_copy_of_the_day() throws IOException {
-deploy(1, "");
-run(Duration.ofMinutes(20), "snapshot-all");
-Harness.in(cloud).snapshotAll("--etcd", "events", "--no-wait").mustEnd("done", 0);
-assertEquals(List.of(), run(Duration.ofHours(3), "snapshot-all|copy"));
-assertEachClusterHasCopyOf("20310303T010500Z");
-}
+    @Test
+    @Tag("ci")
+    void a_snapshot_set_of_events_alone_is_not_the_copy_of_the_day() throws IOException {
+        deploy(1, "");
+        run(Duration.ofMinutes(20), "snapshot-all");
+        Harness.in(cloud).snapshotAll("--etcd", "events", "--no-wait").mustEnd("done", 0);
+        assertEquals(List.of(), run(Duration.ofHours(3), "snapshot-all|copy"));
+        assertEachClusterHasCopyOf("20310303T010500Z");
+    }
 }

@@ -81,7 +81,7 @@ final class Closing {
         }
         List<String> started = new ArrayList<>(working);
         now.apiNodes().forEach(node -> started.add(node.id()));
-        nodes.startApiServers(started);
+        start(started);
         waits.onNodes().awaitApiServers(working);
         announceApi();
     }
@@ -114,14 +114,17 @@ final class Closing {
 
     /** On a node that lacks a member, it may exit at once. It is ready as soon as the member is. */
     private void startApiServers(List<String> working) throws Halt {
-        nodes.startApiServers(working);
+        start(working);
         List<String> others =
                 apiServers().stream().filter(node -> !working.contains(node)).toList();
         if (!others.isEmpty()) {
-            attempt(
-                    "Starting the API server next to a missing member",
-                    () -> nodes.startApiServers(others));
+            attempt("Starting the API server next to a missing member", () -> start(others));
         }
+    }
+
+    private void start(List<String> apiServers) throws Halt {
+        nodes.startApiServers(apiServers);
+        seen.stopped().startedApiServers(apiServers);
     }
 
     /** API servers that kept running accept writes as soon as the alarm is gone. */

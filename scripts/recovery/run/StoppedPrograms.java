@@ -60,6 +60,14 @@ public final class StoppedPrograms {
         add(node, "etcd-" + etcd);
     }
 
+    /** Ctrl-C may prevent the observation that would show it. */
+    void startedApiServers(Collection<String> nodes) {
+        nodes.stream()
+                .filter(byNode::containsKey)
+                .forEach(node -> byNode.get(node).remove(API_SERVER));
+        byNode.values().removeIf(SortedSet::isEmpty);
+    }
+
     private void add(String node, String program) {
         byNode.computeIfAbsent(node, id -> new TreeSet<>()).add(program);
     }

@@ -39,7 +39,7 @@ record FallbackView(RecoveryPlan plan) {
                 switch (point.loss()) {
                     case NONE -> "No write is lost.";
                     case NONE_IF_SURVIVOR_CURRENT ->
-                            "No write is lost if member " + members + " was up to date.";
+                            "No write is lost if " + members + " was up to date.";
                     case POSSIBLE, ALL_SINCE_SNAPSHOT -> "Later writes are then LOST.";
                 };
         return "%s gets %s, unless a new snapshot has more. %s".formatted(point.etcd(), data, loss);

@@ -126,6 +126,9 @@ public record LastLines(RecoveryRun run) {
         long ready = readyApiServers();
         long unknown = unknownNodes();
         String where = " on " + ready + " of " + Plural.of(run.now().allNodes().size(), "node");
+        if (unknown > 0 && unknown == run.now().allNodes().size()) {
+            return "Unknown, because no node was read.";
+        }
         if (unknown > 0) {
             return "Up" + where + ", and unknown on " + unknown + ".";
         }

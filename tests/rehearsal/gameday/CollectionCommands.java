@@ -24,7 +24,7 @@ import practice.CommandRunner;
 /** Runs the commands of this collection as their user does: as processes that find the practice cloud in their environment. */
 final class CollectionCommands {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int WIDTH = 110;
+    private static final int WIDTH = 78;
 
     private final Path jbang;
     private final CommandRunner runner;

@@ -4,8 +4,8 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import report.Console;
 
 /** A game day as text: the verdict first, then the proof, then the steps with their times. */
 public final class DayTable {
@@ -13,29 +13,28 @@ public final class DayTable {
     private static final String RED = "31";
 
     private final PrintWriter out;
-    private final BinaryOperator<String> painted;
+    private final Console console;
 
-    /** @param painted a text in the colour that a terminal's number names, where colours are wanted */
-    public DayTable(PrintWriter out, BinaryOperator<String> painted) {
+    public DayTable(PrintWriter out, Console console) {
         this.out = out;
-        this.painted = painted;
+        this.console = console;
     }
 
     public void print(Day day) {
         boolean good = day.verdict() == Day.Verdict.PROVED;
-        out.println(painted(day.verdict().label().toUpperCase(Locale.ROOT), good ? GREEN : RED) + "  " + day.scenario().name()
+        line(8, painted(day.verdict().label().toUpperCase(Locale.ROOT), good ? GREEN : RED) + "  " + day.scenario().name()
                 + ": " + day.because());
         day.proof().ifPresent(proof -> {
             out.println();
             proof(day, proof);
         });
         out.println();
-        day.entries().forEach(entry -> out.println(StepHistory.seconds(entry.took()) + "  "
+        day.entries().forEach(entry -> line(10, StepHistory.seconds(entry.took()) + "  "
                 + (entry.isCommand() ? "$ " + entry.command() + (entry.exitCode().orElse(0) == 0 ? "" : "  (exit "
                 + entry.exitCode().orElse(0) + ")") : entry.name()) + (entry.asWanted() ? "" : painted("  <- unexpected", RED))));
         out.println(StepHistory.seconds(day.took()) + "  in total");
         out.println();
-        out.println(day.setting() + ": " + day.claim());
+        line(0, day.setting() + ": " + day.claim());
     }
 
     private void proof(Day day, Proof proof) {
@@ -58,10 +57,14 @@ public final class DayTable {
     }
 
     private void row(String label, String value) {
-        out.println("  " + label + " ".repeat(Math.max(1, 16 - label.length())) + value);
+        line(16, "  " + label + " ".repeat(Math.max(1, 16 - label.length())) + value);
     }
 
     private String painted(String text, String code) {
-        return painted.apply(text, code);
+        return console.painted(text, code);
+    }
+
+    private void line(int hanging, String text) {
+        console.fitted(text, hanging).forEach(out::println);
     }
 }
