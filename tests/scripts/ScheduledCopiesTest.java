@@ -136,7 +136,12 @@ class ScheduledCopiesTest {
                 Stream.concat(words.stream().skip(1), Stream.of("--quiet")).toArray(String[]::new);
         Harness tool = Harness.in(cloud).with(env);
         return switch (words.get(0)) {
-            case "snapshot-all" -> tool.snapshotAll(options);
+            // Waiting for every snapshot set would be half of all calls.
+            case "snapshot-all" ->
+                    tool.snapshotAll(
+                            cloud.snapshots().isEmpty()
+                                    ? options
+                                    : RestoreFixture.with(options, "--no-wait"));
             case "verify-snapshots" -> tool.verifySnapshots(options);
             case "verify-quorum-volumes" -> tool.verify(options);
             case "copy-snapshots" -> tool.copySnapshots(options);

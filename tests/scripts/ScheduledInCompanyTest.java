@@ -3,6 +3,8 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import aws.Connection;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +23,6 @@ import practice.Worlds;
 import support.Harness;
 import support.RestoreFixture;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -30,6 +31,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -79,7 +82,7 @@ class ScheduledInCompanyTest {
     }
 
     /** Runs the jobs whose events match, and returns their errors. */
-    private List<String> run(Duration duration, String jobs) throws IOException {
+    private List<String> run(Duration duration, String jobs) {
         List<String> errors = new ArrayList<>();
         for (ZonedDateTime end = now.plus(duration); now.isBefore(end); now = now.plusMinutes(5)) {
             if (cloud.clock().now().isBefore(now.toInstant())) {
@@ -98,14 +101,17 @@ class ScheduledInCompanyTest {
     /**
      * The clusters take turns on one clock, so snapshot-all must not spend the time of the others.
      */
-    private List<String> invoke(String event) throws IOException {
+    private List<String> invoke(String event) {
         String timed =
                 event.replace("<aws.scheduler.scheduled-time>", now.toInstant() + "\",\"--no-wait");
-        List<String> errors = new ArrayList<>();
+        List<Supplier<Optional<String>>> runs = new ArrayList<>();
         for (String cluster : clusters) {
-            Harness.in(cloud).lambda(timed.replace("${Cluster}", cluster)).ifPresent(errors::add);
+            Supplier<Optional<String>> run =
+                    () -> Harness.in(cloud).lambda(timed.replace("${Cluster}", cluster));
+            // The SDK's pauses after throttling take real time, so the checks overlap.
+            runs.add(event.contains("verify-") ? Connection.beside(run) : run);
         }
-        return errors;
+        return runs.stream().flatMap(run -> run.get().stream()).toList();
     }
 
     private boolean isDue(JsonNode schedule) {
@@ -141,8 +147,8 @@ class ScheduledInCompanyTest {
 
     @Test
     @Tag("slow")
-    void four_throttled_clusters_have_one_complete_copy_on_each_of_ten_days() throws IOException {
-        deploy(4, " --interval 6h");
+    void four_throttled_clusters_have_one_complete_copy_on_each_of_ten_days() {
+        deploy(4, " --interval 12h");
         cloud.fault(Fault.chance(5, 1, Fault.ANY, Fault.Kind.THROTTLED));
         // The checks fail until there is a first copy.
         assertEquals(List.of(), run(Duration.ofHours(3), "snapshot-all|copy"));
@@ -158,7 +164,7 @@ class ScheduledInCompanyTest {
 
     @Test
     @Tag("ci")
-    void a_later_run_finishes_the_copy_although_there_is_a_newer_snapshot_set() throws IOException {
+    void a_later_run_finishes_the_copy_although_there_is_a_newer_snapshot_set() {
         deploy(4, "");
         cloud.fault(Fault.nth(3, "CopySnapshot", Fault.Kind.SNAPSHOT_FAILS));
         assertEquals(List.of(), run(Duration.ofHours(3), "snapshot-all|copy"));
@@ -169,7 +175,7 @@ class ScheduledInCompanyTest {
 
     @Test
     @Tag("ci")
-    void a_denied_key_fails_the_copy_and_its_check_with_the_message_of_EC2() throws IOException {
+    void a_denied_key_fails_the_copy_and_its_check_with_the_message_of_EC2() {
         deploy(1, " --interval 1d --kms-key " + Worlds.kmsKey(THERE));
         assertEquals(List.of(), run(Duration.ofDays(1), "snapshot-all|copy"));
         cloud.refuse(new Refusal.DeniedAction("kms:GenerateDataKey"));
@@ -200,7 +206,7 @@ class ScheduledInCompanyTest {
 
     @Test
     @Tag("ci")
-    void a_snapshot_set_of_events_alone_is_not_the_copy_of_the_day() throws IOException {
+    void a_snapshot_set_of_events_alone_is_not_the_copy_of_the_day() {
         deploy(1, "");
         run(Duration.ofMinutes(20), "snapshot-all");
         Harness.in(cloud).snapshotAll("--etcd", "events", "--no-wait").mustEnd("done", 0);

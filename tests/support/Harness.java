@@ -211,7 +211,7 @@ public final class Harness {
     }
 
     /** Invokes the Lambda function, and returns the error that Lambda would count. */
-    public Optional<String> lambda(String event) throws IOException {
+    public Optional<String> lambda(String event) {
         Map<String, String> variables = new HashMap<>(env);
         variables.putAll(Map.of("AWS_REGION", "eu-central-1", "AWS_ENDPOINT_URL", endpoint.toString()));
         PrintStream log = new PrintStream(OutputStream.nullOutputStream());
@@ -221,6 +221,8 @@ public final class Harness {
             return Optional.empty();
         } catch (IllegalStateException error) {
             return Optional.of(error.getMessage());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
