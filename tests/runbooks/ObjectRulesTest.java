@@ -1,0 +1,126 @@
+package runbooks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import node.Programs;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import support.Checkout;
+import support.Processes;
+
+/** Checks the rules of objects.jq that protect data, and those that RestoreObjectsTest omits. */
+@Tag("ci")
+class ObjectRulesTest {
+    private static final String FIXTURES =
+            """
+            include "objects";
+            def object($apiVersion; $kind): {$apiVersion, $kind, metadata: {name: "db", namespace: "shop"}};
+            def core($kind): object("v1"; $kind);
+            def owned_by($kind): {metadata: {ownerReferences: [{$kind, controller: true}]}};
+            def deleted: {metadata: {deletionTimestamp: "2026-12-30T09:15:00Z"}};
+            def token: core("Secret") + {type: "kubernetes.io/service-account-token"};
+            def account: core("ServiceAccount") | .metadata.name = "default";
+            def claim($volumeName): core("PersistentVolumeClaim") + {spec: {$volumeName}};
+            def volume($phase; $namespace): core("PersistentVolume") + {metadata: {name: "old", resourceVersion: "7"},
+                status: {$phase}, spec: {claimRef: {name: "db", $namespace, uid: "1"}}};
+            """;
+
+    private static String jq(String program) throws Exception {
+        assumeTrue(Programs.onPath("jq").isPresent(), "install jq");
+        Processes.Ended ended =
+                Processes.run(Checkout.root(), "jq", "-L", "runbooks", "-nrc", FIXTURES + program);
+        assertEquals(0, ended.code(), ended.err());
+        return ended.out().strip();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    claim("old") * owned_by("StatefulSet")         | ''
+                    claim("old") * deleted                         | ''
+                    claim("old") * owned_by("Pod")                 | it belongs to a Pod
+                    core("ConfigMap") * deleted                    | it was being deleted
+                    core("ConfigMap") * owned_by("Widget")         | its owner creates it again
+                    object("batch/v1"; "Job")                      | it would run again
+                    object("example.com/v1"; "Job")                | ''
+                    core("Pod") + {spec: {restartPolicy: "Never"}} | it would run again
+                    core("Endpoints")                              | ''
+                    """)
+    void a_namespace_leaves_out_what_must_not_come_back(String object, String reason)
+            throws Exception {
+        assertEquals(reason, jq("[%s] | selection(true).left_out[].reason".formatted(object)));
+    }
+
+    @Test
+    void a_generated_Secret_is_offered_before_its_owner() throws Exception {
+        String program =
+                """
+                [core("Secret") * owned_by("Widget"), core("Namespace")] | selection(true) | last(generated_secrets_lines)
+                """;
+        assertEquals("OBJECTS='namespace/db secret/db'", jq(program));
+    }
+
+    @Test
+    void claims_come_before_workloads_and_a_quota_comes_last() throws Exception {
+        String program =
+                """
+                [core("ResourceQuota"), object("apps/v1"; "StatefulSet"), claim("old"), core("Namespace")]
+                | [selection(true).objects[].kind] | join(" ")
+                """;
+        assertEquals("Namespace PersistentVolumeClaim StatefulSet ResourceQuota", jq(program));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    claim("old")                                | empty                  | true
+                    claim("old")                                | claim("new")           | true
+                    claim("old")                                | claim("old") * deleted | true
+                    claim("old")                                | claim("old")           | false
+                    core("Secret")                              | empty                  | true
+                    token                                       | empty                  | false
+                    core("Service")                             | empty                  | false
+                    account + {imagePullSecrets: [{name: "a"}]} | account                | true
+                    """)
+    void a_workload_waits_for_its_data_and_settings(String wanted, String live, String isHeld)
+            throws Exception {
+        String program =
+                """
+                {objects: [%s, object("apps/v1"; "StatefulSet")]} | [blocker_lines([%s] | by_id)] != []
+                """;
+        assertEquals(isHeld, jq(program.formatted(wanted, live)));
+    }
+
+    @Test
+    void only_the_claims_own_released_volume_is_patched() throws Exception {
+        String program =
+                """
+                claim("old") | finding([., volume("%s"; "%s")] | by_id).command | values
+                """;
+        assertEquals(
+                """
+                kubectl patch persistentvolume/old --type merge -p \
+                '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}},"metadata":{"resourceVersion":"7"}}'""",
+                jq(program.formatted("Released", "shop")));
+        assertEquals("", jq(program.formatted("Released", "billing")));
+        assertEquals("", jq(program.formatted("Bound", "shop")));
+    }
+
+    @Test
+    void a_changed_Secret_is_reported_without_its_values() throws Exception {
+        String program =
+                """
+                core("Secret") + {data: {key: "old"}} | finding([.data.key = "new"] | by_id).line
+                """;
+        assertEquals("differs in .data.key", jq(program));
+    }
+}
