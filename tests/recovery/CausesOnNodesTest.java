@@ -78,11 +78,10 @@ class CausesOnNodesTest extends OnNodesFixture {
         putAnHourLater("/late");
         repair("degraded", 21);
 
-        shell("on_node " + C + " 'etcdctl put /late original && save_data >/dev/null'");
-        shell(
-                "while_stopped c 'sed -i s/original/modified/g data/*/member/snap/db' && wait_for_leader "
-                        + C);
-        assertEquals(List.of("MEMBER_DIFFERS"), recover().texts("causes", "code"));
+        // etcd 3.5 compares its hash at the start, with the peers that its Raft snapshot names.
+        alterValueOnC();
+        awaitLog("found data inconsistency");
+        assertEquals(List.of("MEMBER_DAMAGED"), recover().texts("causes", "code"));
         repair("degraded", 21);
         assertAll(checks);
     }
@@ -98,6 +97,11 @@ class CausesOnNodesTest extends OnNodesFixture {
         repair("degraded", 21);
         assertEquals(
                 "db", shell("on_volume c 'ls etcd-ops/damaged-*/data/*/member/snap' | tail -n 1"));
+
+        alterValueOnC();
+        shell("wait_for_leader " + C);
+        assertEquals(List.of("MEMBER_DIFFERS"), recover().texts("causes", "code"));
+        repair("degraded", 21);
 
         shell("corrupt b c");
         awaitLog("invalid database");
@@ -116,6 +120,11 @@ class CausesOnNodesTest extends OnNodesFixture {
         assertRecovered("/early /filler /late");
         put("/again");
         assertAll(checks);
+    }
+
+    private void alterValueOnC() throws Exception {
+        shell("on_node " + C + " 'etcdctl put /late original && save_data >/dev/null'");
+        shell("while_stopped c 'sed -i s/original/modified/g data/*/member/snap/db'");
     }
 
     private void repair(String outcome, int code) throws Exception {
