@@ -55,11 +55,22 @@ class ObjectRulesTest {
                     """)
     void a_namespace_leaves_out_what_must_not_come_back(String object, String reason)
             throws Exception {
-        assertEquals(reason, jq("[%s] | selection(true).left_out[].reason".formatted(object)));
+        String selection = "[%s] | selection(true)".formatted(object);
+        assertEquals(reason, jq(selection + ".left_out[].reason"));
+        assertEquals(reason.isEmpty() ? "1" : "0", jq(selection + ".objects | length"));
     }
 
     @Test
-    void a_generated_Secret_is_offered_before_its_owner() throws Exception {
+    void the_Endpoints_of_a_Service_with_a_selector_are_left_out() throws Exception {
+        String program =
+                """
+                [core("Endpoints"), core("Service") + {spec: {selector: {app: "db"}}}] | selection(true).left_out[].id
+                """;
+        assertEquals("endpoints/db", jq(program));
+    }
+
+    @Test
+    void a_generated_Secret_is_offered_with_its_namespace() throws Exception {
         String program =
                 """
                 [core("Secret") * owned_by("Widget"), core("Namespace")] | selection(true) | last(generated_secrets_lines)
@@ -68,7 +79,7 @@ class ObjectRulesTest {
     }
 
     @Test
-    void claims_come_before_workloads_and_a_quota_comes_last() throws Exception {
+    void objects_are_sorted_for_creation() throws Exception {
         String program =
                 """
                 [core("ResourceQuota"), object("apps/v1"; "StatefulSet"), claim("old"), core("Namespace")]
