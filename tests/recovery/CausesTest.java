@@ -275,6 +275,7 @@ class CausesTest extends RecoverFixture {
     INVALID_DOWNGRADE   | invalid downgrade; server version is lower than determined cluster version
     WAL_ENTRY_TOO_LARGE | failed to read WAL, cannot be repaired: wal: max entry size limit exceeded
     MEMBER_DAMAGED      | panic: tocommit(90) is out of range [lastIndex(80)]
+    MEMBER_DAMAGED      | d7c7ea2241059884 found data inconsistency with peers
                     OUT_OF_MEMORY       | etcd process exited (error=<nil>, state=signal: killed)
                     OUT_OF_MEMORY       | fatal error: runtime: out of memory
                     DISK_SLOW           | slow fdatasync
