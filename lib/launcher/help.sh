@@ -37,15 +37,19 @@ each_command() { # what to do with each name and description. A package has no t
     done <"$COMMANDS"
 }
 
-show() { # name, description
-    printf '%s\n' "$2" | awk -v name="$1" '{
-        for (n = 1; n <= NF; n++) {
-            if (length(line " " $n) > 56) { printf "  %-22s%s\n", name, line; name = line = "" }
-            line = line " " $n
-        }
-        printf "  %-22s%s\n", name, line
-    }'
-}
+# Wraps at 80 columns in the shell, because a minimal image has no awk.
+show() ( # name, description
+    set -f
+    label=$1 text=''
+    for word in $2; do
+        if [ $((${#text} + 1 + ${#word})) -gt 56 ]; then
+            printf '  %-22s%s\n' "$label" "$text"
+            label='' text=''
+        fi
+        text="$text $word"
+    done
+    printf '  %-22s%s\n' "$label" "$text"
+)
 
 show_version() { # without a build. A package has no sources, so it records the version in a file.
     if [ -f "$root/start" ]; then
