@@ -64,7 +64,7 @@ import sets.SnapshotSets;
             "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1",
             "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1 --to-profile backups --set nightly --yes"})
 public final class CopySnapshots extends PlannedCommand {
-    @Option(names = "--to-region", paramLabel = "REGION", required = true, converter = TextForm.DestinationRegion.class,
+    @Option(names = "--to-region", paramLabel = "REGION", required = true, converter = TextForm.Region.class,
             description = "the destination region (required)")
     private String to;
 

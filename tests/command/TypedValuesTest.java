@@ -124,11 +124,11 @@ class TypedValuesTest {
                                     "eu-central-1",
                                     "eu-central-1",
                                     "EU-CENTRAL-1",
-                                    "eu-central-1a",
                                     "\"eu-central-1\"",
                                     "eu-central-1\n",
                                     "eu\u2011central\u20111",
                                     "eu-central-1."),
+                            rows("--region", "eu-central-1", "eu-central-1a"),
                             rows("--region", "us-west-2", "us-west-2-lax-1a"),
                             rows("--region", "eu_central_1", "eu_central_1"),
                             rows("--region", "EU", "EU"),
@@ -243,6 +243,14 @@ class TypedValuesTest {
                 assertEquals(joined, meant(command, option + "=" + row.typed));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"us-west-2a", "us-west-2-lax-1a"})
+    void a_copy_to_a_zone_goes_to_its_region(String zone) {
+        assertEquals(
+                List.of("--to-region", "us-west-2"),
+                meant(new CopySnapshots(), "--to-region", zone));
     }
 
     @ParameterizedTest
