@@ -35,7 +35,7 @@ final class FilterIndex<T> {
             String name = filter.text("Name").orElse("");
             List<String> values = filter.list("Value");
             boolean isIndexed = kept.containsKey(name) || name.equals("tag-key") || name.startsWith("tag:");
-            if (isIndexed && values.stream().allMatch(Filters::isLiteral)) {
+            if (isIndexed && !Paging.isAppliedToPage(call, name) && values.stream().allMatch(Filters::isLiteral)) {
                 Map<String, TreeSet<String>> byValue = ids.computeIfAbsent(name, n -> indexed(n, all));
                 TreeSet<String> found = new TreeSet<>();
                 values.forEach(value -> found.addAll(byValue.getOrDefault(value, new TreeSet<>())));

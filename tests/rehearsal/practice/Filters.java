@@ -34,6 +34,11 @@ final class Filters<T> {
     }
 
     Predicate<T> asked(Call call) {
+        return asked(call, name -> true);
+    }
+
+    /** Validates all filters of the call, and applies those with these names. */
+    Predicate<T> asked(Call call, Predicate<String> isApplied) {
         Predicate<T> all = item -> true;
         int values = 0;
         for (Call filter : call.structures("Filter")) {
@@ -44,8 +49,10 @@ final class Filters<T> {
                 throw Ec2Error.of("InvalidParameterValue", "The filter '%s' has no values", name);
             }
             values += patterns.size();
-            all = all.and(item -> facts.apply(item).stream()
-                    .anyMatch(fact -> patterns.stream().anyMatch(p -> p.test(fact))));
+            if (isApplied.test(name)) {
+                all = all.and(item -> facts.apply(item).stream()
+                        .anyMatch(fact -> patterns.stream().anyMatch(p -> p.test(fact))));
+            }
         }
         if (values > 200) {
             throw Ec2Error.of("FilterLimitExceeded", "The maximum number of filter values specified on a single call "

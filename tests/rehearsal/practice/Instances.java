@@ -43,8 +43,8 @@ final class Instances {
 
     void describe(Call call, Xml out) {
         List<String> ids = call.list("InstanceId");
-        Paging<World.Instance> page = Paging.page(call, account.instances.seen(ids, call)
-                .filter(filters.asked(call)), World.Instance::id, !ids.isEmpty(), account.settings.pageCap());
+        Paging<World.Instance> page = Paging.page(call, account.instances.seen(ids, call),
+                filters, World.Instance::id, !ids.isEmpty(), account.settings.pageCap());
         Map<String, List<World.Instance>> reservations = page.items().stream()
                 .collect(Collectors.groupingBy(this::reservation, TreeMap::new, Collectors.toList()));
         out.items("reservationSet", reservations.values(), this::write).unlessEmpty("nextToken", page.nextToken());

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 record Listing<T>(String element, Function<T, String> id, Filters<T> filters, BiConsumer<T, Xml> item, int pageCap) {
 
     void write(Call call, Stream<T> found, boolean namedById, Xml out) {
-        Paging<T> page = Paging.page(call, found.filter(filters.asked(call)), id, namedById, pageCap);
+        Paging<T> page = Paging.page(call, found, filters, id, namedById, pageCap);
         out.items(element, page.items(), item).unlessEmpty("nextToken", page.nextToken());
     }
 }

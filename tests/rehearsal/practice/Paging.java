@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** One page of a list that is sorted by id. The token is opaque, and valid for the same request only. */
@@ -11,7 +12,22 @@ record Paging<T>(List<T> items, String nextToken) {
     /** No token comes twice, and no two empty pages follow each other. */
     private static final String AFTER_EMPTY_PAGE = "> ";
 
-    static <T> Paging<T> page(Call call, Stream<T> all, Function<T, String> id, boolean namedById, int cap) {
+    /**
+     * With MaxResults, EC2 cuts the page before it applies a tag filter, so most pages of a large account are empty
+     * (boto/boto3#1776; for instances, amazon-archives/aws-sdk-core-ruby#196).
+     */
+    static boolean isAppliedToPage(Call call, String filter) {
+        return call.text("MaxResults").isPresent() && (filter.equals("tag-key") || filter.startsWith("tag:"));
+    }
+
+    static <T> Paging<T> page(Call call, Stream<T> all, Filters<T> filters, Function<T, String> id, boolean namedById, int cap) {
+        Predicate<T> before = filters.asked(call, name -> !isAppliedToPage(call, name));
+        Predicate<T> after = filters.asked(call, name -> isAppliedToPage(call, name));
+        Paging<T> page = cut(call, all.filter(before), id, namedById, cap);
+        return new Paging<>(page.items.stream().filter(after).toList(), page.nextToken);
+    }
+
+    private static <T> Paging<T> cut(Call call, Stream<T> all, Function<T, String> id, boolean namedById, int cap) {
         if (namedById) {
             // The rule: API reference, DescribeInstances. EC2's words: aws/aws-cli#2452.
             if (call.text("MaxResults").isPresent() || call.text("NextToken").isPresent()) {

@@ -230,9 +230,9 @@ public final class Worlds {
         List<World.Volume> volumes = IntStream.range(0, 5000).mapToObj(n -> World.Volume.gp3(id("vol", "other/" + n), REGION + "a", 8, BUILT)
                 .tags(Map.of("Name", "data-" + n, "team", "shop", "environment", "production"))).toList();
         return cluster.plus(volumes.toArray(World.Volume[]::new))
-                .plus(IntStream.range(0, 20_000).mapToObj(n -> World.Snapshot.of(id("snap", "other/" + n), volumes.get(n / 4), BUILT))
+                .plus(IntStream.range(0, 90_000).mapToObj(n -> World.Snapshot.of(id("snap", "other/" + n), volumes.get(n / 18), BUILT))
                         .toArray(World.Snapshot[]::new))
-                .called("large-account", "three-masters, and 5,000 volumes and 20,000 snapshots of other workloads");
+                .called("large-account", "three-masters, and 5,000 volumes and 90,000 snapshots of other workloads");
     }
 
     /** Quorum is lost a day after a set of snapshots was taken. */
