@@ -28,6 +28,7 @@ import java.util.function.Function;
 import aws.Connection;
 import ec2.Ec2Queries;
 import change.Lookout;
+import scripts.copies.Destination;
 import scripts.copies.SnapshotCopier;
 import change.PlannedCommand;
 import command.TextForm;
@@ -137,8 +138,9 @@ public final class CopySnapshots extends PlannedCommand {
         List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
         names().mustHaveTrace(facts.withSnapshots(snapshots), cluster);
         List<SnapshotSet> sets = toCopy(snapshots, cluster, here.region());
+        Destination destination = new Destination(new Ec2Queries(there), cluster);
         if (isOnceADay) {
-            DailyCopy today = DailyCopy.of(sets, new Ec2Queries(there).snapshotsOfCluster(cluster), report().startedAt());
+            DailyCopy today = DailyCopy.of(sets, destination.searchAll(), report().startedAt());
             if (today.isComplete()) {
                 return Outcome.UNCHANGED;
             }
@@ -148,19 +150,18 @@ public final class CopySnapshots extends PlannedCommand {
             }
             sets = today.unfinished(SnapshotSets.of(cluster, snapshots)).orElse(sets);
         }
-        return copy(sets, facts, there);
+        return copy(sets, facts, there, destination);
     }
 
-    private Outcome copy(List<SnapshotSet> sets, Facts facts, Connection there) {
+    private Outcome copy(List<SnapshotSet> sets, Facts facts, Connection there, Destination destination) {
         Connection here = session().connection();
-        Ec2Queries queriesThere = new Ec2Queries(there);
         String cluster = sets.get(0).cluster();
         String source = sets.get(0).set();
         report().sets().replace(sets);
-        List<String> zones = queriesThere.zones();
+        List<String> zones = destination.zones();
         Map<String, String> labels = Labels.current(facts, cluster);
         Function<List<Snapshot>, CopyPlan> planned = found -> CopyPlan.of(sets, here.region(), to, zones, found, labels);
-        List<Snapshot> standing = queriesThere.snapshotsOfSet(source, cluster);
+        List<Snapshot> standing = destination.of(source);
         CopyPlan first = planned.apply(standing);
         first.warnings().forEach(report()::add);
         SetFindings.failed(sets, Problem.Severity.WARNING).forEach(report()::add);
@@ -170,11 +171,10 @@ public final class CopySnapshots extends PlannedCommand {
         }
         SnapshotCopier.How how = new SnapshotCopier.How(here.region(), Optional.ofNullable(key), (int) within.toMinutes(),
                 Optional.ofNullable(lockDays), timeout, !noWait && !timeout.isZero());
-        SnapshotCopier copier = new SnapshotCopier(there, how, first.tags(),
-                of -> CopyPlan.copyOf(of, here.region(), queriesThere.snapshotsOfSet(source, cluster)), this::say);
+        SnapshotCopier copier = new SnapshotCopier(there, how, first.tags(), destination, source, this::say);
         List<String> toName = set == null ? List.of("--set", source) : List.of();
         Function<Facts, ProposedPlan> again = now -> {
-            CopyPlan then = planned.apply(queriesThere.snapshotsOfSet(source, cluster));
+            CopyPlan then = planned.apply(destination.of(source));
             return new ProposedPlan(now, cluster, without(copier.copied(), then.plan()), then.refusals(), toName);
         };
         ProposedPlan proposal = new ProposedPlan(facts, cluster, first.plan(), first.refusals(), toName);

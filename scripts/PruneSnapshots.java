@@ -214,6 +214,7 @@ public final class PruneSnapshots extends PlannedCommand {
         report().count("sets_to_delete", first.deleted().size());
         report().count("snapshots_to_delete", first.deleted().values().stream().mapToInt(List::size).sum());
         SetBySet guard = new SetBySet(first, facts, () -> {
+            session().queries().forgetSnapshots();
             Facts look = lookout.look();
             return Map.entry(look, decision.apply(look));
         });

@@ -15,13 +15,15 @@
 package scripts;
 
 import cluster.ProblemCode;
+import cluster.SnapshotRecord;
 import cluster.Times;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 import ec2.Admission;
@@ -107,10 +109,13 @@ public final class SnapshotAll extends OpsCommand {
     private Duration keepFor;
 
     /** One cluster's part of the run. The snapshots are renewed as they complete. */
-    private record OfCluster(List<EtcdCluster> judged, SnapshotTaker taker, SnapshotPlan plan,
+    private record OfCluster(List<EtcdCluster> judged, List<SnapshotPlan.Source> sources, SnapshotTaker taker, SnapshotPlan plan,
                              Map<SnapshotPlan.Source, Snapshot> snapshots) {
     }
 
+    /** By cluster. */
+    private final Map<String, OfCluster> taken = new TreeMap<>();
+    private Ec2Writer writer;
     private String setId;
     private boolean anyDone;
     private AwsFailure firstFailure;
@@ -130,28 +135,14 @@ public final class SnapshotAll extends OpsCommand {
     @Override
     protected Outcome work() {
         setId = set == null ? report().runId() : set;
-        Ec2Writer writer = new Ec2Writer(session().connection());
-        BooleanSupplier isLate = () -> !console().time().instant().isBefore(report().startedAt().plus(timeout));
-        Admission admission = new Admission(session().queries(), isLate, this::say);
-        Facts seen = session().search().facts();
-        List<String> clusters = names().clusters(seen);
-        Clusters index = new Clusters(survey().withRecords(seen, clusters));
-        clusters.forEach(c -> names().mustHaveTrace(index.facts(), c));
-        List<OfCluster> all = new ArrayList<>();
+        writer = new Ec2Writer(session().connection());
         try {
-            for (String cluster : clusters) {
-                SnapshotTaker taker = new SnapshotTaker(session().queries(), writer, isLate, setId, cluster, this::reported);
-                all.add(take(index, survey().judge(told(index, cluster), cluster), taker, admission));
-            }
-            for (OfCluster of : all) {
-                if (!dryRun && !of.plan.calls().isEmpty()) {
-                    recordVersions(of);
-                }
-            }
-            await(all);
+            takeAll();
+            await(all());
         } finally {
-            report(all);
+            report(all());
         }
+        List<OfCluster> all = all();
         if (!anyDone && firstFailure != null) {
             throw awsErrors().explain(firstFailure);
         }
@@ -159,8 +150,61 @@ public final class SnapshotAll extends OpsCommand {
             throw names().refuseForWantOfVolumes();
         }
         awsErrors().adviseOn(Optional.ofNullable(firstFailure));
-        next(clusters, sets(all));
+        next(report().clusters(), sets(all));
         return outcome(all);
+    }
+
+    private List<OfCluster> all() {
+        return List.copyOf(taken.values());
+    }
+
+    private boolean isLate() {
+        return !console().time().instant().isBefore(report().startedAt().plus(timeout));
+    }
+
+    private void takeAll() {
+        Facts searched = session().search().facts(this::takeSettled);
+        // This run's own snapshots are no evidence that a volume has data.
+        List<Snapshot> early = all().stream().flatMap(of -> of.taker.begun().stream()).toList();
+        Facts seen = searched.withoutSnapshots(early);
+        List<String> clusters = report().clusters();
+        if (taken.isEmpty() || !clusters.equals(scope().clusters(seen))) {
+            clusters = names().clusters(seen);
+        }
+        Clusters index = new Clusters(survey().withRecords(seen, clusters).withoutSnapshots(early));
+        clusters.forEach(c -> names().mustHaveTrace(index.facts(), c));
+        for (String cluster : clusters) {
+            take(index, survey().judge(told(index, cluster), cluster));
+            warnIfReused(index, cluster);
+        }
+        for (OfCluster of : all()) {
+            if (!dryRun && !of.plan.calls().isEmpty()) {
+                recordVersions(of);
+            }
+        }
+    }
+
+    /**
+     * Starts the snapshots that need not wait for a long search. For an unhealthy cluster or a new empty volume, earlier snapshots
+     * decide which volumes belong to the set, and which are recorded as possibly empty.
+     */
+    private void takeSettled(Facts volumes) {
+        Clusters index = new Clusters(volumes);
+        List<String> settled = scope().clusters(volumes).stream().filter(cluster -> isSettled(index, cluster)).toList();
+        if (dryRun || settled.isEmpty()) {
+            return;
+        }
+        names().clusters(volumes);
+        for (String cluster : settled) {
+            take(index, QuorumJudgement.judge(index, cluster, scope().generation(), scope().etcds()));
+        }
+        report().sets().replace(sets(all())); // Ctrl-C does not wait for the search.
+    }
+
+    private boolean isSettled(Clusters index, String cluster) {
+        Instant since = report().startedAt().minus(SnapshotRecord.SETTLED);
+        boolean mayBeEmpty = index.volumes(cluster).stream().anyMatch(v -> v.snapshot().isEmpty() && v.createdAt().isAfter(since));
+        return !mayBeEmpty && survey().isHealthy(index, cluster);
     }
 
     /** The state store is asked before the snapshots only where it may know that volumes are not empty. */
@@ -173,22 +217,43 @@ public final class SnapshotAll extends OpsCommand {
         return index;
     }
 
-    /** All of a cluster or nothing, so that a run that is killed leaves whole sets. */
-    private OfCluster take(Clusters index, List<EtcdCluster> judged, SnapshotTaker taker, Admission admission) {
+    /** If the cluster's snapshots were started before the search, this adds only the volumes and tags that the search has revealed. */
+    private void take(Clusters index, List<EtcdCluster> judged) {
         String cluster = judged.get(0).cluster();
-        Supplier<SnapshotPlan> planner = () -> SnapshotPlan.of(index, judged, existing(cluster));
+        List<SnapshotPlan.Source> sources = SnapshotPlan.sources(index, judged);
+        OfCluster early = taken.get(cluster);
+        if (early == null) {
+            SnapshotTaker taker = new SnapshotTaker(session().queries(), writer, this::isLate, setId, cluster, this::reported);
+            taken.put(cluster, take(index, judged, taker, () -> existing(cluster, sources)));
+            return;
+        }
+        Map<SnapshotPlan.Source, Snapshot> snapshots = early.snapshots;
+        if (!sources.equals(early.sources)) {
+            List<Snapshot> started = new ArrayList<>(early.snapshots.values());
+            started.addAll(existing(cluster, sources));
+            snapshots = take(index, judged, early.taker, () -> started).snapshots;
+        }
+        taken.put(cluster, new OfCluster(judged, sources, early.taker, early.plan, snapshots));
+    }
+
+    /** All of a cluster or nothing, so that a run that is killed leaves whole sets. */
+    private OfCluster take(Clusters index, List<EtcdCluster> judged, SnapshotTaker taker, Supplier<List<Snapshot>> existing) {
+        String cluster = judged.get(0).cluster();
+        List<SnapshotPlan.Source> sources = SnapshotPlan.sources(index, judged);
+        Supplier<SnapshotPlan> planner = () -> SnapshotPlan.of(index, judged, existing.get());
+        Admission admission = new Admission(session().queries(), this::isLate, this::say);
         SnapshotPlan plan;
         try {
             plan = dryRun ? planner.get() : admission.await(cluster, planner);
         } catch (AwsFailure failure) {
-            SnapshotPlan.sources(index, judged).forEach(source -> reported(SnapshotStep.failed(source, failure)));
+            sources.forEach(source -> reported(SnapshotStep.failed(source, failure)));
             plan = SnapshotPlan.NOTHING;
         }
         plan.standing().forEach((source, snapshot) -> reported(SnapshotStep.already(source, snapshot)));
         SetFindings.impossible(plan).forEach(report()::add);
         if (dryRun) {
             plan.calls().forEach(call -> call.sources().forEach(source -> reported(SnapshotStep.planned(source))));
-            return new OfCluster(judged, taker, plan, plan.standing());
+            return new OfCluster(judged, sources, taker, plan, plan.standing());
         }
         Map<SnapshotPlan.Source, Snapshot> snapshots = taker.take(plan);
         taker.strays().forEach(report()::add);
@@ -197,17 +262,23 @@ public final class SnapshotAll extends OpsCommand {
             taker.keep(snapshots, KeepUntil.after(report().startedAt(), keepFor));
         }
         Optional.ofNullable(lockDays).ifPresent(days -> taker.lock(snapshots, days));
-        return new OfCluster(judged, taker, plan, snapshots);
+        return new OfCluster(judged, sources, taker, plan, snapshots);
     }
 
-    /** The snapshots that the named set already has. They get a warning, because they look like a new backup otherwise. */
-    private List<Snapshot> existing(String cluster) {
-        List<Snapshot> existing = set == null ? List.of() : session().queries().snapshotsOfSet(set, cluster);
+    /** The snapshots of these volumes that the named set already has. */
+    private List<Snapshot> existing(String cluster, List<SnapshotPlan.Source> sources) {
+        List<String> volumes = sources.stream().map(source -> source.volume().id()).toList();
+        return set == null ? List.of() : session().queries().snapshotsOfSet(set, cluster, volumes);
+    }
+
+    /** Older snapshots in the set would look like a new backup otherwise. They may be of former volumes. */
+    private void warnIfReused(Clusters index, String cluster) {
+        List<Snapshot> existing = new ArrayList<>(taken.get(cluster).plan.standing().values());
+        index.records(cluster).stream().filter(record -> SnapshotRecord.isOfSet(record, setId, cluster)).forEach(existing::add);
         Times.earliest(existing.stream().filter(snapshot -> !snapshot.isFailed()).toList(), Snapshot::startAt)
                 .map(at -> "snapshot set " + set + " already existed. Its snapshots from " + TimeText.withAge(at, report().startedAt())
                         + ", were reused and lack all later writes")
                 .ifPresent(summary -> report().add(Problem.warning(ProblemCode.SET_REUSED, set, summary)));
-        return existing;
     }
 
     /** Comes after all snapshots, since a store may be slow. What the set had before may be older than the version of today. */

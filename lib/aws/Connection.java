@@ -201,6 +201,11 @@ public final class Connection {
         return this;
     }
 
+    /** Shows the progress of a series of calls, like that of one slow call. */
+    public void stillWaiting(String doing) {
+        calls.stillWaiting(doing);
+    }
+
     /** Writes a line for each request from now on. */
     public void logTo(Consumer<String> lines) {
         transport.log().writeTo(lines);
@@ -333,6 +338,10 @@ public final class Connection {
             return timer;
         }
 
+        void stillWaiting(String doing) {
+            onSilence.accept("Still waiting for AWS: " + doing);
+        }
+
         @Override
         public void beforeTransmission(Context.BeforeTransmission context, ExecutionAttributes attributes) {
             isSent.set(true);
@@ -340,7 +349,7 @@ public final class Connection {
 
         /** @param doing what is being done and on which resource, such as "describing volumes of eu-central-1" */
         <T> T make(String doing, Supplier<T> call, Clock clock, Caller caller) {
-            Future<?> notice = clock.schedule(TIMER, () -> onSilence.accept("Still waiting for AWS: " + doing), SILENCE);
+            Future<?> notice = clock.schedule(TIMER, () -> stillWaiting(doing), SILENCE);
             isSent.set(false);
             try {
                 return call.get();

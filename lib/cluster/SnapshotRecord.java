@@ -135,6 +135,10 @@ public record SnapshotRecord(
                 && startAt(snapshot.tags(), Instant.MAX).equals(Instant.MAX);
     }
 
+    public static boolean isOfSet(Snapshot snapshot, String set, String cluster) {
+        return set.equals(snapshot.tags().get(OwnTags.SET)) && cluster.equals(snapshot.tags().get(OwnTags.CLUSTER));
+    }
+
     /** Whether the set of the snapshot is being deleted. */
     public static boolean isMarked(Snapshot snapshot) {
         return OwnTags.PRUNING.equals(snapshot.tags().get(OwnTags.STATE));

@@ -207,7 +207,7 @@ public record ClusterStateLoader(
     }
 
     /** A cluster without events is unhealthy, because only snapshots may be left of events. */
-    private boolean isHealthy(Clusters index, String cluster) {
+    public boolean isHealthy(Clusters index, String cluster) {
         List<EtcdCluster> etcds =
                 QuorumJudgement.judge(index, cluster, scope.generation(), Set.of());
         boolean hasEvents = etcds.stream().anyMatch(etcd -> etcd.etcd().equals("events"));

@@ -8,10 +8,11 @@ import cluster.VolumeHealth;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * The reads whose cost can grow with the account. {@link Ec2Queries} searches the region for each.
- * A command that looks many times can remember what it has found.
+ * The reads whose cost can grow with the account. {@link Ec2Queries} searches the region's
+ * snapshots once, and the rest each time. A command that checks many times can remember more.
  */
 public interface ClusterSearch {
     /** The volumes, with the instances and snapshots that are needed to check them. */
@@ -21,6 +22,14 @@ public interface ClusterSearch {
      * @param also further volumes that the operator has named
      */
     Facts facts(Set<String> also);
+
+    /**
+     * @param beforeLongSearch gets the volumes and their instances first, if the search for
+     *     snapshots will take many calls
+     */
+    default Facts facts(Consumer<Facts> beforeLongSearch) {
+        return facts();
+    }
 
     /** Adds all nodes and snapshots of these clusters. */
     Facts withAllOf(List<String> clusters, Facts facts);

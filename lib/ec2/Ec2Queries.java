@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,16 +48,21 @@ import cluster.SnapshotRecord;
 import aws.AwsFailure;
 import aws.Connection;
 import aws.Pages;
+import aws.Pages.Page;
+import aws.Pages.PagedList;
 import aws.Retries;
+import ec2.EtcdSnapshots.TimePrefixes;
 
-/** The one class that reads EC2. Every list is read to its last page. */
+/** The one class that reads EC2. */
 public final class Ec2Queries implements ClusterSearch {
     private static final Facts NOTHING = new Facts(List.of(), Map.of(), Map.of());
     private static final int PAGE = 500;
     /** EC2 sends no larger page (API reference, DescribeSnapshots). */
     private static final int MOST_ITEMS = 1000;
-    /** Enough for the snapshots that are taken by hand. */
-    private static final int FEW = 100;
+    /** A search is long if it takes more pages. */
+    private static final int FEW_PAGES = 3;
+    /** With so many etcd snapshots on its first pages, the region has a fleet's, which may be tens of thousands. */
+    private static final int OF_FLEET = 500;
     /** EC2 takes up to 200 filter values in one request, in all filters together. */
     private static final int MOST_VALUES = 200;
     /** A volume has the status warning if it is degraded or severely degraded (EBS User Guide, "Volume status checks"). */
@@ -65,6 +71,9 @@ public final class Ec2Queries implements ClusterSearch {
     private final Ec2Client ec2;
     private final Connection connection;
     private final String region;
+    /** The result of the one complete search. Later changes are read by the ids of volumes and snapshots. */
+    private volatile Optional<EtcdSnapshots> searched = Optional.empty();
+    private volatile boolean hasSearchedLong;
 
     public Ec2Queries(Connection connection) {
         ec2 = connection.forReading();
@@ -94,14 +103,61 @@ public final class Ec2Queries implements ClusterSearch {
     /** The same, and as much of further volumes that the operator named by hand. */
     @Override
     public Facts facts(Set<String> also) {
+        return facts(also, any -> { });
+    }
+
+    @Override
+    public Facts facts(Consumer<Facts> beforeLongSearch) {
+        return facts(Set.of(), beforeLongSearch);
+    }
+
+    private Facts facts(Set<String> also, Consumer<Facts> beforeLongSearch) {
         List<Volume> volumes = volumes();
         List<Volume> etcd = volumes.stream().filter(v -> isEtcd(v) || also.contains(v.id())).toList();
         List<Volume> perhapsBlank = etcd.stream().filter(v -> v.snapshot().isEmpty() || v.attachedTo().isEmpty()).toList();
-        Supplier<List<Snapshot>> records = Connection.beside(() -> recordsOf(perhapsBlank));
+        if (perhapsBlank.isEmpty()) {
+            return around(volumes, etcd, NOTHING);
+        }
+        Supplier<EtcdSnapshots> sampling = Connection.beside(this::firstEtcdSnapshots);
         Facts facts = around(volumes, etcd, NOTHING);
-        Map<String, Snapshot> snapshots = new HashMap<>(facts.snapshots());
-        records.get().forEach(s -> snapshots.putIfAbsent(s.id(), s));
-        return new Facts(volumes, facts.instances(), snapshots);
+        EtcdSnapshots sample = sampling.get();
+        if (searched.isEmpty()) {
+            beforeLongSearch.accept(facts);
+        }
+        return facts.withSnapshots(recordsOf(perhapsBlank, sample));
+    }
+
+    /** Those on the first pages. In most accounts, these are all. */
+    private EtcdSnapshots firstEtcdSnapshots() {
+        Predicate<List<Snapshot>> isOfFleet = page -> page.size() >= OF_FLEET;
+        return searched.orElseGet(() -> search(isOfFleet.or(upTo(FEW_PAGES))));
+    }
+
+    private EtcdSnapshots etcdSnapshots() {
+        return searched.orElseGet(() -> search(page -> false));
+    }
+
+    private EtcdSnapshots search(Predicate<List<Snapshot>> isEnough) {
+        Filter candidates = filter("tag-key", EtcdSnapshots.TAG_KEYS);
+        PagedList<Snapshot> list = Pages.read(connection, "searching snapshots in " + region, isEnough, token -> {
+            Page<Snapshot> page = snapshotPage(List.of("self"), token, candidates);
+            return new Page<>(page.items().stream().filter(EtcdSnapshots::includes).toList(), page.nextToken());
+        });
+        EtcdSnapshots found = new EtcdSnapshots(list.items());
+        if (list.isComplete()) {
+            searched = Optional.of(found);
+        }
+        return found;
+    }
+
+    /** Makes the next read of a cluster's snapshots search the region again. */
+    public void forgetSnapshots() {
+        searched = Optional.empty();
+    }
+
+    /** Whether listing a set or a cluster's snapshots has taken many calls. */
+    public boolean hasSearchedLong() {
+        return hasSearchedLong;
     }
 
     private static boolean isEtcd(Volume volume) {
@@ -155,26 +211,14 @@ public final class Ec2Queries implements ClusterSearch {
      * read that are older than a volume. There are none where all volumes are as old as their cluster. For volumes that are
      * younger than a snapshot or a sibling, later snapshots are read too, until each volume was seen in use.
      */
-    private List<Snapshot> recordsOf(List<Volume> empty) {
-        Optional<Instant> newest = empty.stream().map(Volume::createdAt).max(Comparator.naturalOrder());
-        if (newest.isEmpty()) {
-            return List.of();
-        }
+    private List<Snapshot> recordsOf(List<Volume> empty, EtcdSnapshots sample) {
         String doing = "describing snapshots of etcd volumes in " + region;
-        Filter recorded = filter("tag-key", List.of("*etcd*")); // our own keys, or a copy of the volume's etcd tag
-        // An emulator may know no wildcards in times. So the first records are read without.
-        List<Snapshot> records = new ArrayList<>();
-        Pages pages = new Pages(doing);
-        boolean isMore;
-        do {
-            Page<Snapshot> few = ask(doing, () -> page(ec2.describeSnapshots(
-                    r -> r.ownerIds("self").maxResults(FEW).filters(recorded).nextToken(pages.token()))));
-            records.addAll(few.items);
-            isMore = pages.goOn(few.nextToken);
-        } while (isMore && records.isEmpty());
-        if (isMore) {
-            records.addAll(described(doing, List.of("self"), recorded,
-                    filter("start-time", TimePrefixes.before(newest.get()))));
+        boolean isOfFleet = searched.isEmpty() && sample.all().size() >= OF_FLEET;
+        List<Snapshot> records = new ArrayList<>((isOfFleet ? sample : etcdSnapshots()).records());
+        if (isOfFleet) {
+            Instant newest = empty.stream().map(Volume::createdAt).max(Comparator.naturalOrder()).orElseThrow();
+            records.addAll(described(doing, List.of("self"), filter("tag-key", List.of("*etcd*")),
+                    filter("start-time", TimePrefixes.before(newest))));
         }
         Map<String, Volume> younger = byId(youngerThanTheirCluster(empty, records), Volume::id);
         records.addAll(inBatches(younger.keySet(), MOST_VALUES - TimePrefixes.MOST, batch -> untilSeenInUse(doing, batch, younger)));
@@ -423,6 +467,11 @@ public final class Ec2Queries implements ClusterSearch {
                 filter("tag:" + OwnTags.SET, List.of(set)), filter("tag:" + OwnTags.CLUSTER, List.of(cluster)));
     }
 
+    /** The same among the snapshots of these volumes, which needs no search of the region. */
+    public List<Snapshot> snapshotsOfSet(String set, String cluster, Collection<String> volumes) {
+        return snapshotsOfVolumes(volumes).stream().filter(s -> SnapshotRecord.isOfSet(s, set, cluster)).toList();
+    }
+
     /** The snapshots of these volumes, whoever took them. */
     @Override
     public List<Snapshot> snapshotsOfVolumes(Collection<String> ids) {
@@ -430,15 +479,21 @@ public final class Ec2Queries implements ClusterSearch {
                 filter("volume-id", batch)));
     }
 
-    /** How many snapshots of the account are not completed yet, whoever took them. */
+    /**
+     * How many snapshots of the account are not completed yet, whoever took them. The count is not worth a long search, because a
+     * snapshot that EC2 refuses is tried again.
+     */
     int pendingSnapshots() {
-        return described("counting pending snapshots in " + region, List.of("self"), filter("status", List.of("pending")))
-                .size();
+        return described("counting pending snapshots in " + region, List.of("self"), upTo(FEW_PAGES),
+                filter("status", List.of("pending"))).size();
     }
 
-    /** Every snapshot of ours that was taken, with our record, of a cluster's etcd volumes. */
+    /** Every snapshot of ours that was taken, with our record, of a cluster's etcd volumes; as of the search, if there was one. */
     @Override
     public List<Snapshot> snapshotsOfCluster(String cluster) {
+        if (searched.isPresent()) {
+            return searched.get().recordedFor(cluster);
+        }
         return described("describing the snapshots of " + cluster, List.of("self"),
                 filter("tag:" + OwnTags.CLUSTER, List.of(cluster)));
     }
@@ -458,12 +513,7 @@ public final class Ec2Queries implements ClusterSearch {
      * the cluster has or had, or a volume was made from it.
      */
     private Facts withSnapshots(Facts facts, String cluster) {
-        Supplier<List<Snapshot>> tagged = Connection.beside(() -> described("describing snapshots tagged with cluster " + cluster,
-                List.of("self"), filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)),
-                filter("tag-key", List.of(EtcdTag.key("*")))));
-        Supplier<List<Snapshot>> named = Connection.beside(() -> described("describing the snapshots named after volumes of " + cluster,
-                List.of("self"), filter("tag:" + LiveTags.NAME, List.of("*.etcd-*." + cluster))));
-        Facts recorded = facts.withSnapshots(snapshotsOfCluster(cluster)).withSnapshots(tagged.get()).withSnapshots(named.get());
+        Facts recorded = facts.withSnapshots(etcdSnapshots().of(cluster));
         Set<String> origins = new TreeSet<>();
         for (Volume volume : facts.volumes()) {
             if (Clusters.hasTagsOfNode(cluster, volume) && volume.snapshot().startsWith("snap-")) {
@@ -472,7 +522,8 @@ public final class Ec2Queries implements ClusterSearch {
         }
         origins.removeAll(recorded.snapshots().keySet());
         Facts all = recorded.withSnapshots(snapshots(origins));
-        return all.withSnapshots(snapshotsOfVolumes(new Clusters(all).everHad(cluster)));
+        List<Snapshot> current = snapshotsOfVolumes(new Clusters(all).everHad(cluster));
+        return all.withoutSnapshots(current).withSnapshots(current);
     }
 
     /** Those of the snapshots that the account may copy: its own, and others' that are shared with it. */
@@ -524,13 +575,12 @@ public final class Ec2Queries implements ClusterSearch {
         Filter[] filters = Stream.concat(Stream.of(filter("tag-key", List.of(OwnTags.SET))),
                 cluster.stream().map(c -> filter("tag:" + OwnTags.CLUSTER, List.of(c)))).toArray(Filter[]::new);
         return paged("describing all snapshot sets", token -> {
-            Page<Snapshot> page = page(ec2.describeSnapshots(
-                    r -> r.ownerIds("self").maxResults(MOST_ITEMS).filters(filters).nextToken(token)));
-            List<Snapshot> records = page.items.stream().map(SnapshotRecord::only).toList();
-            if (page.nextToken != null) {
+            Page<Snapshot> page = snapshotPage(List.of("self"), token, filters);
+            List<Snapshot> records = page.items().stream().map(SnapshotRecord::only).toList();
+            if (page.nextToken() != null) {
                 System.gc(); // the SDK leaves 140 MB of objects per full page, and the JVM would rather grow than clear them
             }
-            return new Page<>(records, page.nextToken);
+            return new Page<>(records, page.nextToken());
         });
     }
 
@@ -568,16 +618,19 @@ public final class Ec2Queries implements ClusterSearch {
 
     /** @param isEnough whether the pages up to this one tell all that is asked */
     private List<Snapshot> described(String doing, List<String> owners, Predicate<List<Snapshot>> isEnough, Filter... filters) {
-        return paged(doing, isEnough, token -> page(ec2.describeSnapshots(
-                r -> r.ownerIds(owners).maxResults(PAGE).filters(filters).nextToken(token))));
+        PagedList<Snapshot> list = Pages.read(connection, doing, isEnough, token -> snapshotPage(owners, token, filters));
+        if (list.pages() > FEW_PAGES) {
+            hasSearchedLong = true;
+        }
+        return list.items();
+    }
+
+    private Page<Snapshot> snapshotPage(List<String> owners, String token, Filter... filters) {
+        return page(ec2.describeSnapshots(r -> r.ownerIds(owners).maxResults(MOST_ITEMS).filters(filters).nextToken(token)));
     }
 
     private <T> T ask(String doing, Supplier<T> call) {
         return Retries.unthrottled(stop(), () -> connection.ask(doing, call));
-    }
-
-    /** One page of a list, and the token of the next page. */
-    private record Page<T>(List<T> items, String nextToken) {
     }
 
     private <T> List<T> paged(String doing, Function<String, Page<T>> page) {
@@ -585,14 +638,7 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     private <T> List<T> paged(String doing, Predicate<List<T>> isEnough, Function<String, Page<T>> page) {
-        List<T> all = new ArrayList<>();
-        Pages pages = new Pages(doing);
-        Page<T> read;
-        do {
-            read = ask(doing, () -> page.apply(pages.token()));
-            all.addAll(read.items);
-        } while (!isEnough.test(read.items) && pages.goOn(read.nextToken));
-        return all;
+        return Pages.read(connection, doing, isEnough, page).items();
     }
 
     private static <T> List<T> inBatches(Collection<String> ids, Function<List<String>, List<T>> call) {
@@ -647,7 +693,8 @@ public final class Ec2Queries implements ClusterSearch {
 
     static Map<String, String> tags(List<Tag> tags) {
         Map<String, String> values = new HashMap<>();
-        tags.forEach(tag -> values.put(tag.key(), text(tag.value())));
+        // The snapshots of a fleet repeat the same texts a million times.
+        tags.forEach(tag -> values.put(tag.key().intern(), text(tag.value()).intern()));
         return values;
     }
 

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import cluster.Snapshot;
 import cluster.PlannedChange;
@@ -24,7 +25,7 @@ import process.Stop;
 import sets.SetFindings;
 
 /**
- * Copies snapshots into the region of its connection. CopySnapshot takes no client token, so before each call the region is
+ * Copies snapshots into the region of its connection. CopySnapshot takes no client token, so before a call is repeated the region is
  * searched for a copy that a lost reply or another run may have left.
  */
 public final class SnapshotCopier implements ChangeMaker {
@@ -36,7 +37,8 @@ public final class SnapshotCopier implements ChangeMaker {
     private final Ec2Writer writer;
     private final How how;
     private final Map<String, Map<String, String>> tags;
-    private final FindCopy standing;
+    private final Destination destination;
+    private final String set;
     private final Consumer<String> told;
     private final long end;
     private final Set<String> copied = new HashSet<>();
@@ -56,23 +58,18 @@ public final class SnapshotCopier implements ChangeMaker {
             boolean awaitsCompletion) {
     }
 
-    /** Finds the copy of a snapshot that stands. */
-    @FunctionalInterface
-    public interface FindCopy {
-        Optional<Snapshot> of(String source);
-    }
-
     /**
      * @param tags the tags of each copy, by the id of its source
      * @param told is told what is waited for
      */
-    public SnapshotCopier(Connection there, How how, Map<String, Map<String, String>> tags, FindCopy standing,
+    public SnapshotCopier(Connection there, How how, Map<String, Map<String, String>> tags, Destination destination, String set,
                           Consumer<String> told) {
         this.queries = new Ec2Queries(there);
         this.writer = new Ec2Writer(there);
         this.how = how;
         this.tags = tags;
-        this.standing = standing;
+        this.destination = destination;
+        this.set = set;
         this.told = told;
         this.end = there.stop().nanos() + how.longest.toNanos();
     }
@@ -90,7 +87,7 @@ public final class SnapshotCopier implements ChangeMaker {
     @Override
     public ChangeResult make(PlannedChange change) {
         Copying copying = new Copying(change.target());
-        boolean already = copying.isDone();
+        boolean already = copying.isAmong(() -> destination.of(set));
         if (!already) {
             Retries.make(writer.stop(), copying);
         }
@@ -114,7 +111,11 @@ public final class SnapshotCopier implements ChangeMaker {
 
         @Override
         public boolean isDone() {
-            copy = Retries.asked(writer.stop(), () -> standing.of(source)).map(Snapshot::id).orElse("");
+            return isAmong(() -> destination.search(set));
+        }
+
+        private boolean isAmong(Supplier<List<Snapshot>> there) {
+            copy = CopyPlan.copyOf(source, how.from, Retries.asked(writer.stop(), there)).map(Snapshot::id).orElse("");
             return !copy.isEmpty();
         }
 

@@ -151,7 +151,7 @@ public final class SnapshotTaker {
         @Override
         public boolean isDone() {
             try {
-                for (Snapshot seen : queries.snapshotsOfSet(set, cluster)) {
+                for (Snapshot seen : queries.snapshotsOfSet(set, cluster, call.volumes())) {
                     boolean isMissing = call.volumes().contains(seen.volume()) && !found.containsKey(seen.volume());
                     if (isMissing && !seen.isFailed()) {
                         found.put(seen.volume(), seen);
@@ -306,6 +306,11 @@ public final class SnapshotTaker {
             }
         });
         return missing;
+    }
+
+    /** The snapshots that this run has started. */
+    public List<Snapshot> begun() {
+        return List.copyOf(begun.values());
     }
 
     /** Writes on the snapshots that were taken here what became known since. */

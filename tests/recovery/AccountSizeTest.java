@@ -16,6 +16,7 @@ import practice.Worlds;
 
 import support.Harness;
 import support.RestoreFixture;
+import support.SharedAccount;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,10 +63,18 @@ class AccountSizeTest extends RebuildFixture {
                 count(
                         calls,
                         "DescribeSnapshots",
-                        sent -> sent.containsValue("tag:KubernetesCluster")));
+                        sent -> sent.values().stream().anyMatch(value -> value.startsWith("tag"))));
         assertEquals(
                 0, count(calls, "DescribeVolumeStatus", sent -> !sent.containsKey("VolumeId.1")));
         assertTrue(count(calls, "DescribeSnapshots", any -> true) < 50);
+        SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
+    }
+
+    @Test
+    void a_whole_recovery_reads_the_pages_of_a_large_account_once() {
+        start(SharedAccount.around(TWO_LOST, 3000), RestoreFixture.quick().pageCap(30));
+        long searches = run().stream().filter(SharedAccount::isSearch).count();
+        assertTrue(searches > 100 && searches < 110, searches + " calls");
         SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
     }
 

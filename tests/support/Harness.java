@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
@@ -208,6 +209,23 @@ public final class Harness {
             RecoveryRules.check(facts, ran, List.of(args));
         });
         return ran;
+    }
+
+    /** Runs a command line that needs no nodes and has no quoted word, as typed or as a report prints it. */
+    public Ran paste(String line) {
+        String[] words = line.replaceFirst("^\\S*jbang ", "").replaceAll(" --endpoint-url \\S+", "").split(" ");
+        String[] args = Arrays.copyOfRange(words, 1, words.length);
+        return switch (words[0].replace("@ops", "")) {
+            case "snapshot-all" -> snapshotAll(args);
+            case "verify-quorum-volumes" -> verify(args);
+            case "fix-tags" -> fixTags(args);
+            case "restore-volume" -> restoreVolume(args);
+            case "verify-snapshots" -> verifySnapshots(args);
+            case "list-snapshots" -> list(args);
+            case "prune-snapshots" -> prune(args);
+            case "copy-snapshots" -> copySnapshots(args);
+            default -> throw new AssertionError("not a command of etcd-ops: " + line);
+        };
     }
 
     /** Invokes the Lambda function, and returns the error that Lambda would count. */

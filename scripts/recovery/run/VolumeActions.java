@@ -2,6 +2,7 @@ package scripts.recovery.run;
 
 import aws.Connection;
 
+import cluster.Clusters;
 import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -148,7 +149,9 @@ public final class VolumeActions {
      * A snapshot's contents are fixed when it starts, so only those that are read must complete.
      */
     void awaitReads(String set) throws Halt {
-        await(tools.ec2().snapshotsOfSet(set, seen.now().cluster()));
+        String cluster = seen.now().cluster();
+        Set<String> volumes = new Clusters(seen.now().facts()).everHad(cluster);
+        await(tools.ec2().snapshotsOfSet(set, cluster, volumes));
     }
 
     /** An interrupted run may have started them. */
@@ -158,9 +161,7 @@ public final class VolumeActions {
 
     /** Waits for the set's snapshots of these volumes, for at most this time. */
     void awaitSnapshots(String set, List<String> volumes, Duration longest) throws Halt {
-        List<Snapshot> taken =
-                new ArrayList<>(tools.ec2().snapshotsOfSet(set, seen.now().cluster()));
-        taken.removeIf(snapshot -> !volumes.contains(snapshot.volume()));
+        List<Snapshot> taken = tools.ec2().snapshotsOfSet(set, seen.now().cluster(), volumes);
         await(taken, VolumeActions::pending, longest);
     }
 

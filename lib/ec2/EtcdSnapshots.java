@@ -1,0 +1,96 @@
+package ec2;
+
+import cluster.EtcdTag;
+import cluster.LiveTags;
+import cluster.OwnTags;
+import cluster.Snapshot;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+
+/**
+ * The snapshots of a region whose tags mention etcd, and the filters that find them. EC2 cuts a
+ * page before it applies a tag filter (boto/boto3#1776), so each search takes as many calls as
+ * listing the whole account. It also cannot combine different filters with "or". One search
+ * therefore asks for all that may qualify, and the selection happens here.
+ */
+record EtcdSnapshots(List<Snapshot> all) {
+    /** Some tools copy only the Name tag of a volume. */
+    static final List<String> TAG_KEYS = List.of("*etcd*", LiveTags.NAME);
+
+    static boolean includes(Snapshot snapshot) {
+        return hasEtcdKey(snapshot) || name(snapshot).contains(".etcd-");
+    }
+
+    /** Those with our own tags, or with a copy of the volume's etcd tag. */
+    List<Snapshot> records() {
+        return all.stream().filter(EtcdSnapshots::hasEtcdKey).toList();
+    }
+
+    /** Those with our tag for this cluster. */
+    List<Snapshot> recordedFor(String cluster) {
+        return all.stream().filter(snapshot -> isRecordedFor(cluster, snapshot)).toList();
+    }
+
+    /** Those of the cluster, whichever tool took them. */
+    List<Snapshot> of(String cluster) {
+        return all.stream().filter(snapshot -> isOf(cluster, snapshot)).toList();
+    }
+
+    private static boolean isOf(String cluster, Snapshot snapshot) {
+        boolean hasVolumeTags =
+                cluster.equals(snapshot.tags().get(LiveTags.KUBERNETES_CLUSTER))
+                        && snapshot.tags().keySet().stream().anyMatch(EtcdTag::isKey);
+        String name = name(snapshot);
+        boolean hasVolumeName = name.contains(".etcd-") && name.endsWith("." + cluster);
+        return isRecordedFor(cluster, snapshot) || hasVolumeTags || hasVolumeName;
+    }
+
+    private static boolean isRecordedFor(String cluster, Snapshot snapshot) {
+        return cluster.equals(snapshot.tags().get(OwnTags.CLUSTER));
+    }
+
+    private static boolean hasEtcdKey(Snapshot snapshot) {
+        return snapshot.tags().keySet().stream().anyMatch(key -> key.contains("etcd"));
+    }
+
+    private static String name(Snapshot snapshot) {
+        return snapshot.tags().getOrDefault(LiveTags.NAME, "");
+    }
+
+    /**
+     * Values for a filter by time. EC2 knows no "earlier than", but compares times as text and
+     * takes wildcards. All times before 2026-03 are those that begin with 0, 1, 200, 201, 2020 to
+     * 2025, 2026-00 to 2026-02. There are at most nine for each digit.
+     */
+    static final class TimePrefixes {
+        static final int MOST = 126;
+
+        private TimePrefixes() {}
+
+        static List<String> before(Instant at) {
+            return prefixes(at, (digit, bound) -> digit < bound);
+        }
+
+        static List<String> after(Instant at) {
+            return prefixes(at, (digit, bound) -> digit > bound);
+        }
+
+        private static List<String> prefixes(
+                Instant at, BiPredicate<Character, Character> isWanted) {
+            String text = at.truncatedTo(ChronoUnit.SECONDS).toString();
+            List<String> prefixes = new ArrayList<>();
+            for (int n = 0; n < text.length(); n++) {
+                for (char digit = '0'; digit <= '9' && Character.isDigit(text.charAt(n)); digit++) {
+                    if (isWanted.test(digit, text.charAt(n))) {
+                        prefixes.add(text.substring(0, n) + digit + "*");
+                    }
+                }
+            }
+            return prefixes;
+        }
+    }
+}
