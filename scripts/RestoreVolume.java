@@ -36,6 +36,7 @@ import ec2.Ec2Writer;
 import change.Lookout;
 import guide.FailedVolumes;
 import repair.TagChanger;
+import restore.InheritedTags;
 import scripts.volumes.CreatedVolumes;
 import scripts.volumes.VolumeMaker;
 import command.ClusterState;
@@ -334,6 +335,7 @@ public final class RestoreVolume extends VolumeCommand {
         restore.givenUp(report().startedAt()).forEach(report()::add);
         restore.maybeEmpty().forEach(report()::add);
         restore.differingSettings().forEach(report()::add);
+        InheritedTags.of(List.of(restore)).forEach(report()::add);
     }
 
     /** What only the end shows, and what remains to be done. */

@@ -150,6 +150,10 @@ public enum ProblemCode implements ReportCode {
             "to choose other settings, specify --volume-type, --iops or --throughput"),
     LABELS_LEFT_OUT("a new volume, snapshot or copy lacks some of your tags because of a policy or tag limit",
             "if you need them (etcd does not), correct cloudLabels in the cluster spec once the cluster is healthy"),
+    LABELS_INHERITED("the new volumes get these tags from the cluster's volumes, nodes or snapshots",
+            "if one of them triggers a cleanup job, remove it from the new volumes"),
+    CLEANUP_MARK("Cloud Custodian has marked a volume or snapshot for an action, such as deletion; new ones do not inherit the mark",
+            "exempt etcd volumes and snapshots from that policy, and remove the mark from those that you need"),
     LEADER("tagging volumes does not start etcd",
             "start the restored members, then confirm one leader and identical data before continuing: ."
                     + " runbooks/commands.sh; start_etcd NODE NODE; wait_until 300 same_data NODE NODE"),

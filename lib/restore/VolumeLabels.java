@@ -36,13 +36,16 @@ record VolumeLabels(Map<String, String> all, Set<String> doubtful) {
                 Labels.addMissing(all, Labels.of(volume.tags()));
             }
         }
-        source.snapshot()
-                .or(() -> newestSnapshot(ledger, etcd, source.member()))
+        snapshotOf(ledger, etcd, source)
                 .ifPresent(snapshot -> Labels.addMissing(all, recorded(snapshot, current)));
         Labels.addMissing(all, onEveryVolume(volumes));
         Set<String> doubtful = new TreeSet<>(all.keySet());
         doubtful.removeAll(current.keySet());
         return new VolumeLabels(all, doubtful);
+    }
+
+    static Optional<Snapshot> snapshotOf(Ledger ledger, String etcd, MemberSource source) {
+        return source.snapshot().or(() -> newestSnapshot(ledger, etcd, source.member()));
     }
 
     private static Optional<Snapshot> newestSnapshot(Ledger ledger, String etcd, String member) {

@@ -1,4 +1,5 @@
 //SOURCES CurrentSettings.java
+//SOURCES InheritedTags.java
 //SOURCES InterruptedDiscard.java
 //SOURCES MemberEvidence.java
 //SOURCES MemberLists.java

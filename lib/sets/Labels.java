@@ -1,5 +1,6 @@
 package sets;
 
+import cluster.Characters;
 import cluster.Clusters;
 import cluster.EtcdTag;
 import cluster.Facts;
@@ -17,8 +18,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Labels are the user's own tags, such as a cost centre. kops puts the cluster's cloudLabels on
@@ -33,16 +36,25 @@ public final class Labels {
     private static final String OF_INSTANCE_GROUP =
             "(k8s\\.io|kops\\.k8s\\.io|aws-node-termination-handler)/.*";
 
+    /**
+     * Cloud Custodian schedules an action with a tag, and would soon delete a new volume that
+     * inherits an overdue one. A policy chooses the key and the message. The value ends like ":
+     * delete@2026/11/21", optionally with a time (0.9.52, c7n/tags.py, TagActionFilter).
+     */
+    private static final Pattern CLEANUP_MARK =
+            Pattern.compile("(?s).*:\\s*[\\w-]+@\\d{4}[/-]\\d\\d?[/-]\\d\\d?[^:]*");
+
     private Labels() {}
 
     public static boolean isLabel(String key) {
         return !LiveTags.isLive(key) && !key.startsWith(OwnTags.PREFIX) && !key.startsWith("aws:");
     }
 
-    /** The labels among these tags, sorted by key. */
+    /** The labels among these tags that a new resource may inherit, sorted by key. */
     public static Map<String, String> of(Map<String, String> tags) {
         Map<String, String> labels = new TreeMap<>(tags);
         labels.keySet().removeIf(key -> !isLabel(key));
+        labels.keySet().removeAll(cleanupMarks(tags).keySet());
         return labels;
     }
 
@@ -109,6 +121,47 @@ public final class Labels {
         List<String> removed = keys.subList(keys.size() - excess, keys.size());
         removed.forEach(tags::remove);
         return removed;
+    }
+
+    static boolean isCleanupMark(String key, String value) {
+        return isLabel(key) && CLEANUP_MARK.matcher(value).matches();
+    }
+
+    public static Map<String, String> cleanupMarks(Map<String, String> tags) {
+        Map<String, String> marks = new TreeMap<>(tags);
+        marks.entrySet().removeIf(tag -> !isCleanupMark(tag.getKey(), tag.getValue()));
+        return marks;
+    }
+
+    /**
+     * One warning for each mark.
+     *
+     * @param sources by id, the tags of the resources from which new ones inherit
+     */
+    public static List<Problem> marksLeftOut(Map<String, Map<String, String>> sources) {
+        Map<String, Set<String>> marked = new TreeMap<>();
+        for (String id : sources.keySet()) {
+            for (String mark : shown(cleanupMarks(sources.get(id)))) {
+                marked.computeIfAbsent(mark, any -> new TreeSet<>()).add(id);
+            }
+        }
+        List<Problem> warnings = new ArrayList<>();
+        marked.forEach((mark, ids) -> warnings.add(markLeftOut(mark, ids)));
+        return warnings;
+    }
+
+    private static Problem markLeftOut(String mark, Set<String> ids) {
+        String summary =
+                "New volumes and snapshots do not inherit the Cloud Custodian mark %s. It is still on %s."
+                        .formatted(mark, String.join(", ", ids));
+        return Problem.warning(ProblemCode.CLEANUP_MARK, "", summary);
+    }
+
+    /** Each as key=value. */
+    public static List<String> shown(Map<String, String> labels) {
+        return labels.entrySet().stream()
+                .map(label -> Characters.shown(label.getKey() + "=" + label.getValue()))
+                .toList();
     }
 
     /** The warning for labels that exceed EC2's limit, if there are any. */

@@ -24,7 +24,7 @@ public record SnapshotTags(Map<String, String> wanted, List<String> leftOut) {
             String key = tag.getKey();
             boolean makesPartOfSet = source.etcd().isEmpty() && EtcdTag.isKey(key);
             boolean isCopied = !key.startsWith("aws:") && !key.startsWith(OwnTags.PREFIX) && !makesPartOfSet;
-            if (isCopied) {
+            if (isCopied && !Labels.isCleanupMark(key, tag.getValue())) {
                 (LiveTags.isLive(key) ? live : rest).put(key, tag.getValue());
             }
         }

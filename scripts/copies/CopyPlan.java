@@ -39,9 +39,11 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
         Map<String, String> zoneThere = zones(sets, zones);
         List<PlannedChange> changes = new ArrayList<>();
         Map<String, Map<String, String>> tags = new LinkedHashMap<>();
+        Map<String, Map<String, String>> sourceTags = new TreeMap<>();
         for (SnapshotSet set : sets) {
             for (SnapshotSet.Part part : set.parts()) {
                 Snapshot source = part.snapshot();
+                sourceTags.put(source.id(), source.tags());
                 String zone = zoneThere.getOrDefault(part.zone(), "");
                 tags.put(source.id(), tags(source, from, zone, labels));
                 Labels.overLimit(source.id(), Labels.trim(tags.get(source.id()), Labels.MOST_TAGS)).ifPresent(warnings::add);
@@ -50,6 +52,7 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
                         Map.of("region", to, "zone", zone)));
             }
         }
+        warnings.addAll(Labels.marksLeftOut(sourceTags));
         return new CopyPlan(new Plan(changes), tags, refusals(sets, from, to, there), warnings);
     }
 

@@ -231,12 +231,15 @@ public final class SnapshotTaker {
         return Labels.of(SnapshotTags.of(set, cluster, source).wanted());
     }
 
-    /** The labels that do not fit on the snapshots of these volumes, and those that a policy refused. */
+    /** The labels that do not fit on the snapshots of these volumes, those that a policy refused, and cleanup marks. */
     public List<Problem> labelsLeftOut(Set<Source> sources) {
         List<Problem> warnings = new ArrayList<>(labels.warnings());
+        Map<String, Map<String, String>> tags = new HashMap<>();
         for (Source source : sources) {
             Labels.overLimit(source.volume().id(), SnapshotTags.of(set, cluster, source).leftOut()).ifPresent(warnings::add);
+            tags.put(source.volume().id(), source.volume().tags());
         }
+        warnings.addAll(Labels.marksLeftOut(tags));
         return warnings;
     }
 
@@ -245,7 +248,7 @@ public final class SnapshotTaker {
      * restored volume would be. What is not copied is written afterwards.
      */
     private boolean isCopied(Source source, Set<String> alsoSet) {
-        return SnapshotTags.of(set, cluster, source).dropped() == 0
+        return SnapshotTags.of(set, cluster, source).dropped() == 0 && Labels.cleanupMarks(source.volume().tags()).isEmpty()
                 && Collections.disjoint(source.volume().tags().keySet(), alsoSet);
     }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
@@ -96,6 +97,49 @@ class LabelsTest {
             }
         }
         assertTrue(reported.toString().contains(key), ran.shown());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "maid_status, Resource does not meet policy: delete@2026/02/05, false",
+        "cleanup, Unused: ask ops: delete@2026/02/05 1400 UTC, false",
+        "c7n, old:encrypt-instance-volumes@2026-02-05, false",
+        "Owner, mailto:ops@1password.example, true",
+        "Release, shop@2026/02/05, true"
+    })
+    void a_restore_lists_the_inherited_tags_and_leaves_off_cleanup_marks(
+            String key, String value, boolean isInherited) {
+        World world =
+                labelled(RestoreFixture.quorumLost(), "new")
+                        .withVolumes(v -> v.tag(key, value))
+                        .withSnapshots(s -> s.tag(key, value));
+        try (Cloud cloud = start(world)) {
+            String table = Harness.in(cloud).restoreVolume("--cluster", C, "-o", "table").out();
+            String plan = table.replaceAll("\\s+", " ");
+            assertTrue(plan.contains("inherit these tags: 'CostCenter=new'"), table);
+            assertTrue(plan.contains(key + "=" + value), table);
+            assertEquals(isInherited, !plan.contains("CLEANUP_MARK"), table);
+
+            restore(cloud, "--set s1").mustEnd("done", 0);
+            assertEquals(List.of(isInherited ? value : "none"), onNewVolumes(cloud, key));
+            assertEquals(List.of("new"), onNewVolumes(cloud, KEY));
+        }
+    }
+
+    @Test
+    void snapshots_and_copies_do_not_inherit_a_cleanup_mark() {
+        String mark = "Resource does not meet policy: delete@2026/02/05";
+        World marked = labelled(THREE, "new").withVolumes(v -> v.tag("maid_status", mark));
+        try (Cloud cloud = start(marked)) {
+            Harness.Ran ran = Harness.in(cloud).snapshotAll().mustEnd("done", 0);
+            assertEquals(List.of("CLEANUP_MARK"), ran.warnings());
+            assertEquals(List.of("none"), values(cloud.snapshots(), "maid_status"));
+            assertEquals(List.of("new"), values(cloud.snapshots(), KEY));
+        }
+        try (Cloud cloud = start(RestoreFixture.withSet(marked))) {
+            assertEquals(List.of("CLEANUP_MARK"), copy(cloud).mustEnd("done", 0).warnings());
+            assertEquals(List.of("none"), values(cloud.snapshots(THERE), "maid_status"));
+        }
     }
 
     @Test

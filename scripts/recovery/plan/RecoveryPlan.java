@@ -3,6 +3,9 @@ package scripts.recovery.plan;
 import cluster.Plan;
 import cluster.Problem;
 
+import restore.InheritedTags;
+import restore.Proposal;
+
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Downtime;
 import scripts.recovery.state.FailedVolume;
@@ -52,6 +55,17 @@ public record RecoveryPlan(
         Optional<Halt> refusal,
         List<FailedVolume> failedVolumes,
         Optional<RecoveryPlan> fallback) {
+
+    /** What the plan's new volumes inherit, including the empty ones. */
+    public List<Problem> inheritedTags() {
+        List<Proposal> proposals = new ArrayList<>();
+        strategy.changes().forEach(change -> proposals.add(change.proposal()));
+        for (String etcd : strategy.onNodes()) {
+            proposals.addAll(RebuildVolumes.of(etcd, this).proposals());
+        }
+        return InheritedTags.of(
+                proposals.stream().flatMap(proposal -> proposal.restore().stream()).toList());
+    }
 
     RecoveryPlan refused(Halt why) {
         return new RecoveryPlan(

@@ -105,6 +105,7 @@ public record RecoverReport(RecoveryRun run) {
         strategy.changes().stream()
                 .flatMap(change -> change.proposal().restore().stream())
                 .forEach(restore -> restore.differingSettings().forEach(report::add));
+        run.firstPlan().inheritedTags().forEach(report::add);
         now.record().followUps().forEach(report::add);
     }
 
