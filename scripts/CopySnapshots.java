@@ -180,6 +180,10 @@ public final class CopySnapshots extends PlannedCommand {
         ProposedPlan proposal = new ProposedPlan(facts, cluster, first.plan(), first.refusals(), toName);
         return carryOut(proposal, again, new Lookout(session().queries(), facts, Set.of()), copier, ended -> {
             copier.labelsLeftOut().forEach(report()::add);
+            if (isYes() && ended.outcome() == Outcome.UNCHANGED && first.plan().open(facts).isEmpty()) {
+                // An earlier run may have stopped between its last copy and its last lock.
+                first.plan().changes().forEach(change -> copier.lock(change.resource()));
+            }
             next(ended, cluster, source);
         });
     }

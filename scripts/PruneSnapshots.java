@@ -213,7 +213,7 @@ public final class PruneSnapshots extends PlannedCommand {
         report().count("sets_kept", first.kept().size());
         report().count("sets_to_delete", first.deleted().size());
         report().count("snapshots_to_delete", first.deleted().values().stream().mapToInt(List::size).sum());
-        SetBySet guard = new SetBySet(first, facts, () -> {
+        SetBySet guard = new SetBySet(pruner, first, facts, () -> {
             session().queries().forgetSnapshots();
             Facts look = lookout.look();
             return Map.entry(look, decision.apply(look));
@@ -228,6 +228,7 @@ public final class PruneSnapshots extends PlannedCommand {
      */
     private final class SetBySet implements Guard {
         private final SnapshotPruner.PruneWatch watch = new SnapshotPruner.PruneWatch(session().queries());
+        private final SnapshotPruner pruner;
         private final Supplier<Map.Entry<Facts, Retention>> anew;
         private final Map<String, String> setOf = new HashMap<>();
         private Retention decided;
@@ -235,7 +236,8 @@ public final class PruneSnapshots extends PlannedCommand {
         private Instant begun;
         private Duration longest = Duration.ZERO;
 
-        private SetBySet(Retention decided, Facts facts, Supplier<Map.Entry<Facts, Retention>> anew) {
+        private SetBySet(SnapshotPruner pruner, Retention decided, Facts facts, Supplier<Map.Entry<Facts, Retention>> anew) {
+            this.pruner = pruner;
             this.anew = anew;
             decided.deleted().forEach((name, snapshots) -> snapshots.forEach(s -> setOf.put(s.id(), name)));
             rely(decided, facts);
@@ -264,6 +266,11 @@ public final class PruneSnapshots extends PlannedCommand {
                 rely(now.getValue(), now.getKey());
                 mustStillBeDeleted();
             }
+        }
+
+        @Override
+        public Plan resumed(Plan plan, Facts now) {
+            return pruner.left();
         }
 
         private Set<String> planned(String name) {

@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 import ec2.Admission;
 import aws.AwsFailure;
 import ec2.Ec2Writer;
+import report.Foreseen;
 import report.TimeText;
 import scripts.snapshots.SnapshotTaker.SnapshotStep;
 import scripts.snapshots.SnapshotTaker;
@@ -119,6 +120,7 @@ public final class SnapshotAll extends OpsCommand {
     private String setId;
     private boolean anyDone;
     private AwsFailure firstFailure;
+    private AwsFailure lastFailure;
 
     @Override
     protected ClusterOptions options() {
@@ -139,6 +141,8 @@ public final class SnapshotAll extends OpsCommand {
         try {
             takeAll();
             await(all());
+        } catch (AwsFailure failure) {
+            throw anyDone ? unfinished(failure, Outcome.UNKNOWN) : failure;
         } finally {
             report(all());
         }
@@ -149,9 +153,17 @@ public final class SnapshotAll extends OpsCommand {
         if (all.stream().allMatch(c -> c.snapshots.isEmpty() && c.plan.calls().isEmpty())) {
             throw names().refuseForWantOfVolumes();
         }
+        if (lastFailure != null && lastFailure.isOfCredentials()) {
+            throw unfinished(lastFailure, Outcome.PARTIAL);
+        }
         awsErrors().adviseOn(Optional.ofNullable(firstFailure));
         next(report().clusters(), sets(all));
         return outcome(all);
+    }
+
+    private Foreseen unfinished(AwsFailure failure, Outcome outcome) {
+        String continuation = commands().same(set == null ? List.of("--set", setId) : List.of());
+        return awsErrors().unfinished("Snapshot set " + setId, failure, outcome, continuation);
     }
 
     private List<OfCluster> all() {
@@ -291,6 +303,7 @@ public final class SnapshotAll extends OpsCommand {
     /** Puts a step into the report and says it on stderr, once it is true. */
     private void reported(SnapshotStep step) {
         firstFailure = firstFailure == null ? step.failure().orElse(null) : firstFailure;
+        lastFailure = step.failure().orElse(lastFailure);
         anyDone |= step.isDone();
         report().changes().add(step.change());
         step.problem().ifPresent(report()::add);

@@ -24,7 +24,7 @@ public final class AwsFailure extends RuntimeException {
 
     /** What kind of thing would help. */
     public enum Kind {
-        NO_CREDENTIALS, NO_REGION, BAD_ENDPOINT, BAD_VARIABLE, BAD_PROFILE,
+        NO_CREDENTIALS, EXPIRED, NO_REGION, BAD_ENDPOINT, BAD_VARIABLE, BAD_PROFILE,
         UNREACHABLE, UNTRUSTED, GARBLED, DENIED, BAD_CREDENTIALS, THROTTLED, REJECTED, SERVER
     }
 
@@ -32,6 +32,8 @@ public final class AwsFailure extends RuntimeException {
     private static final Set<String> CREDENTIAL_CODES = Set.of("AuthFailure", "InvalidClientTokenId", "ExpiredToken",
             "ExpiredTokenException", "RequestExpired", "SignatureDoesNotMatch", "UnrecognizedClientException",
             "InvalidSignatureException", "Blocked", "OptInRequired");
+    /** EC2 answers RequestExpired both to expired credentials (aws/aws-sdk-java#1443) and to a wrong clock. */
+    private static final Set<String> EXPIRIES = Set.of("RequestExpired", "ExpiredToken", "ExpiredTokenException");
     private static final Set<String> TOO_FAST = Set.of("RequestLimitExceeded", "Throttling", "ThrottlingException",
             "EC2ThrottledException", "RequestThrottledException"); // the last of the EBS direct APIs
     /** Of one volume, one snapshot or one region. */
@@ -187,6 +189,9 @@ public final class AwsFailure extends RuntimeException {
                 kind == Kind.DENIED || permanent.isPresent() ? LONGEST_DENIAL : LONGEST);
         String advice = permanent.map(refusal -> (shown.endsWith(".") ? " " : ". ") + refusal.advice()).orElse("");
         String clock = kind == Kind.BAD_CREDENTIALS && details != null ? wrongClock(details) : "";
+        if (EXPIRIES.contains(code) && clock.isEmpty() && permanent.isEmpty()) {
+            return new AwsFailure(Kind.EXPIRED, doing, code, shown + " (your AWS credentials have expired; renew them first)", reply);
+        }
         return new AwsFailure(kind, doing, code, shown + (clock.isEmpty() ? advice : clock), reply, permanent.filter(any -> clock.isEmpty()));
     }
 
@@ -279,9 +284,19 @@ public final class AwsFailure extends RuntimeException {
         return code.startsWith("InvalidSnapshot") && code.endsWith(".NotFound");
     }
 
+    /** A new volume or snapshot may not be known to every part of EC2 yet (EC2 Developer Guide, "Eventual consistency"). */
+    boolean mayBeTooEarly() {
+        return isOfSnapshotGone() || code.equals("InvalidVolume.NotFound");
+    }
+
     /** Whether the call may have done its work although no good reply came. Only a plain refusal rules that out. */
     public boolean mayHaveHadEffect() {
         return kind == Kind.UNREACHABLE || kind == Kind.GARBLED || kind == Kind.SERVER;
+    }
+
+    /** Whether no call can succeed until the operator has signed in again, or corrected the clock. */
+    public boolean isOfCredentials() {
+        return permanent.isEmpty() && Set.of(Kind.NO_CREDENTIALS, Kind.BAD_CREDENTIALS, Kind.EXPIRED).contains(kind);
     }
 
     /** Whether the account makes more calls in a second than AWS allows. */
@@ -316,7 +331,7 @@ public final class AwsFailure extends RuntimeException {
         if (isPassing()) {
             return "Run the command again. If it still fails, check the network path to AWS.";
         }
-        if (kind == Kind.NO_CREDENTIALS || kind == Kind.BAD_CREDENTIALS) {
+        if (isOfCredentials()) {
             return "Check your AWS credentials.";
         }
         if (code.startsWith("KMS.") || getMessage().contains("kms:")) {

@@ -36,12 +36,9 @@ public final class Retries {
             return seconds(0);
         }
 
-        /**
-         * How long to wait before the next attempt; empty when there is none. A snapshot that was
-         * just made may not be known to every part of EC2 yet.
-         */
+        /** How long to wait before the next attempt; empty when there is none. */
         default Optional<Duration> pause(AwsFailure failure, int attempt) {
-            return failure.isPassing() || failure.isOfSnapshotGone()
+            return failure.isPassing() || failure.mayBeTooEarly()
                     ? PAUSES.stream().skip(attempt).findFirst()
                     : Optional.empty();
         }

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 import aws.AwsFailure;
+import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.Problem;
@@ -224,6 +225,11 @@ public final class PlanExecution {
          * @throws aws.AwsFailure when they must not be made any more
          */
         void before(List<PlannedChange> left);
+
+        /** The plan that the same command will show after this run has stopped. It does not call AWS. */
+        default Plan resumed(Plan begun, Facts now) {
+            return begun;
+        }
 
         /** Another volume that was tagged for the same member beside this change. */
         default Optional<String> duplicateOf(PlannedChange made) {

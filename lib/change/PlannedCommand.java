@@ -105,7 +105,7 @@ public abstract class PlannedCommand extends OpsCommand {
             return shown(proposal, open.isEmpty(), lookout, afterwards);
         }
         Outcome made = execution.run(stop(), maker, guard);
-        return ended(made, execution, proposal, lookout, afterwards);
+        return ended(made, execution, guard, proposal, lookout, afterwards);
     }
 
     /** The refusal to throw, after the report has all that is known. */
@@ -139,6 +139,7 @@ public abstract class PlannedCommand extends OpsCommand {
     private Outcome ended(
             Outcome made,
             PlanExecution execution,
+            PlanExecution.Guard guard,
             ProposedPlan proposal,
             Lookout lookout,
             Consumer<Ended> afterwards) {
@@ -148,16 +149,22 @@ public abstract class PlannedCommand extends OpsCommand {
         if (made == Outcome.DONE && !isRight(judged, proposal)) {
             outcome = Outcome.PARTIAL;
         }
-        awsErrors().adviseOn(execution.failure());
-        boolean isWhole =
-                outcome == Outcome.DONE || execution.failure().isEmpty() && !stop().isAsked();
+        Optional<AwsFailure> failure = execution.failure();
+        if (failure.filter(AwsFailure::isOfCredentials).isPresent()) {
+            String continuation = continuation(proposal, guard.resumed(proposal.plan(), now));
+            Foreseen unfinished =
+                    awsErrors().unfinished("The plan", failure.get(), outcome, continuation);
+            afterwards.accept(new Ended(outcome, judged, execution.done()));
+            throw unfinished;
+        }
+        awsErrors().adviseOn(failure);
+        boolean isWhole = outcome == Outcome.DONE || failure.isEmpty() && !stop().isAsked();
         if (isWhole) {
             guide(proposal.cluster(), now, execution.done());
         } else if (outcome != Outcome.UNCHANGED) {
             report().next(commands().same(List.of()));
         }
         afterwards.accept(new Ended(outcome, judged, execution.done()));
-        Optional<AwsFailure> failure = execution.failure();
         if (failure.isEmpty() || outcome == Outcome.PARTIAL) {
             return outcome;
         }
@@ -165,6 +172,15 @@ public abstract class PlannedCommand extends OpsCommand {
             throw awsErrors().explain(failure.get(), outcome, commands().same(List.of()));
         }
         throw awsErrors().explain(failure.get());
+    }
+
+    /** It confirms what this run's options have confirmed, and no more. */
+    private String continuation(ProposedPlan proposal, Plan resumed) {
+        List<String> words = new ArrayList<>(proposal.wordsToName());
+        if (!resumed.isEmpty()) {
+            words.addAll(options.isNamed() ? PlanOptions.agreeingTo(resumed) : List.of("--yes"));
+        }
+        return commands().same(words);
     }
 
     /**
@@ -249,6 +265,16 @@ public abstract class PlannedCommand extends OpsCommand {
                                             why);
                                 });
             }
+        }
+
+        /** A plan that creates resources keeps its id. Others may list only what is left. */
+        @Override
+        public Plan resumed(Plan begun, Facts now) {
+            if (begun.changes().stream().anyMatch(PlannedChange::isMaking)) {
+                return begun;
+            }
+            Plan again = planner.apply(now).plan();
+            return again.end(now).equals(begun.end(now)) ? again : begun;
         }
 
         private static String resource(PlannedChange change) {

@@ -19,10 +19,30 @@ public record AwsErrors(
 
     /** For a failure that leaves the result unknown. */
     public Foreseen explain(AwsFailure failure) {
+        return explain(failure, invocation.again(invocation.arguments()));
+    }
+
+    /**
+     * For a failure after the first change. The next commands remove the cause, and continue.
+     *
+     * @param work what is unfinished, such as "The recovery"
+     */
+    public Foreseen unfinished(
+            String work, AwsFailure failure, Outcome outcome, String continuation) {
+        Foreseen cause = explain(failure, continuation);
+        report.next(cause.tryCommand());
+        report.next(continuation);
+        String error = work + " is unfinished: " + cause.getMessage();
+        return new Foreseen(outcome, cause.problem(), error, cause.tryCommand());
+    }
+
+    /**
+     * @param again the command that repeats or continues the work
+     */
+    public Foreseen explain(AwsFailure failure, String again) {
         if (failure.kind() == AwsFailure.Kind.BAD_PROFILE && !failure.profiles().isEmpty()) {
             return unknownProfile(failure);
         }
-        String again = invocation.again(invocation.arguments());
         String tryCommand =
                 switch (failure.kind()) {
                     case NO_REGION -> again + " --region eu-central-1";
@@ -38,7 +58,7 @@ public record AwsErrors(
                     case UNREACHABLE -> lookAtRegion(report.region());
                     // This shows whether the AWS CLI trusts the certificate.
                     case UNTRUSTED -> "aws sts get-caller-identity" + commands.awsOptions();
-                    case GARBLED, THROTTLED, SERVER, REJECTED -> again;
+                    case EXPIRED, GARBLED, THROTTLED, SERVER, REJECTED -> again;
                 };
         String what = failure.getMessage() + withoutAws(failure);
         String advice = failure.permanent().map(this::investigate).orElse(tryCommand);

@@ -39,7 +39,9 @@ public record TagChanger(Lookout lookout, Ec2Writer writer) implements ChangeMak
 
                 @Override
                 public boolean isDone() {
-                    return isMade(change, look(change, lookout.look()));
+                    // EC2 may not show a new volume yet. If the volume is really gone, the last attempt says so.
+                    Facts now = lookout.look();
+                    return now.volume(change.resource()).isPresent() && isMade(change, look(change, now));
                 }
             });
         }

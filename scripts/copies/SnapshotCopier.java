@@ -169,11 +169,16 @@ public final class SnapshotCopier implements ChangeMaker {
         if (how.awaitsCompletion) {
             awaitCompletion(copy);
         }
+        lock(copy);
+        return copy;
+    }
+
+    /** Does nothing unless a lock was asked for. */
+    public void lock(String copy) {
         if (how.lock.isPresent()) {
             int days = how.lock.get();
             Retries.make(writer.stop(), () -> writer.lock(copy, days));
         }
-        return copy;
     }
 
     private static String inWords(List<Snapshot> now) {

@@ -1,5 +1,6 @@
 package scripts.retention;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 
 import cluster.Facts;
 import cluster.Instance;
+import cluster.Plan;
 import cluster.Snapshot;
 import cluster.PlannedChange;
 import cluster.SnapshotRecord;
@@ -33,11 +35,18 @@ public final class SnapshotPruner implements ChangeMaker {
     private final Lookout lookout;
     private final Ec2Writer writer;
     private final Map<String, Snapshot> seen = new HashMap<>();
+    private final List<PlannedChange> left;
 
     public SnapshotPruner(List<PlannedChange> planned, Lookout lookout, Ec2Writer writer) {
         this.planned = planned;
         this.lookout = lookout;
         this.writer = writer;
+        this.left = new ArrayList<>(planned);
+    }
+
+    /** The changes that EC2 has not accepted yet. */
+    public Plan left() {
+        return new Plan(left);
     }
 
     /** The ids of the snapshots that are deleted together with this one: before a deletion stands its set. */
@@ -58,6 +67,7 @@ public final class SnapshotPruner implements ChangeMaker {
             mark(change);
         } else {
             delete(change.resource());
+            left.remove(change);
         }
         return new ChangeResult(change.resource(), false);
     }
@@ -69,6 +79,7 @@ public final class SnapshotPruner implements ChangeMaker {
         }
         List<String> set = setOf(change.resource());
         Retries.make(writer.stop(), () -> writer.tag(set, change.after()));
+        left.removeIf(other -> other.action() == PlannedChange.Action.TAG && set.contains(other.resource()));
         // Nothing of a set is deleted before EC2 shows every mark.
         if (!Retries.isShown(writer.stop(), Retries.READ_BACK,
                 () -> look(set).stream().filter(SnapshotRecord::isMarked).count() == set.size())) {

@@ -14,15 +14,17 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
 
-/** EC2 answers AuthFailure to a wrong clock too. Only the reply's date tells them apart. */
+/** EC2 answers a wrong clock like bad credentials. Only the reply's date tells them apart. */
 class WrongClockTest {
     @ParameterizedTest
     @CsvSource({
-        "60, '(this machine''s clock is 60 minutes behind AWS; correct it)'",
-        "-60, '(this machine''s clock is 60 minutes ahead of AWS; correct it)'",
-        "1, ''"
+        "AuthFailure, 60, 'no (this machine''s clock is 60 minutes behind AWS; correct it)'",
+        "AuthFailure, -60, 'no (this machine''s clock is 60 minutes ahead of AWS; correct it)'",
+        "AuthFailure, 1, no",
+        "RequestExpired, 60, 'no (this machine''s clock is 60 minutes behind AWS; correct it)'",
+        "RequestExpired, 1, no (your AWS credentials have expired; renew them first)"
     })
-    void the_clock_is_named_only_if_it_is_wrong(int minutes, String hint) {
+    void the_clock_is_named_only_if_it_is_wrong(String code, int minutes, String message) {
         String date =
                 DateTimeFormatter.RFC_1123_DATE_TIME.format(
                         ZonedDateTime.now(ZoneOffset.UTC).plusMinutes(minutes));
@@ -30,7 +32,7 @@ class WrongClockTest {
                 SdkHttpResponse.builder().statusCode(401).putHeader("Date", date).build();
         AwsErrorDetails details =
                 AwsErrorDetails.builder()
-                        .errorCode("AuthFailure")
+                        .errorCode(code)
                         .errorMessage("no")
                         .sdkHttpResponse(reply)
                         .build();
@@ -43,6 +45,6 @@ class WrongClockTest {
                         refusal,
                         new PermanentRefusal.Caller("eu-central-1", Optional.empty()));
 
-        assertEquals(("reading: AuthFailure: no " + hint).strip(), failure.getMessage());
+        assertEquals("reading: " + code + ": " + message, failure.getMessage());
     }
 }

@@ -281,9 +281,9 @@ class UserErrorsTest {
 
     @ParameterizedTest
     @CsvSource({"401, AuthFailure, aws sts get-caller-identity", "403, AuthFailure, aws sts get-caller-identity",
-            "401, ExpiredToken, aws sts get-caller-identity",
+            "401, ExpiredToken, verify-quorum-volumes",
             "403, UnauthorizedOperation, verify-quorum-volumes --iam-policy",
-            "400, RequestExpired, aws sts get-caller-identity"})
+            "400, RequestExpired, verify-quorum-volumes"})
     void what_aws_says_of_the_credentials_is_shown(int httpStatus, String awsCode, String help) throws Exception {
         status = httpStatus;
         code = awsCode;

@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -49,6 +51,8 @@ public final class RestoreProxy implements AutoCloseable {
     private Runnable whenStopped = () -> { };
     private UnaryOperator<String> edit = reply -> reply;
     private boolean isStopped;
+    private Predicate<String> isRefused = action -> false;
+    private String errorCode = "";
 
     /** @param observer gets each action after its reply came, and before the command gets the reply */
     public RestoreProxy(URI target, Consumer<String> observer) throws IOException {
@@ -102,6 +106,30 @@ public final class RestoreProxy implements AutoCloseable {
         whenStopped = then;
     }
 
+    /** From now on, these actions get an error and have no effect. */
+    public synchronized void refuse(String code, Predicate<String> actions) {
+        errorCode = code;
+        isRefused = actions;
+    }
+
+    /** Refuses every call after this many further writes, as EC2 does once credentials have expired. */
+    public void expireAfter(int writes) {
+        AtomicInteger left = new AtomicInteger(writes);
+        refuse("RequestExpired", action -> left.getAndAdd(action.matches("(Create|Delete|Copy|Lock)\\w+") ? -1 : 0) <= 0);
+    }
+
+    public void renewCredentials() {
+        refuse("", action -> false);
+    }
+
+    private void sendError(HttpExchange exchange) throws IOException {
+        String error = "<Error><Code>" + errorCode + "</Code><Message>Refused.</Message></Error>";
+        boolean isEc2 = exchange.getRequestMethod().equals("POST");
+        byte[] reply = (isEc2 ? "<Response><Errors>" + error + "</Errors></Response>" : error).getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(400, reply.length);
+        exchange.getResponseBody().write(reply);
+    }
+
     /** Every reply from now on is changed like this. */
     public synchronized void edit(UnaryOperator<String> replies) {
         edit = replies;
@@ -114,6 +142,10 @@ public final class RestoreProxy implements AutoCloseable {
                 return;
             }
             calls.add(action(exchange, body));
+            if (isRefused.test(calls.get(calls.size() - 1))) {
+                sendError(exchange);
+                return;
+            }
             boolean isLast = calls.size() == stopAt;
             if (isLast && stop == Stop.BEFORE) {
                 stopForGood();

@@ -75,9 +75,13 @@ public interface NodeCommands {
 
         /** The SDK corrects a wrong clock for our own reads, and the AWS CLI does not. */
         private static String withClockHint(String line) {
+            if (line.contains("(RequestExpired)")) {
+                return line
+                        + " Your AWS credentials have expired, unless this machine's clock is wrong: date -u";
+            }
             boolean mayBeClock =
                     line.matches(
-                            ".*\\((AuthFailure|RequestExpired|InvalidSignatureException|RequestTimeTooSkewed)\\).*");
+                            ".*\\((AuthFailure|InvalidSignatureException|RequestTimeTooSkewed)\\).*");
             return mayBeClock ? line + " Check this machine's clock: date -u" : line;
         }
 

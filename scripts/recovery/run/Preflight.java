@@ -336,6 +336,9 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
             // The AWS CLI will detach them. One call shows that it works and has credentials.
             detached.stream().findFirst().flatMap(nodes::checkDetach).ifPresent(failures::add);
         } catch (AwsFailure failure) {
+            if (failure.kind() == AwsFailure.Kind.EXPIRED) {
+                throw failure; // It says nothing about the permissions.
+            }
             failures.add(failure.getMessage());
             isPermanent = failure.permanent().isPresent();
         }

@@ -237,10 +237,20 @@ public final class VolumeActions {
 
     private static void haltOn(Report report, Set<Outcome> outcomes) throws Halt {
         if (outcomes.contains(report.outcome())) {
+            // The report also lists the outage itself, which is not why the step has failed.
+            Optional<Problem> ofAws =
+                    report.problems().stream().filter(VolumeActions::isAwsError).findFirst();
             throw new Halt(
                     ProblemCode.STEP_FAILED,
-                    report.failure().map(Problem::summary).orElse(report.outcome().word()));
+                    ofAws.or(report::failure)
+                            .map(Problem::summary)
+                            .orElse(report.outcome().word()));
         }
+    }
+
+    private static boolean isAwsError(Problem problem) {
+        boolean isOfAws = problem.id().isEmpty() || problem.is(ProblemCode.NO_CREDENTIALS);
+        return isOfAws && problem.severity() == Problem.Severity.ERROR;
     }
 
     private static List<PlannedChange> done(Report report) {

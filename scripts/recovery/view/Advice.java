@@ -129,7 +129,7 @@ public record Advice(
         return commands.same(List.of("--yes", "--plan", run.plan().id()));
     }
 
-    /** It has no --yes, so it shows its plan first. */
+    /** Without --yes, it shows its plan first. */
     private String recover(String... options) {
         List<String> words = new ArrayList<>(List.of("recover", "--cluster", cluster()));
         words.addAll(List.of(options));
@@ -197,14 +197,11 @@ public record Advice(
 
     /** AWS cannot be read any more, for example because the credentials expired. */
     public Foreseen cutOff(AwsFailure failure) {
-        Foreseen cause = awsErrors.explain(failure);
-        report.next(cause.tryCommand());
-        report.next(commands.same(List.of()));
-        return new Foreseen(
-                Outcome.PARTIAL,
-                cause.problem(),
-                "The recovery is unfinished: " + cause.getMessage(),
-                cause.tryCommand());
+        boolean isApiBack =
+                run.taken().stream().anyMatch(taken -> taken.step().action() == Action.TAKE_SET);
+        // Without --yes, the next run would close the recovery and skip its snapshot set.
+        String continuation = isApiBack ? recover("--yes") : commands.same(List.of());
+        return awsErrors.unfinished("The recovery", failure, Outcome.PARTIAL, continuation);
     }
 
     public Foreseen halted(Halt halt) {
@@ -529,7 +526,7 @@ public record Advice(
         try {
             run.readLogs();
         } catch (AwsFailure failure) {
-            Foreseen cause = awsErrors.explain(failure);
+            Foreseen cause = awsErrors.explain(failure, commands.same(List.of()));
             report.add(
                     new Problem(
                             cause.problem().code(),
