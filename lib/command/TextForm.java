@@ -119,9 +119,14 @@ public abstract class TextForm implements ITypeConverter<String> {
     }
 
     /** A schedule first calls this region at night, so a mistake must show now. It may be newer than the SDK. */
-    public static final class DestinationRegion extends TextForm {
+    public static final class DestinationRegion extends TextForm implements Typed.Form {
         public DestinationRegion() {
             super("[a-z]{2,5}(-[a-z]+)+-\\d{1,2}", "is not a region such as eu-west-1");
+        }
+
+        @Override
+        public List<String> meant(String typed) {
+            return new Region().meant(typed);
         }
     }
 

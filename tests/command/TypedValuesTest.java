@@ -124,11 +124,11 @@ class TypedValuesTest {
                                     "eu-central-1",
                                     "eu-central-1",
                                     "EU-CENTRAL-1",
+                                    "eu-central-1a",
                                     "\"eu-central-1\"",
                                     "eu-central-1\n",
                                     "eu\u2011central\u20111",
                                     "eu-central-1."),
-                            rows("--region", "eu-central-1", "eu-central-1a"),
                             rows("--region", "us-west-2", "us-west-2-lax-1a"),
                             rows("--region", "eu_central_1", "eu_central_1"),
                             rows("--region", "EU", "EU"),
@@ -251,6 +251,8 @@ class TypedValuesTest {
         assertEquals(
                 List.of("--to-region", "us-west-2"),
                 meant(new CopySnapshots(), "--to-region", zone));
+        assertEquals(
+                List.of("--to-region", "us-west-2"), meant(new Scheduled(), "--to-region", zone));
     }
 
     @ParameterizedTest
