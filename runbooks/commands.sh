@@ -13,6 +13,9 @@
 [ -n "${EVIDENCE:-}" ] || EVIDENCE=${INCIDENTS:-$HOME}/incident-$(date -u +%Y-%m-%d-%H%M%S)
 export EVIDENCE
 
+# The functions need their files after a cd too. dash does not tell a sourced file its path.
+if [ -f runbooks/commands.sh ]; then etcd_ops_folder=$PWD; else etcd_ops_folder=${etcd_ops_folder:-.}; fi
+
 # A pasted "> ./jbang ..." empties the launcher, and an empty file ends with success whatever it is asked.
 case $#:$0 in
     [1-9]*:*commands.sh) ;; # one command runs, from any folder, and does not use the launcher
@@ -221,16 +224,16 @@ one_line() { # text
 node_script() ( # instance, command...
     case $1 in i-*) echo "EXPECTED_INSTANCE=$1" ;; esac
     echo "INSTANCE=$1 KEEP_OTHER_ETCDS=${keep_other_etcds:-} RUN=${ETCD_OPS_RUN:-}" && shift
-    stored=/run/etcd-ops/functions-$(cksum <runbooks/on-a-node.sh | cut -d ' ' -f 1)
+    stored=/run/etcd-ops/functions-$(cksum <"$etcd_ops_folder/runbooks/on-a-node.sh" | cut -d ' ' -f 1)
     if [ -z "${is_login:-}" ] && [ -S "$link.socket" ] && grep -qsx "$stored" "$link.log"; then
         echo ". $stored"
     else
-        cat runbooks/on-a-node.sh || exit
+        cat "$etcd_ops_folder/runbooks/on-a-node.sh" || exit
     fi
     echo 'refuse_other_instance && refuse_other_run || exit 254'
     if [ -n "${is_login:-}" ]; then
         echo "(umask 077 && mkdir -p ${stored%/*} && cat >$stored.\$\$ && mv $stored.\$\$ $stored && echo $stored) 2>/dev/null <<'FUNCTIONS'"
-        cat runbooks/on-a-node.sh && echo FUNCTIONS
+        cat "$etcd_ops_folder/runbooks/on-a-node.sh" && echo FUNCTIONS
     fi
     printf '%s\n' "ETCD=${ETCD:-main}; ${ETCD_OPS_FRAMED:+framed }$*"
 )
@@ -595,7 +598,7 @@ pipe_to_inbox() ( # node, volume, command
 
 # Not every shell of a workstation can read all of on-a-node.sh.
 metered_to() { # node, bytes
-    sh -c "$(sed -n '/^metered() (/,/^)/p' runbooks/on-a-node.sh)"'; metered "$@"' sh "To $1" "$2"
+    sh -c "$(sed -n '/^metered() (/,/^)/p' "$etcd_ops_folder/runbooks/on-a-node.sh")"'; metered "$@"' sh "To $1" "$2"
 }
 
 # Sends a database that came from this volume, without the pages that are still there. Only its meta pages may have been repaired.
@@ -1183,7 +1186,8 @@ open_copy() { # recovery point, [encryption configuration]
         done
         umask 077 && server=$COPY/server && mkdir "$server" || exit
         [ -z "${2:-}" ] || cp "$2" "$server/encryption.yaml" || exit
-        ./jbang inspect-snapshot --set "${1:?name a recovery point}" --etcd main --export "$server/export" -o json >"$server/report.json" ||
+        "$etcd_ops_folder/jbang" inspect-snapshot --set "${1:?name a recovery point}" --etcd main \
+            --export "$server/export" -o json >"$server/report.json" ||
             { jq -er '.exports[0].backup' "$server/report.json" >/dev/null 2>&1 && echo "WARNING: the copy lacks the last writes of $1." >&2; } ||
             fail "$1 was not opened."
 
@@ -1237,7 +1241,7 @@ UNQUOTE_INTEGERS='s/"etcd-ops-integer:(-?[0-9]+)"/\1/g'
 # Reads these objects, or else the whole namespace, from the copy into $COPY/objects.json.
 read_objects() ( # namespace, [kind/name...]
     fail() { printf '%s\n' "$*" >&2 && exit 1; }
-    rules() { program=$1 && shift && jq -L runbooks "include \"objects\"; $program" "$@"; }
+    rules() { program=$1 && shift && jq -L "$etcd_ops_folder/runbooks" "include \"objects\"; $program" "$@"; }
     get() { "$COPY/kubectl" get -n "$namespace" -o json --show-managed-fields "$@" >>"$COPY/found.json" 2>"$COPY/errors"; }
     [ -n "${COPY:-}" ] && [ -x "$COPY/kubectl" ] || fail "No copy is open. Run open_copy first."
     rm -f "$COPY/objects.json" "$COPY/found.json"
@@ -1270,7 +1274,7 @@ read_objects() ( # namespace, [kind/name...]
 restore_objects() ( # [--yes]
     fail() { printf '%s\n' "$*" >&2 && exit 1; }
     rules() {
-        jq -L runbooks -rc --slurpfile found "$COPY/live.json" --rawfile resources "$COPY/resources" \
+        jq -L "$etcd_ops_folder/runbooks" -rc --slurpfile found "$COPY/live.json" --rawfile resources "$COPY/resources" \
             "include \"objects\"; (\$found | map(items) | by_id) as \$live | $1" "$COPY/objects.json"
     }
     read_live() {
@@ -1324,7 +1328,7 @@ close_copy() {
 case $#:$0 in
     0:*) open_ssh_session && make_evidence_folder ;;
     *commands.sh)
-        cd "$(dirname "$0")/.." || exit
+        cd "$(dirname "$0")/.." && etcd_ops_folder=$PWD || exit
         if [ ! -d "${ETCD_OPS_SSH:-}" ]; then
             open_ssh_session || exit
             trap close_ssh_session EXIT
