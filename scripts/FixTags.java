@@ -20,6 +20,7 @@
 
 package scripts;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import image.Inspection;
 import cluster.Facts;
+import cluster.Membership;
+import cluster.Reason;
 import cluster.Volume;
 import restore.Proposal;
 import restore.Proposals;
@@ -136,7 +139,33 @@ public final class FixTags extends VolumeCommand {
         Lookout lookout = new Lookout(session().queries(), facts, volume == null ? Set.of() : Set.of(volume));
         TagChanger tags = new TagChanger(lookout, new Ec2Writer(session().connection()));
         Function<Facts, Proposal> again = now -> Proposals.ofTags(fixes(now, cluster));
-        return carryOut(Proposals.ofTags(fixes), again, lookout, tags, ended -> tell(cluster, facts, fixes, ended));
+        List<Problem> refusals = fixes.refusals().stream().map(refusal -> withChoices(refusal, fixes, facts, cluster)).toList();
+        Proposal proposal = new Proposal(Proposal.Kind.FIX_TAGS, facts, cluster, fixes.plan(), refusals, List.of(), Optional.empty());
+        return carryOut(proposal, again, lookout, tags, ended -> tell(cluster, facts, fixes, ended));
+    }
+
+    /** Adds the accepted commands that choose between two volumes. They lack --yes, so pasting all of them chooses nothing. */
+    private Problem withChoices(Problem refusal, TagFixes fixes, Facts facts, String cluster) {
+        String id = refusal.resource();
+        Optional<Membership> of = fixes.contestedMember(id);
+        if (of.isEmpty() || !refusal.is(Reason.Code.DUPLICATE_MEMBER)) {
+            return refusal;
+        }
+        TagFixes.ByHand named = new TagFixes.ByHand(id, of.get().etcd(), of.get().member());
+        Proposal use = Proposals.ofTags(TagFixes.of(facts, cluster, scope().generation(), Set.of(named.etcd()), Optional.of(named)));
+        Proposal giveUp = new Proposals(facts, cluster, List.of()).ofSpare(id);
+        String hint = refusal.hint() + choice("To use " + id + ", losing any later writes on the other volume", use)
+                + choice("To use the other volume, retire " + id + " before you re-run fix-tags", giveUp);
+        return Problem.error(Reason.Code.DUPLICATE_MEMBER, id, refusal.summary(), hint);
+    }
+
+    private String choice(String purpose, Proposal proposal) {
+        List<String> words = new ArrayList<>(proposal.words());
+        invocation().given().getOrDefault("--kops-version", List.of()).forEach(version -> words.addAll(List.of("--kops-version", version)));
+        if (invocation().given().containsKey("--inspect")) {
+            words.add("--inspect");
+        }
+        return proposal.wouldChange() ? ". " + purpose + ": " + commands().withStore(words) : "";
     }
 
     private Outcome retire(Facts facts, String cluster) {

@@ -276,6 +276,11 @@ public final class Clusters {
         return said.filter(of -> !of.isClaimedBy(volume));
     }
 
+    /** Whether no tag names a cluster, and snapshots recorded the volume for this one. */
+    public boolean isOnlyRecordedFor(Volume volume, String cluster) {
+        return recorded.ownerOf(volume.id()).filter(of -> of.cluster().equals(cluster)).isPresent() && evidence(volume).isEmpty();
+    }
+
     /**
      * Whether no tag names a member any more, and snapshots recorded the volume as a member's last one. A restore says for itself
      * what it did to a volume.

@@ -114,7 +114,7 @@ public final class Ledger {
     /** What restores did to the volumes. */
     public Restores restores() {
         if (restores.isEmpty()) {
-            restores = Optional.of(new Restores(facts, cluster));
+            restores = Optional.of(new Restores(clusters, cluster));
         }
         return restores.get();
     }
@@ -185,7 +185,9 @@ public final class Ledger {
             boolean isCopy =
                     source != null
                             && !isHeldByNode(volume)
-                            && (isHeldByNode(source) || holdings().isOlderCopy(volume, source));
+                            && (isHeldByNode(source)
+                                    || holdings().isOlderCopy(volume, source)
+                                    || holdings().of(source) == Holdings.Standing.RIVAL);
             if (source != null && !isCopy && !mayBeBlank(volume, source)) {
                 unclaimed.remove(member.get());
             }

@@ -15,7 +15,13 @@ final class Recorded {
     /** A member of a kops cluster. */
     record Owner(String cluster, Membership member) {}
 
-    private record Last(String volume, Instant at) {}
+    /**
+     * @param unusedIn the snapshot set that saved the volume, if it was not attached then
+     */
+    private record Last(String volume, Instant at, Optional<String> unusedIn) {}
+
+    /** By volume, the snapshot sets that have its data. */
+    private final Map<String, Set<String>> sets = new HashMap<>();
 
     private final Map<String, Set<Owner>> ownersOf = new HashMap<>();
 
@@ -46,7 +52,10 @@ final class Recorded {
         ownersOf.computeIfAbsent(volume, id -> new HashSet<>()).add(owner);
         // A volume that was made anew is none in which the member's data goes on.
         if (!SnapshotRecord.hidesItsAge(snapshot) && !SnapshotRecord.isMaybeEmpty(snapshot)) {
-            last.merge(owner, new Last(volume, snapshot.startAt()), Recorded::later);
+            record.set().ifPresent(sets.computeIfAbsent(volume, id -> new HashSet<>())::add);
+            Optional<String> unusedIn =
+                    record.set().filter(set -> snapshot.tags().containsKey(OwnTags.AT_REST));
+            last.merge(owner, new Last(volume, snapshot.startAt(), unusedIn), Recorded::later);
         }
     }
 
@@ -58,7 +67,10 @@ final class Recorded {
         boolean isElsewhere = !zones.getOrDefault(source, copy.zone()).equals(copy.zone());
         if (owner.isPresent() && !isElsewhere) {
             ownersOf.put(copy.id(), Set.of(owner.get()));
-            last.merge(owner.get(), new Last(copy.id(), copy.createdAt()), Recorded::later);
+            last.merge(
+                    owner.get(),
+                    new Last(copy.id(), copy.createdAt(), Optional.empty()),
+                    Recorded::later);
         }
     }
 
@@ -76,9 +88,14 @@ final class Recorded {
         return confirmed.contains(volume.id());
     }
 
-    /** Whether no snapshot shows another volume in the place of this one since. */
+    /**
+     * Whether no snapshot shows another volume in the place of this one since. An unattached volume
+     * in the same set has not replaced it, because the order within a set is random.
+     */
     boolean isLast(Volume volume) {
         Optional<Last> seen = ownerOf(volume.id()).map(last::get);
-        return seen.isPresent() && seen.get().volume.equals(volume.id());
+        Set<String> savedIn = sets.getOrDefault(volume.id(), Set.of());
+        boolean isTied = seen.flatMap(Last::unusedIn).filter(savedIn::contains).isPresent();
+        return isTied || seen.isPresent() && seen.get().volume.equals(volume.id());
     }
 }

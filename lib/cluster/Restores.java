@@ -24,11 +24,15 @@ public final class Restores {
     private final String cluster;
     private final List<Trace> traces = new ArrayList<>();
 
-    Restores(Facts facts, String cluster) {
-        this.facts = facts;
+    Restores(Clusters clusters, String cluster) {
+        this.facts = clusters.facts();
         this.cluster = cluster;
         for (Volume volume : facts.volumes()) {
-            if (volume.exists() && isOfCluster(volume)) {
+            boolean wasRetiredUntagged =
+                    volume.tag(OwnTags.RETIRED_BY).isPresent()
+                            && clusters.isOnlyRecordedFor(volume, cluster)
+                            && Trace.of(volume).isSpare();
+            if (volume.exists() && (isOfCluster(volume) || wasRetiredUntagged)) {
                 traces.add(Trace.of(volume));
             }
         }

@@ -122,7 +122,9 @@ public final class Rollback {
         created.forEach(trace -> changes.addAll(withdrawal(trace)));
         List<Retirement> retirements = new ArrayList<>();
         retired.forEach(old -> retirements.add(new Retirement(old.volume(), old.of(), restore)));
-        retirements.forEach(retirement -> changes.add(retirement.giveBack()));
+        retirements.stream()
+                .filter(retirement -> !retirement.originals().isEmpty())
+                .forEach(retirement -> changes.add(retirement.giveBack()));
         // Last, because these tags identify the old volumes if the rollback is interrupted.
         retirements.forEach(retirement -> changes.add(retirement.forget()));
         return new Plan(changes);

@@ -70,6 +70,9 @@ public final class TagFixes {
     /** By volume. */
     private final Map<String, List<Problem>> refusals = new LinkedHashMap<>();
 
+    /** The volumes among which the operator must choose, with the member that they compete for. */
+    private final Map<String, Membership> contested = new LinkedHashMap<>();
+
     private final List<EtcdCluster> after;
 
     /** Reuses the results of an existing check. */
@@ -143,6 +146,11 @@ public final class TagFixes {
     /** The repairs that are not refused. Each can be applied on its own. */
     public List<Fix> sound() {
         return fixes().stream().filter(fix -> !refusals.containsKey(fix.volume.id())).toList();
+    }
+
+    /** The member for which the repairs would tag both this volume and another. */
+    public Optional<Membership> contestedMember(String volume) {
+        return Optional.ofNullable(contested.get(volume));
     }
 
     /** The predicted status after the repairs. */
@@ -501,7 +509,7 @@ public final class TagFixes {
             boolean isFixed =
                     member.claims().stream().anyMatch(c -> fixes.containsKey(c.volume().id()));
             if (isFixed || byHand.isEmpty()) {
-                member.claims().forEach(claim -> check(claim, member, who));
+                member.claims().forEach(claim -> check(claim, member, etcd));
             }
             // Tagging other volumes does not move this one. It only reveals that its node is in
             // another zone, or has a second volume.
@@ -516,6 +524,28 @@ public final class TagFixes {
         }
     }
 
+    private boolean wouldBecomeDuplicate(EtcdCluster etcd, Member member) {
+        Membership of = new Membership(etcd.etcd(), member.name());
+        long tagged =
+                member.claims().stream()
+                        .flatMap(claim -> facts.volume(claim.volume().id()).stream())
+                        .filter(of::isClaimedBy)
+                        .count();
+        boolean isFixed =
+                member.claims().stream().anyMatch(c -> fixes.containsKey(c.volume().id()));
+        return isFixed && member.has(Code.DUPLICATE_MEMBER) && tagged < 2;
+    }
+
+    private void askWhichVolume(String volume, EtcdCluster etcd, Member member) {
+        List<String> ids = member.claims().stream().map(claim -> claim.volume().id()).toList();
+        String question =
+                "%s: the repair would tag %s as the same member. Which one should it use?"
+                        .formatted(etcd.describe(member.name()), String.join(" and ", ids));
+        String hint = "if unsure, compare them: snapshot-all, then verify-quorum-volumes --inspect";
+        contested.put(volume, new Membership(etcd.etcd(), member.name()));
+        refuse(Code.DUPLICATE_MEMBER, volume, question, hint);
+    }
+
     /** Nodes use the tag, even if the data shows that the other volume is another member's. */
     private void refuseDuplicates(EtcdCluster etcd) {
         for (Claim claim : etcd.claims()) {
@@ -527,12 +557,16 @@ public final class TagFixes {
         }
     }
 
-    private void check(Claim claim, Member member, String who) {
+    private void check(Claim claim, Member member, EtcdCluster etcd) {
+        String who = etcd.describe(member.name());
         String id = claim.volume().id();
         if (refusals.containsKey(id)) {
             return;
         }
-        if (member.has(Code.DUPLICATE_MEMBER)) {
+        boolean isContested = wouldBecomeDuplicate(etcd, member);
+        if (isContested) {
+            askWhichVolume(id, etcd, member);
+        } else if (member.has(Code.DUPLICATE_MEMBER)) {
             refuse(Reason.of(Code.DUPLICATE_MEMBER), id, who);
         }
         boolean isFixed = fixes.containsKey(id);
@@ -548,7 +582,8 @@ public final class TagFixes {
                                         && !isOutOfReach(reason, claim);
                         case NO_HELP -> false;
                     };
-            if (isWrong) {
+            // The question covers the Name, which only the repair might duplicate.
+            if (isWrong && !(isContested && reason.code() == Code.DUPLICATE_NAME)) {
                 refuse(reason, id, who);
             }
         }

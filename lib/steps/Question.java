@@ -79,10 +79,14 @@ public enum Question {
             }
         }
         for (Member member : etcd.members()) {
-            if (member.claims().size() > 1) {
+            List<Claim> candidates = new ArrayList<>(member.claims());
+            etcd.nearMisses().stream()
+                    .filter(claim -> claim.isUntold() && claim.member().equals(member.name()))
+                    .forEach(candidates::add);
+            if (candidates.size() > 1) {
                 return WHICH_VOLUME.ask(
                         "which of "
-                                + ids(member.claims())
+                                + ids(candidates)
                                 + " has the newest data of "
                                 + etcd.etcd()
                                 + " member "
