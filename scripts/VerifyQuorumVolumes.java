@@ -51,7 +51,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import cluster.Problem;
 import cluster.ProblemCode;
-import report.Foreseen;
 import report.Outcome;
 import report.Report;
 import command.ReportingCommand.PageOptions;
@@ -113,7 +112,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
         Facts seen = session().search().facts();
         List<String> clusters = names().clusters(seen);
         if (clusters.isEmpty()) {
-            throw refuseForOtherRegions();
+            throw refuse(report().problems(), names().suggestOtherRegions());
         }
         List<ClusterState> states = survey().loadFleet(seen, clusters, stores.named(console().env()), inspection::withContents);
         Facts facts = states.get(0).facts();
@@ -151,15 +150,6 @@ public final class VerifyQuorumVolumes extends OpsCommand {
         boolean isAnyRuined = set.snapshots().stream().flatMap(snapshot -> facts.volume(snapshot.volume()).stream())
                 .anyMatch(volume -> facts.isKnown(volume, Content.Kind.RUINED));
         return isAnyRuined ? inspection.proof(set) : SetProof.UNREAD;
-    }
-
-    /** Where no cluster is, nothing is known of any etcd. The line looks into every region. */
-    private Foreseen refuseForOtherRegions() {
-        String there = commands().inRegion("REGION", Optional.empty(), name(), "-o", "line").replace("REGION", "\"$region\"");
-        String line = "for region in $(aws ec2 describe-regions --output text --query 'Regions[].[RegionName]'" + commands().awsOptions()
-                + "); do " + there + "; done";
-        report().next(line);
-        return refuse(report().problems(), line);
     }
 
     /** The report tells what the look after the last one shows. */

@@ -5,11 +5,13 @@ import picocli.CommandLine.Model.CommandSpec;
 
 import report.CommandWords;
 import report.Launcher;
+import report.TerminalText;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -95,11 +97,32 @@ public final class Invocation {
             String name = arguments[n].replaceFirst("(?s)=.*", "");
             if (!options.contains(name)) {
                 words.add(arguments[n]);
-            } else if (name.equals(arguments[n]) && spec.findOption(name).arity().max() > 0) {
+            } else if (name.equals(arguments[n]) && takesValue(name)) {
                 n++;
             }
         }
         return words;
+    }
+
+    private boolean takesValue(String option) {
+        return spec.findOption(option) != null && spec.findOption(option).arity().max() > 0;
+    }
+
+    /** The command that only plans, if --dry-run was typed although planning is the default. */
+    Optional<String> insteadOfDryRun() {
+        String typed = String.join(" ", arguments);
+        // An export to a directory has no plan.
+        boolean plans =
+                spec.findOption("--yes") != null
+                        && (spec.findOption("--export") == null
+                                || typed.matches(".*--export[ =]s3://.*"));
+        if (!plans || without(List.of("--dry-run")).size() == arguments.length) {
+            return Optional.empty();
+        }
+        List<String> words = without(List.of("--dry-run", "--yes", "--plan"));
+        boolean hasPassword =
+                words.stream().anyMatch(word -> !TerminalText.withoutPassword(word).equals(word));
+        return Optional.of(again(hasPassword ? List.of("--help") : words));
     }
 
     /** This command with other arguments. */

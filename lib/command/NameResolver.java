@@ -158,7 +158,13 @@ public final class NameResolver {
         }
         Clusters index = new Clusters(facts);
         if (index.records(cluster).isEmpty() && index.memberSnapshots(cluster).isEmpty()) {
-            throw refuseForWantOfVolumes();
+            throw seenClusters.all().isEmpty()
+                    ? new Foreseen(
+                            Outcome.REFUSED,
+                            Reason.Code.NO_VOLUME,
+                            noVolume(),
+                            suggestOtherRegions())
+                    : refuseForWantOfVolumes();
         }
     }
 
@@ -202,6 +208,18 @@ public final class NameResolver {
         String verify = commands.of(List.of("verify-quorum-volumes"), words);
         Optional<String> same = seenClusters.nearly(typed).map(c -> commands.sameFor(typed, c));
         return new Foreseen(Outcome.REFUSED, Reason.Code.NO_VOLUME, what, same.orElse(verify));
+    }
+
+    /** Makes a search of every region the next step, and returns that command. */
+    public String suggestOtherRegions() {
+        String verify =
+                commands.inRegion("REGION", Optional.empty(), "verify-quorum-volumes", "-o", "line")
+                        .replace("REGION", "\"$region\"");
+        String regions = "aws ec2 describe-regions --output text --query 'Regions[].[RegionName]'";
+        String loop =
+                "for region in $(" + regions + commands.awsOptions() + "); do " + verify + "; done";
+        report.next(loop);
+        return loop;
     }
 
     private String noVolume() {

@@ -265,6 +265,11 @@ public abstract class ReportingCommand {
             checkUsage();
             return runParsed();
         } catch (ParameterException e) {
+            Optional<String> planning = invocation.insteadOfDryRun();
+            if (planning.isPresent()) {
+                console.error(name() + " has no --dry-run, because planning is the default", planning.get());
+                return Outcome.USAGE;
+            }
             String message = e.getMessage();
             for (String arg : args) {
                 String word = arg.replaceFirst("^--?[a-z-]+=", "");

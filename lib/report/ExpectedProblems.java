@@ -36,17 +36,32 @@ record ExpectedProblems(Report report) {
         if (isRestore && hasChange("untag", resource)) {
             return note(problem, problem.summary() + ". The restore retires this volume");
         }
-        if (isRestore && problem.is(ProblemCode.CLUSTER_UNSEEN) && usesCopies()) {
-            return note(
-                    problem,
-                    problem.summary()
-                            + ". The snapshot set is a copy from another region or account");
+        if (isRestore && problem.is(ProblemCode.CLUSTER_UNSEEN)) {
+            return withoutVolumes(problem);
         }
         boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());
         if (isBlank && hasChange("create_volume", resource)) {
             return note(problem, "the volume is intentionally empty. It resyncs from the quorum");
         }
         return Optional.empty();
+    }
+
+    /** Until the plan is applied, the account or region may still be the wrong one. */
+    private Optional<Problem> withoutVolumes(Problem problem) {
+        String summary = problem.summary();
+        if (usesCopies()) {
+            return note(
+                    problem,
+                    summary + ". The snapshot set is a copy from another region or account");
+        }
+        return report.outcome() == Outcome.DONE
+                ? note(problem, summary + " before this restore")
+                : Optional.of(
+                        Problem.warning(
+                                ProblemCode.CLUSTER_UNSEEN,
+                                problem.resource(),
+                                summary,
+                                problem.hint()));
     }
 
     private boolean usesCopies() {

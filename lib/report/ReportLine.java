@@ -72,7 +72,10 @@ public final class ReportLine {
         }
         for (EtcdCluster etcd : worstFirst) {
             if (!areMany || etcd.verdict() != Verdict.HEALTHY) {
-                String members = etcd.counted() + " of " + etcd.membersExpected().size();
+                String members =
+                        etcd.membersExpected().isEmpty()
+                                ? "has no usable volume"
+                                : etcd.counted() + " of " + etcd.membersExpected().size();
                 counts.add((areMany ? etcd.cluster() + " " : "") + etcd.etcd() + " " + members);
             }
         }

@@ -204,7 +204,10 @@ public record ReportView(Report report, boolean isVerbose) {
     }
 
     private Row etcdCluster(EtcdCluster etcd, Verdict worst) {
-        String label = report.sets().all().isEmpty() ? "" : "volumes: ";
+        String label =
+                report.sets().all().isEmpty() || etcd.membersExpected().isEmpty()
+                        ? ""
+                        : "volumes: ";
         Row head =
                 Row.of(etcd.etcd())
                         .and(Tone.of(etcd.verdict()), word(etcd.verdict().word()))
@@ -231,6 +234,9 @@ public record ReportView(Report report, boolean isVerbose) {
 
     public static String counts(EtcdCluster etcd) {
         int members = etcd.membersExpected().size();
+        if (members == 0) {
+            return "no usable volume";
+        }
         String count = etcd.counted() + "/" + members + " members have a usable volume";
         return count + " (" + etcd.quorum() + " needed)";
     }

@@ -198,7 +198,11 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
                 plan.proposals().setsByPreference(etcds).stream().limit(MAX_SETS).toList();
         for (String set : names) {
             Proposal proposal = plan.proposals().ofSet(set, etcds, Stage.QUORUM);
-            String does = "restore a quorum from snapshot set " + set;
+            String does =
+                    "restore a quorum of "
+                            + String.join(" and ", new TreeSet<>(etcds))
+                            + " from snapshot set "
+                            + set;
             boolean isTooSmall = isTooSmall(proposal, etcds);
             if (isTooSmall
                     ? plan.add(proposal, does, 30)
@@ -281,7 +285,11 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
             return true;
         }
         for (Map.Entry<String, Proposal> each : bySet.entrySet()) {
-            String does = "restore the other members from snapshot set " + each.getKey();
+            String does =
+                    "restore the other "
+                            + etcd.etcd()
+                            + " members from snapshot set "
+                            + each.getKey();
             if (addOrStopEtcd(each.getValue(), Set.of(etcd.etcd()), does, 30)) {
                 return true;
             }

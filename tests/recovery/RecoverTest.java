@@ -547,4 +547,28 @@ class RecoverTest extends RecoverFixture {
         assertEquals(applies, table.split("jbang ")[1].startsWith("recover --cluster " + C), table);
         assertTrue(account.verify().next().get(0).contains("snapshot-all"));
     }
+
+    @Test
+    void the_loss_of_all_volumes_is_no_error_once_they_are_restored() {
+        World world = RestoreFixture.nodesGone(HEALTHY);
+        for (World.Snapshot snapshot : HEALTHY.snapshots()) {
+            world = world.without(snapshot.volumeId());
+        }
+        start(world);
+        HEALTHY.instances().forEach(nodes::allowLaunch);
+        String store = "--state-store=s3://my-kops-state";
+        String plan = recover(store, "-o", "table").out();
+        assertFalse(plan.contains("0/0"), plan);
+        Harness.Ran ran = recover(store, "--yes", "--plan", recover(store).planId());
+        assertEquals(List.of(), ran.mustEnd("done", 0).errors(), ran.shown());
+    }
+
+    @Test
+    void dry_run_is_explained() {
+        start(LOST);
+        Harness.Ran ran = harness().recover(nodes::run, "--dry-run", "--yes");
+        assertEquals(2, ran.code());
+        assertTrue(ran.err().contains("planning is the default"), ran.err());
+        assertFalse(ran.err().contains("--yes"), ran.err());
+    }
 }

@@ -219,8 +219,11 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         for (EtcdCluster etcd : run.now().etcds()) {
             List<Row> nodes = run.now().nodes().stream().map(node -> row(node, etcd)).toList();
             String volumes =
-                    "%d/%d usable volumes (%d needed)"
-                            .formatted(etcd.counted(), etcd.members().size(), etcd.quorum());
+                    etcd.members().isEmpty()
+                            ? "no usable volume"
+                            : "%d/%d usable volumes (%d needed)"
+                                    .formatted(
+                                            etcd.counted(), etcd.members().size(), etcd.quorum());
             Row head = Row.of(etcd.etcd()).and(Tone.of(etcd.verdict()), volumes);
             if (!causes.isEmpty() && !causes.concern(etcd) && !run.now().silent().contains(etcd)) {
                 blocks.add(new Rows("", List.of(head.and("serving"))));
