@@ -161,7 +161,6 @@ public final class FixTags extends VolumeCommand {
 
     private String choice(String purpose, Proposal proposal) {
         List<String> words = new ArrayList<>(proposal.words());
-        invocation().given().getOrDefault("--kops-version", List.of()).forEach(version -> words.addAll(List.of("--kops-version", version)));
         if (invocation().given().containsKey("--inspect")) {
             words.add("--inspect");
         }
@@ -172,9 +171,10 @@ public final class FixTags extends VolumeCommand {
         Function<Facts, Proposal> planner = now -> new Proposals(now, cluster, List.of()).ofSpare(volume);
         Lookout lookout = new Lookout(session().queries(), facts, Set.of(volume));
         TagChanger tags = new TagChanger(lookout, new Ec2Writer(session().connection()));
-        return carryOut(planner.apply(facts), planner, lookout, tags, ended -> {
+        Proposal proposal = planner.apply(facts);
+        return carryOut(proposal, planner, lookout, tags, ended -> {
             if (!ended.done().isEmpty()) {
-                String name = ended.done().get(0).after().get(OwnTags.RETIRED_BY);
+                String name = proposal.plan().changes().get(0).after().get(OwnTags.RETIRED_BY);
                 report().undo(commands().withStore(List.of("restore-volume", "--cluster", cluster, "--rollback", name)));
             }
         });
