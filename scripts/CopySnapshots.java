@@ -181,8 +181,8 @@ public final class CopySnapshots extends PlannedCommand {
         return carryOut(proposal, again, new Lookout(session().queries(), facts, Set.of()), copier, ended -> {
             copier.labelsLeftOut().forEach(report()::add);
             if (isYes() && ended.outcome() == Outcome.UNCHANGED && first.plan().open(facts).isEmpty()) {
-                // An earlier run may have stopped between its last copy and its last lock.
-                first.plan().changes().forEach(change -> copier.lock(change.resource()));
+                List<String> copies = first.plan().changes().stream().map(change -> change.resource()).toList();
+                copier.finishLocks(copies, why -> survey().noteUnknown(source, why));
             }
             next(ended, cluster, source);
         });

@@ -176,8 +176,8 @@ public final class SnapshotAll extends OpsCommand {
 
     private void takeAll() {
         Facts searched = session().search().facts(this::takeSettled);
-        // This run's own snapshots are no evidence that a volume has data.
-        List<Snapshot> early = all().stream().flatMap(of -> of.taker.begun().stream()).toList();
+        // The set's own snapshots are no evidence that a volume has data, even if an interrupted run has started them.
+        List<Snapshot> early = all().stream().flatMap(of -> of.snapshots.values().stream()).toList();
         Facts seen = searched.withoutSnapshots(early);
         List<String> clusters = report().clusters();
         if (taken.isEmpty() || !clusters.equals(scope().clusters(seen))) {

@@ -159,6 +159,9 @@ public final class VerifyQuorumVolumes extends OpsCommand {
             say("Not healthy yet. Checking again in " + BETWEEN_LOOKS.toSeconds() + " s");
             stop().pause(BETWEEN_LOOKS);
         }
+        if (stop().nanos() >= until) {
+            session().queries().forgetSnapshots(); // The steps must not name a set that was deleted during the wait.
+        }
     }
 
     private boolean isHealthy() {

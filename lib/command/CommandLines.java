@@ -103,6 +103,13 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
         return invocation.command() + cluster + arguments;
     }
 
+    /** The typed command with its cluster named, and without these options. */
+    public String without(String... dropped) {
+        String arguments = CommandWords.quoted(invocation.without(List.of(dropped)));
+        String cluster = options.clusterAgain(invocation.env());
+        return (invocation.command() + cluster + " " + arguments).strip();
+    }
+
     /** The typed command for another cluster. It omits --yes, so it shows its plan first. */
     String sameFor(String typed, String cluster) {
         invocation.replace(typed, cluster);

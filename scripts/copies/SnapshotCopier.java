@@ -173,8 +173,27 @@ public final class SnapshotCopier implements ChangeMaker {
         return copy;
     }
 
-    /** Does nothing unless a lock was asked for. */
-    public void lock(String copy) {
+    /** Locks the copies that an interrupted run has left unlocked. Locking the others again could shorten their locks. */
+    public void finishLocks(List<String> copies, Consumer<String> onUnknown) {
+        if (how.lock.isEmpty()) {
+            return;
+        }
+        List<String> locked;
+        try {
+            locked = queries.lockedOf(copies);
+        } catch (AwsFailure failure) {
+            onUnknown.accept("The copies may not be locked: " + failure.getMessage());
+            return;
+        }
+        for (String copy : copies) {
+            if (!locked.contains(copy)) {
+                lock(copy);
+                told.accept("Locked " + copy);
+            }
+        }
+    }
+
+    private void lock(String copy) {
         if (how.lock.isPresent()) {
             int days = how.lock.get();
             Retries.make(writer.stop(), () -> writer.lock(copy, days));

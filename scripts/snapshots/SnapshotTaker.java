@@ -311,11 +311,6 @@ public final class SnapshotTaker {
         return missing;
     }
 
-    /** The snapshots that this run has started. */
-    public List<Snapshot> begun() {
-        return List.copyOf(begun.values());
-    }
-
     /** Writes on the snapshots that were taken here what became known since. */
     public void add(Function<Source, Map<String, String>> known) {
         begun.forEach((source, snapshot) -> {

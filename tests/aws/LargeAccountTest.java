@@ -83,7 +83,7 @@ class LargeAccountTest {
         "fleet-2x3, verify-snapshots, fresh",
         "fleet-2x3, list-snapshots, done",
         "fleet-2x3, prune-snapshots --keep-last 2 --yes, done",
-        "quorum-lost, verify-quorum-volumes --wait 1m, lost",
+        "quorum-lost, verify-quorum-volumes, lost",
         "quorum-lost, restore-volume --set night-1 --yes, done",
         "tags-wrong, fix-tags --yes, done"
     })
@@ -153,6 +153,8 @@ class LargeAccountTest {
                 THREE.withVolumes(v -> v.id(Worlds.id("vol", v.id())).createdAt(daysAgo(daysOld)))
                         .plus(Worlds.set("before", THREE, daysAgo(11)));
         try (Cloud cloud = start(recreated)) {
+            cloud.fault(Fault.nth(12, "DescribeSnapshots", Fault.Kind.DENIED));
+            run(cloud, "snapshot-all --set now").mustEnd("unknown", 22);
             run(cloud, "snapshot-all --set now").mustEnd("degraded", 21);
             assertEquals(waitsForSearch, searchesBeforeSnapshots(cloud) > PAGES);
             List<World.Snapshot> set = ofSet(cloud.snapshots(), "now");

@@ -114,6 +114,16 @@ class CopiesOfUntaggedVolumesTest {
     }
 
     @Test
+    void an_original_is_not_retired_for_an_empty_volume() {
+        for (String original : ORIGINALS) {
+            account.deleteVolumes(List.of(copyOf(original)));
+            account.makeBlankCopy(SAVED.volume(original));
+        }
+        tool.fixTags("--volume", MAIN_A, "--retire", "--yes").mustEnd("refused", 20);
+        assertEquals(Map.of(), tagsOf(MAIN_A));
+    }
+
+    @Test
     void a_replaced_original_can_be_retired_and_rolled_back() {
         useCopies();
         tool.fixTags("--volume", MAIN_A, "--retire", "--yes").mustEnd("done", 0);

@@ -129,7 +129,7 @@ public record Advice(
         return commands.same(List.of("--yes", "--plan", run.plan().id()));
     }
 
-    /** Without --yes, it shows its plan first. */
+    /** It has no --yes, so it shows its plan first. */
     private String recover(String... options) {
         List<String> words = new ArrayList<>(List.of("recover", "--cluster", cluster()));
         words.addAll(List.of(options));
@@ -200,7 +200,8 @@ public record Advice(
         boolean isApiBack =
                 run.taken().stream().anyMatch(taken -> taken.step().action() == Action.TAKE_SET);
         // Without --yes, the next run would close the recovery and skip its snapshot set.
-        String continuation = isApiBack ? recover("--yes") : commands.same(List.of());
+        String finish = commands.without("--yes", "--plan", "--to", "--stop-node") + " --yes";
+        String continuation = isApiBack ? finish : commands.same(List.of());
         return awsErrors.unfinished("The recovery", failure, Outcome.PARTIAL, continuation);
     }
 
