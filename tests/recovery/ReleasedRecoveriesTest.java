@@ -347,7 +347,8 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         "5219737-restore-and-bump, 15",
         "5219737-abort, 2",
         "6b1dfda-remount, 4",
-        "6b1dfda-retire, 8"
+        "6b1dfda-retire, 8",
+        "62497ed-damaged-member, 3"
     })
     void a_sample_of_the_records_is_finished(String name, int changes) throws IOException {
         the_same_command_finishes_a_record(name, changes);
