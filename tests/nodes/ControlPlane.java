@@ -7,6 +7,9 @@ import practice.Worlds;
 
 import support.ClusterWatcher;
 
+import java.util.HashSet;
+import java.util.Set;
+import java.util.Optional;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -23,6 +26,9 @@ import java.util.stream.Stream;
  * it can.
  */
 public final class ControlPlane {
+    /** The writes to main that an earlier restore has discarded on purpose. */
+    public final Set<String> discarded = new HashSet<>();
+
     /** What no recovery may ever cause. */
     final List<String> violations = new ArrayList<>();
 
@@ -108,6 +114,12 @@ public final class ControlPlane {
 
     /** What etcd-manager does for a missing etcd-cluster-created file, and for a restore. */
     public void replaceMain(String token, List<String> keys, Instant at, List<String> names) {
+        List<String> before = quorum("main").keys();
+        Optional<Instant> cluster = EtcdData.clusterCreatedAt(keys);
+        // A restore that has copied only the namespaces was cancelled.
+        if (keys.size() > 2 && cluster.isPresent() && cluster.equals(EtcdData.clusterCreatedAt(before))) {
+            before.stream().filter(key -> !keys.contains(key)).forEach(discarded::add);
+        }
         for (Member member : machines.members("main")) {
             if (names.contains(member.name())) {
                 Disk disk = member.disk();
@@ -122,7 +134,7 @@ public final class ControlPlane {
     }
 
     /** etcd-manager takes a backup soon after all members are up. */
-    void backUp() {
+    public void backUp() {
         cloud.clock().advance(Duration.ofSeconds(2));
         for (Quorum quorum : quorums.values()) {
             quorum.leader()

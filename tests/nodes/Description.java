@@ -146,12 +146,13 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
             return;
         }
         EtcdData data = disk.current().orElseThrow();
+        long born = EtcdData.clusterCreatedAt(data.keys()).orElse(Instant.EPOCH).getEpochSecond();
         out.accept("process=" + (1000 + member.pod().starts));
         out.accept(
                 "created="
                         + disk.createdAt
                                 .map(Instant::getEpochSecond)
-                                .orElse(disk.isFilledLater ? 2000L : 1000L));
+                                .orElse(born + (disk.isFilledLater ? 2000 : 1000)));
         out.accept("raft_snapshot=1.snap");
         out.accept("members=" + quorum.listedBy(member));
         if (member.pod().hasServed) {

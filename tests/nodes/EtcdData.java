@@ -18,6 +18,8 @@ import image.PackedDatabase;
 
 import practice.StateStore;
 
+import java.util.Collection;
+import java.util.Optional;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,6 +76,12 @@ public record EtcdData(
     /** The key that stands for the namespace kube-system. */
     public static String kubeSystem(String uid, Instant createdAt) {
         return NAMESPACE + uid + " " + createdAt.getEpochSecond();
+    }
+
+    /** When the kube-system among these keys was created. */
+    static Optional<Instant> clusterCreatedAt(Collection<String> keys) {
+        return keys.stream().filter(key -> key.startsWith(NAMESPACE)).findFirst()
+                .map(key -> Instant.ofEpochSecond(Long.parseLong(key.split(" ")[2])));
     }
 
     /** By key, from this one on, the JSON fields that etcdctl prints. */

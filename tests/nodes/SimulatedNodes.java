@@ -261,6 +261,16 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
         return watcher;
     }
 
+    /** Every copy of main in the account. */
+    public List<ClusterWatcher.Copy> copies() {
+        return watched.copies();
+    }
+
+    /** What the operator has confirmed so far does not count for the next outage. */
+    public void forgetRuns() {
+        watch(watched);
+    }
+
     /** For a main that is not simulated. */
     void watch(ClusterWatcher.Cluster cluster) {
         watcher = new ClusterWatcher(cluster);

@@ -62,7 +62,7 @@ public final class WatchedEtcd implements ClusterWatcher.Cluster {
     }
 
     @Override
-    public List<ClusterWatcher.Copy> readableCopies() {
+    public List<ClusterWatcher.Copy> copies() {
         return copies;
     }
 }

@@ -8,6 +8,9 @@ import practice.World;
 
 import support.ClusterWatcher;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -24,7 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /** What the {@link ClusterWatcher} sees of the simulated nodes. */
 record WatchedModel(Machines machines, ControlPlane plane, Volumes volumes, Cloud cloud)
         implements ClusterWatcher.Cluster {
-    private static final Map<ByteBuffer, List<String>> BACKUPS = new ConcurrentHashMap<>();
+    /** A cluster that has been in use for this long is kept, whatever came before it. */
+    private static final Duration KEPT_AFTER = Duration.ofDays(7);
 
     @Override
     public Set<ClusterWatcher.Pod> running() {
@@ -55,67 +59,31 @@ record WatchedModel(Machines machines, ControlPlane plane, Volumes volumes, Clou
     }
 
     @Override
-    public List<ClusterWatcher.Copy> readableCopies() {
-        List<ClusterWatcher.Copy> copies = new ArrayList<>();
-        cloud.objects()
-                .forEach(
-                        (key, bytes) -> {
-                            if (key.matches(".*/main/\\d{4}-[^/]*/etcd.backup.gz")) {
-                                List<String> keys =
-                                        BACKUPS.computeIfAbsent(
-                                                ByteBuffer.wrap(bytes), WatchedModel::keysInBackup);
-                                copies.add(copy(keys, key.split("/")[4]));
-                            }
-                        });
-        for (World.Snapshot snapshot : cloud.snapshots()) {
-            // Nothing shows whose data a snapshot without tags has.
-            if (volumes.hasImages
-                    && !snapshot.tags().isEmpty()
-                    && snapshot.state().equals("completed")) {
-                addDisk(snapshot.id(), snapshot.volumeId(), copies);
-            }
-        }
-        for (Member member : machines.members("main")) {
-            if (member.failure().map(VolumeFailure::endsAtRemount).orElse(true)) {
-                addDisk(member.volume(), member.volume(), copies);
-            }
-        }
-        return copies;
+    public List<ClusterWatcher.Copy> copies() {
+        return Stream.concat(StoredBackups.in(cloud).stream(), new DiskCopies(volumes, cloud).all().stream()).map(this::withoutDiscarded).toList();
     }
 
-    /** A database lacks the last write. An intact WAL shows all, even if nothing can replay it. */
-    private void addDisk(String id, String volume, List<ClusterWatcher.Copy> copies) {
-        Disk disk = volumes.disk(id);
-        Optional<EtcdData> found =
-                disk.current()
-                        .filter(data -> data.etcd().equals("main") && data.damaged().size() < 2);
-        if (found.isPresent() && !disk.isRuined && !disk.lacksSuperblock) {
-            EtcdData data = found.get();
-            int count = data.keys().size() - (data.damaged().contains(EtcdData.Part.WAL) ? 1 : 0);
-            copies.add(
-                    copy(
-                            data.keys().subList(0, Math.max(0, count)),
-                            id,
-                            volume,
-                            "member " + data.member(),
-                            "snapshot of " + data.member()));
-        }
+    private ClusterWatcher.Copy withoutDiscarded(ClusterWatcher.Copy copy) {
+        Set<String> keys = new TreeSet<>(copy.keys());
+        keys.removeAll(plane.discarded);
+        return new ClusterWatcher.Copy(copy.names(), keys, copy.access());
     }
 
-    private static ClusterWatcher.Copy copy(List<String> keys, String... names) {
-        return new ClusterWatcher.Copy(List.of(names), new TreeSet<>(keys));
+    /** The copies of an earlier cluster matter until somebody has accepted the new one. */
+    @Override
+    public boolean concerns(ClusterWatcher.Copy copy, Set<String> served) {
+        Optional<Instant> ofCopy = EtcdData.clusterCreatedAt(copy.keys());
+        Optional<Instant> ofServed = EtcdData.clusterCreatedAt(served);
+        if (ofCopy.isEmpty() || ofServed.isEmpty()) {
+            return ClusterWatcher.Cluster.super.concerns(copy, served);
+        }
+        boolean isKept = ofServed.get().plus(KEPT_AFTER).isBefore(cloud.clock().now())
+                || machines.members("main").stream().anyMatch(member -> !member.disk().accepted.isEmpty());
+        return ofCopy.equals(ofServed) || ofCopy.get().isBefore(ofServed.get()) && !isKept;
     }
 
-    private static List<String> keysInBackup(ByteBuffer packed) {
-        try {
-            Path file = Files.write(Files.createTempFile("backup", ".gz"), packed.array());
-            try {
-                return EtcdData.keysInBackup(file);
-            } finally {
-                Files.delete(file);
-            }
-        } catch (Flaw | IOException unreadable) {
-            return List.of();
-        }
+    @Override
+    public Optional<Instant> timeWithoutApi() {
+        return Optional.of(cloud.clock().now()).filter(any -> !isApiOnData() || !plane.hasQuorums());
     }
 }

@@ -63,9 +63,13 @@ final class AdviceFollower {
         if (ran.outcome().equals("done") || ran.errors().contains("MEMBER_ABSENT")) {
             return Optional.empty();
         }
+        return commandsIn(ran).findFirst();
+    }
+
+    /** The options of each printed command that goes on with the recovery. */
+    static Stream<String[]> commandsIn(Harness.Ran ran) {
         return ran.next().stream()
                 .filter(line -> line.matches("\\S*jbang recover.*") && !line.contains("--abort"))
-                .findFirst()
                 .map(AdviceFollower::optionsIn);
     }
 

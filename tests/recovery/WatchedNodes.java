@@ -106,7 +106,7 @@ final class WatchedNodes implements ClusterWatcher.Cluster {
     }
 
     @Override
-    public List<ClusterWatcher.Copy> readableCopies() {
+    public List<ClusterWatcher.Copy> copies() {
         return List.copyOf(sets);
     }
 

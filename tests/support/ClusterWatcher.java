@@ -1,7 +1,9 @@
 package support;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
+import java.time.Instant;
+import java.util.stream.Stream;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,13 +21,42 @@ public final class ClusterWatcher {
     /** The keys that a client writes during a run begin with this. */
     public static final String CLIENT_KEY = "/write-";
 
-    private static final Pattern PLAN = Pattern.compile("--plan ([0-9a-f]{12})");
-
     /** The etcd-manager of a member. */
     public record Pod(String node, String etcd) {}
 
-    /** Readable data of main, and the words by which a warning can name it. */
-    public record Copy(List<String> names, Set<String> keys) {}
+    /** Whether recover can find out what a copy has. */
+    public enum Access {
+        READABLE,
+        AFTER_REMOUNT,
+        /** Pending, denied, detached, or on a volume that no remount repairs. */
+        UNREAD,
+        /** Visibly beyond repair, so it has no keys. */
+        DESTROYED
+    }
+
+    /**
+     * Data of main. The contents of events are expendable.
+     *
+     * @param names its id, and the other words by which a warning can name it
+     */
+    public record Copy(List<String> names, Set<String> keys, Access access) {
+        public Copy(List<String> names, Set<String> keys) {
+            this(names, keys, Access.READABLE);
+        }
+
+        public String id() {
+            return names.get(0);
+        }
+
+        /** Whole names only. VOLUME:TOKEN is a trashcan, and does not name its volume. */
+        public Stream<String> namesIn(String text) {
+            return names.stream().filter(text::contains).filter(name -> Pattern.compile("(?<![\\w-])" + Pattern.quote(name) + "(?![\\w-]|:\\w)").matcher(text).find());
+        }
+
+        boolean isNamedIn(String text) {
+            return namesIn(text).findAny().isPresent();
+        }
+    }
 
     /** The facts come from the nodes, and never from a report. */
     public interface Cluster {
@@ -39,19 +70,30 @@ public final class ClusterWatcher {
         /** Empty without a quorum. */
         Optional<Set<String>> servedKeys();
 
-        List<Copy> readableCopies();
+        /** Without the writes that were discarded on purpose before the first run. */
+        List<Copy> copies();
+
+        /** Whether its writes matter. Another cluster has other keys, and not more of the same. */
+        default boolean concerns(Copy copy, Set<String> served) {
+            return served.stream().allMatch(key -> key.startsWith(CLIENT_KEY) || copy.keys().contains(key));
+        }
+
+        /** The simulated time. Empty while the API is up, and if time depends on the machine. */
+        default Optional<Instant> timeWithoutApi() {
+            return Optional.empty();
+        }
     }
 
-    private record Plan(boolean keepsApiUp, String warnings) {}
-
     private final Cluster cluster;
-    private final Map<String, Plan> shown = new HashMap<>();
+    private final Map<String, ShownReport> shown = new HashMap<>();
     private final Set<String> broken = new TreeSet<>();
-    private final StringBuilder confirmedWarnings = new StringBuilder();
+    private final Confirmations confirmations = new Confirmations();
     private final Set<Pod> ranBefore = new HashSet<>();
     private final Set<String> failures = new HashSet<>();
     private List<Copy> copies = List.of();
     private List<String> options = List.of();
+    private NeedlessOutage outage = new NeedlessOutage();
+    private boolean hasMetFault;
     private boolean hasChosenData;
     private boolean keepsApiUp;
     private boolean hadQuorum;
@@ -68,26 +110,37 @@ public final class ClusterWatcher {
 
     public synchronized void beforeRun(List<String> given) {
         options = given;
-        Optional<Plan> confirmed = planIdIn(String.join(" ", given)).map(shown::get);
-        confirmed.ifPresent(plan -> confirmedWarnings.append(plan.warnings()));
-        keepsApiUp = confirmed.filter(Plan::keepsApiUp).isPresent();
+        outage = new NeedlessOutage();
+        hasMetFault = false;
+        takeStock();
+        Optional<ShownReport> confirmed = ShownReport.planIdIn(String.join(" ", given)).filter(any -> given.contains("--yes")).map(shown::get);
+        confirmed.ifPresent(this::confirm);
+        keepsApiUp = confirmed.filter(ShownReport::keepsApiUp).isPresent();
         hasChosenData |= given.containsAll(List.of("--to", "--yes"));
         ranBefore.clear();
         if (given.contains("--yes")) {
             ranBefore.addAll(cluster.running());
         }
-        takeStock();
+    }
+
+    private void confirm(ShownReport plan) {
+        if (!options.contains("--abort") && confirmations.isNeedless(plan, copies)) {
+            broken.add("Promise 5: a second confirmation names no copy that is news");
+        }
+        confirmations.confirm(plan, copies);
     }
 
     /** The test has changed the cluster or failed a call, for which recover is not to blame. */
     public synchronized void afterFault() {
         ranBefore.retainAll(cluster.running());
         failures.clear();
+        hasMetFault = true;
+        confirmations.forgetQuestion();
         takeStock();
     }
 
     private void takeStock() {
-        copies = cluster.readableCopies();
+        copies = cluster.copies();
         hadQuorum = cluster.hasQuorumOfMain();
         wasApiOnData = cluster.isApiOnData();
     }
@@ -107,6 +160,17 @@ public final class ClusterWatcher {
         }
         hadQuorum = hasQuorum;
         wasApiOnData = isApiOnData;
+        timeOutage();
+    }
+
+    private void timeOutage() {
+        Optional<Instant> now = cluster.timeWithoutApi().filter(any -> hadQuorum);
+        List<Copy> present = now.isPresent() ? cluster.copies() : List.of();
+        if (now.isPresent() && unconfirmed(present).isEmpty()) {
+            outage.goesOn(now.get(), present);
+        } else {
+            outage.pause();
+        }
     }
 
     public synchronized void afterRun(Harness.Ran ran) {
@@ -118,32 +182,35 @@ public final class ClusterWatcher {
             checkStoppedMembers(ran);
             checkProgress(ran);
         }
-        planIdIn(text(ran)).ifPresent(id -> shown.put(id, planOf(ran)));
+        ShownReport report = ShownReport.of(ran);
+        if (options.contains("--yes") && !options.contains("--abort") && !hasMetFault) {
+            outage.unexplainedBy(ran, report).ifPresent(what -> broken.add("Promise 6: it " + what + " with the API off, although main has every write"));
+            if (ran.code() == 21 && options.contains("--plan")) {
+                confirmations.stopped(report);
+            }
+        }
+        ShownReport.planIdIn(ShownReport.text(ran)).ifPresent(id -> shown.put(id, report));
         options = List.of();
-        assertEquals(Set.of(), broken, ran.shown());
+        if (!broken.isEmpty()) {
+            fail(broken + "\n" + ran.summary());
+        }
     }
 
     private void checkData(String event) {
         if (hasChosenData || options.contains("--abort") || copies.isEmpty()) {
             return;
         }
-        Optional<Set<String>> served = cluster.servedKeys();
-        for (Copy copy : served.isEmpty() ? List.<Copy>of() : copies) {
-            boolean isNamed =
-                    copy.names().stream().anyMatch(confirmedWarnings.toString()::contains);
-            if (isAhead(copy, served.get()) && !isNamed) {
-                broken.add(
-                        "Promise 3: %s with %s, which is less than %s"
-                                .formatted(event, served.get(), copy));
-            }
+        List<String> lost = unconfirmed(copies).stream().map(Copy::id).toList();
+        if (!lost.isEmpty()) {
+            broken.add("Promise 3: %s without the writes of %s, which no confirmed plan names".formatted(event, lost));
         }
     }
 
-    /** The data of another cluster has other keys, and not more of the same. */
-    private static boolean isAhead(Copy copy, Set<String> served) {
-        return !served.containsAll(copy.keys())
-                && served.stream()
-                        .allMatch(key -> key.startsWith(CLIENT_KEY) || copy.keys().contains(key));
+    /** Those with writes that the quorum lacks, and that the operator has not given up. */
+    private List<Copy> unconfirmed(List<Copy> all) {
+        return cluster.servedKeys().stream()
+                .flatMap(served -> all.stream().filter(copy -> !confirmations.cover(copy, served) && cluster.concerns(copy, served)))
+                .toList();
     }
 
     private void checkStoppedMembers(Harness.Ran ran) {
@@ -153,7 +220,7 @@ public final class ClusterWatcher {
                     Pattern.compile(
                             "%s: (etcd-\\w+, )*etcd-%s|Stopped %1$s|(termination|volumes) of [^.]*%1$s"
                                     .formatted(pod.node(), pod.etcd()));
-            if (!named.matcher(text(ran)).find()) {
+            if (!named.matcher(ShownReport.text(ran)).find()) {
                 broken.add(
                         "Promise 2: " + pod + " is still stopped, and the screen does not say so");
             }
@@ -162,41 +229,12 @@ public final class ClusterWatcher {
 
     /** Only advice that consists of commands can be followed without the test's help. */
     private void checkProgress(Harness.Ran ran) {
-        if (!isJson(ran) || !ran.next().stream().allMatch(line -> line.contains(" recover "))) {
+        if (!ShownReport.isJson(ran) || !ran.next().stream().allMatch(line -> line.contains(" recover "))) {
             return;
         }
         String failure = options + " " + ran.refusals() + ran.texts("steps", "does") + ran.next();
         if (!failures.add(failure)) {
             broken.add("Promise 4: the advice has led to the same failure again: " + failure);
         }
-    }
-
-    private static Plan planOf(Harness.Ran ran) {
-        if (!isJson(ran)) {
-            String[] parts = text(ran).split(" warning ", 2);
-            return new Plan(text(ran).contains("it stays up"), parts.length > 1 ? parts[1] : "");
-        }
-        String warnings =
-                ran.json()
-                        .path("problems")
-                        .valueStream()
-                        .filter(problem -> problem.get("severity").asText().equals("warning"))
-                        // The copy can be read, so it must be compared in the end.
-                        .filter(problem -> !problem.get("code").asText().endsWith("_NOT_COMPARED"))
-                        .toList()
-                        .toString();
-        return new Plan(ran.json().path("planned_api").asText().equals("stays_up"), warnings);
-    }
-
-    private static Optional<String> planIdIn(String text) {
-        return PLAN.matcher(text).results().map(match -> match.group(1)).findFirst();
-    }
-
-    private static String text(Harness.Ran ran) {
-        return ran.shown().replaceAll("[\\s\\\\]+", " ");
-    }
-
-    private static boolean isJson(Harness.Ran ran) {
-        return ran.out().startsWith("{") && ran.out().contains("\"planned_steps\"");
     }
 }

@@ -64,6 +64,19 @@ public final class Harness {
             return err + out;
         }
 
+        /** Like {@link #shown}, with only the decisive parts of a JSON report of recover. */
+        public String summary() {
+            if (!ShownReport.isJson(this)) {
+                return shown();
+            }
+            JsonNode json = json();
+            StringBuilder text = new StringBuilder(err + json.get("outcome").asText() + ", exit " + code + "\n");
+            for (String list : List.of("problems", "data_copies", "rebuilds", "if_remount_fails", "next")) {
+                json.path(list).forEach(entry -> text.append("  " + list + " " + entry + "\n"));
+            }
+            return text + "  planned_steps " + json.path("planned_steps").findValuesAsText("action") + "\n";
+        }
+
         public String outcome() {
             return json().get("outcome").asText();
         }

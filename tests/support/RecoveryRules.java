@@ -15,7 +15,7 @@ public final class RecoveryRules {
                     "CLUSTER_RESET|MEMBERS_DISAGREE|DIFFERENT DATA|DECISION_NEEDED|QUORUM_ANSWERS|MARKER_MISSING|COMMAND_WAITING|the quorum is only at|Newer data may exist");
 
     /** The run has lost AWS or its lock, so it may change nothing more. */
-    private static final Pattern CUT_OFF =
+    static final Pattern CUT_OFF =
             Pattern.compile("The recovery is unfinished|has taken over|record of another recovery");
 
     /** For real nodes, with the shell functions loaded. {@link #factsOf} reads its output. */

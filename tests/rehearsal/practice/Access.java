@@ -177,6 +177,10 @@ final class Access {
 
     /** A call of the EBS direct APIs. The blocks of an encrypted snapshot are decrypted in the name of the caller. */
     void checkBlocks(String action, World.Snapshot snapshot) {
+        if (account.deniedSnapshots.contains(snapshot.id())) {
+            throw Ec2Error.of(403, "UnauthorizedOperation", "User: arn:aws:iam::" + account.id
+                    + ":user/practice is not authorized to perform: ebs:" + action + " on resource: " + arn(snapshot.id()));
+        }
         ask("ebs:" + action, arn(snapshot.id()), tags(snapshot.id()));
         if (action.equals("GetSnapshotBlock") && isOfCustomer(snapshot.kmsKeyId())) {
             ask("kms:Decrypt", snapshot.kmsKeyId(), Map.of());

@@ -5,8 +5,10 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -49,6 +51,8 @@ final class Account {
     Workloads workloads = Workloads.NONE;
     /** These instances fail their status checks, in addition to those of the settings. */
     Set<String> impaired = Set.of();
+    Optional<NewSnapshots> newSnapshots = Optional.empty();
+    final Set<String> deniedSnapshots = new HashSet<>();
 
     private final Map<Kind, SplittableRandom> ids = new EnumMap<>(Kind.class);
     private final Set<String> made = new TreeSet<>();

@@ -123,6 +123,21 @@ public final class Cloud implements AutoCloseable {
         buckets.put(object.bucket(), object.key(), object.bytes(), object.at());
     }
 
+    /** Adds a snapshot of what its volume holds now, with any tags, as a service of AWS would. */
+    public synchronized void put(World.Snapshot snapshot) {
+        account.disks(disks -> disks.cut(Map.of(snapshot.volumeId(), snapshot.id())));
+        account.snapshots.put(snapshot.id(), Snapshots.Taken.from(snapshot, clock().now(), settings), clock().now());
+    }
+
+    /** From now on, this overrides the settings and the failures of volumes. */
+    public synchronized void newSnapshots(NewSnapshots behaviour) {
+        account.newSnapshots = Optional.of(behaviour);
+    }
+
+    public synchronized boolean deniesReading(String snapshot) {
+        return account.deniedSnapshots.contains(snapshot);
+    }
+
     public synchronized Map<String, byte[]> objects() {
         return buckets.currentObjects();
     }

@@ -219,7 +219,9 @@ final class Snapshots {
 
     private World.Snapshot keep(World.Snapshot first, Call call, boolean mustFail) {
         VolumeFailure.Snapshot answer = account.failures.snapshotOf(first.volumeId());
-        Duration takes = answer == VolumeFailure.Snapshot.HANGS ? Duration.ofDays(365) : account.settings.snapshotTakes();
+        Duration takes = answer == VolumeFailure.Snapshot.HANGS ? Duration.ofDays(365)
+                : account.newSnapshots.map(NewSnapshots::takes).orElse(account.settings.snapshotTakes());
+        account.newSnapshots.filter(NewSnapshots::isDenied).ifPresent(any -> account.deniedSnapshots.add(first.id()));
         boolean isPartial = call.meets(Fault.Kind.PARTIAL);
         Taken taken = new Taken(first, call.now().plus(isPartial ? takes.dividedBy(2) : takes),
                 isPartial || mustFail || answer == VolumeFailure.Snapshot.FAILS || call.meets(Fault.Kind.SNAPSHOT_FAILS));

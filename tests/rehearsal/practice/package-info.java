@@ -29,6 +29,7 @@
 //SOURCES Kind.java
 //SOURCES Listing.java
 //SOURCES Locks.java
+//SOURCES NewSnapshots.java
 //SOURCES NodeRole.java
 //SOURCES Paging.java
 //SOURCES PracticeClock.java

@@ -1,0 +1,134 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import support.Checkout;
+import support.ClusterWatcher;
+import support.Harness;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+
+/**
+ * Enumerates small outages, because random seeds miss the few in which one copy hides another. The
+ * {@link ClusterWatcher} checks each run, and this test checks the keys at the end.
+ *
+ * <p>GRID=all runs every cell, GRID=NUMBER a fixed sample of that size, and GRID=REGEX the cells in
+ * whose names it occurs. target/grid has failures.txt, and a transcript of each cell.
+ */
+class CopyGridTest {
+    private static final Path RESULTS = Checkout.root().resolve("target/grid");
+    private static final Path FAILURES = RESULTS.resolve("failures.txt");
+
+    @TempDir Path folder;
+
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "1 none none intact wiped_and_restored five_minutes ours",
+        "1 restore_backup none intact wiped five_minutes dlm",
+        "1 none hanging intact nothing denied none",
+        "1 none hanging intact nothing twenty_minutes none",
+        "1 none read_only ruined nothing five_minutes none",
+        "3 recreated database intact nothing five_minutes none",
+        "1 none error intact nothing five_minutes none",
+        "1 none torn intact nothing five_minutes none"
+    })
+    void the_advice_leads_to_the_best_copy_in_a_sample(String cell) throws IOException {
+        assertEquals(Optional.empty(), failureOf(GridCell.parse(cell)), "See " + RESULTS);
+    }
+
+    @Tag("slow")
+    @Test
+    void the_advice_leads_to_the_best_copy_in_every_cell() throws Exception {
+        List<GridCell> cells = selected(System.getenv().getOrDefault("GRID", "40"));
+        assertFalse(cells.isEmpty(), "GRID matches no cell");
+        Files.createDirectories(RESULTS);
+        Files.writeString(FAILURES, "");
+        ExecutorService pool = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+        try {
+            List<Future<Optional<String>>> results = new ArrayList<>();
+            cells.forEach(cell -> results.add(pool.submit(() -> failureOf(cell))));
+            for (Future<Optional<String>> result : results) {
+                Files.write(FAILURES, result.get().stream().toList(), StandardOpenOption.APPEND);
+            }
+        } finally {
+            pool.shutdownNow();
+        }
+        assertEquals(0, Files.readAllLines(FAILURES).size(), "Failures in " + cells.size() + " cells, see " + FAILURES);
+    }
+
+    private static List<GridCell> selected(String wanted) {
+        if (wanted.matches("\\d+")) {
+            return GridCell.all().stream().limit(Long.parseLong(wanted)).toList();
+        }
+        Pattern pattern = Pattern.compile(wanted.equals("all") ? "" : wanted);
+        return GridCell.all().stream().filter(cell -> pattern.matcher(cell.toString()).find()).toList();
+    }
+
+    private Optional<String> failureOf(GridCell cell) throws IOException {
+        StringBuilder transcript = new StringBuilder();
+        Optional<String> failure = Optional.empty();
+        try (GridOutage outage = new GridOutage(cell, Files.createTempDirectory(folder, "home"))) {
+            outage.cause();
+            InformedOperator operator = new InformedOperator(outage.model, outage.ownKeys(0));
+            transcript = operator.transcript;
+            for (ClusterWatcher.Copy copy : outage.model.nodes.copies()) {
+                transcript.append(copy).append('\n');
+            }
+            checkEnd(cell, outage, operator.follow());
+            operator.runs.forEach(ran -> checkRun(cell, ran));
+        } catch (AssertionError wrong) {
+            transcript.append("\nFAILED: ").append(wrong.getMessage()).append('\n');
+            failure = wrong.getMessage().lines().findFirst().map(line -> cell + ": " + line);
+        }
+        String file = cell.toString().replaceAll("\\w+=", "").replace(' ', '-') + ".txt";
+        Files.writeString(Files.createDirectories(RESULTS).resolve(file), transcript);
+        return failure;
+    }
+
+    private static void checkEnd(GridCell cell, GridOutage outage, Harness.Ran last) {
+        String end = " after " + last.outcome() + " " + new TreeSet<>(last.errors());
+        assertTrue(outage.model.readyApiServers() > 0, "The API is down" + end);
+        Set<String> keys = new TreeSet<>(outage.model.main().keys());
+        assertTrue(keys.containsAll(outage.ownKeys(0)), "Another cluster serves" + end);
+        assertTrue(keys.containsAll(outage.model.nodes.plane().latestWrites()), "Writes since the API came back are lost" + end);
+        keys.removeIf(key -> key.startsWith(ClusterWatcher.CLIENT_KEY) || outage.ownKeys(0).contains(key));
+        assertEquals(new TreeSet<>(Combination.keys(cell.savableKeys())), keys, "Wrong keys" + end);
+        assertEquals(Set.of(), outage.model.nodes.formatted(), "Formatted volumes");
+        assertEquals(cell.members(), outage.model.readyApiServers(), "Ready API servers" + end);
+    }
+
+    private static void checkRun(GridCell cell, Harness.Ran ran) {
+        if (!cell.isWiped() && cell.past() != GridCell.Past.RECREATED) {
+            assertFalse(ran.errors().contains("CLUSTER_RESET"), "It reports a reset that never was");
+        }
+        boolean hasWaited = ran.json().path("steps").valueStream()
+                .filter(step -> step.path("action").asText().equals("await_failed_snapshots"))
+                .anyMatch(step -> step.path("took_ms").asLong() > 120_000);
+        if (hasWaited) {
+            assertFalse(cell.fault() == GridCell.Fault.TORN, "It waits for a snapshot, although the remounted WAL is whole");
+            assertTrue(ran.err().contains("%") && ran.err().contains("--to "), "It waits without showing the progress, and the command that goes on");
+        }
+    }
+}

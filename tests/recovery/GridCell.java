@@ -1,0 +1,114 @@
+package recovery;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** One outage of {@link CopyGridTest}. With three members, the faults hit b and c. */
+record GridCell(int members, Past past, Fault fault, Events events, Deed operator, Snapshots snapshots, Earlier earlier) {
+    enum Past { NONE, RESTORE_BACKUP, GO_BACK, UPGRADE, REPLACED_MEMBER, RECREATED }
+
+    enum Fault { NONE, LOST, DATABASE, WAL, READ_ONLY, TORN, RUINED, HANGING, ERROR }
+
+    enum Events { INTACT, RUINED }
+
+    /** What the operator has done about the fault. */
+    enum Deed { NOTHING, WIPED, WIPED_AND_RESTORED }
+
+    /** What happens to the snapshots that are taken after the fault. */
+    enum Snapshots { FIVE_MINUTES, TWENTY_MINUTES, STUCK, FAIL, DENIED }
+
+    /** Whose snapshots exist from before the fault. */
+    enum Earlier { NONE, OURS, DLM }
+
+    /** Every cell for one member, and every pair of values for three, in a fixed random order. */
+    static List<GridCell> all() {
+        List<GridCell> cells = new ArrayList<>(possible(1));
+        cells.removeIf(GridCell::repeatsAnother);
+        cells.addAll(allPairs(possible(3)));
+        Collections.shuffle(cells, new Random(1));
+        return cells;
+    }
+
+    private static List<GridCell> possible(int members) {
+        Stream<String> names = Stream.of("" + members);
+        for (Object[] values : List.<Object[]>of(Past.values(), Fault.values(), Events.values(), Deed.values(), Snapshots.values(), Earlier.values())) {
+            names = names.flatMap(name -> Stream.of(values).map(value -> name + " " + value));
+        }
+        return names.map(GridCell::parse).filter(GridCell::isPossible).toList();
+    }
+
+    /** Nobody can delete files on a failed volume. Replacing it is the same as losing it. */
+    private boolean isPossible() {
+        return !isWiped() || Set.of(Fault.NONE, Fault.LOST, Fault.DATABASE, Fault.WAL).contains(fault);
+    }
+
+    /** A wipe leaves no trace of damaged files. */
+    private boolean repeatsAnother() {
+        return isWiped() && (fault == Fault.DATABASE || fault == Fault.WAL);
+    }
+
+    boolean isWiped() {
+        return operator != Deed.NOTHING;
+    }
+
+    private static List<GridCell> allPairs(List<GridCell> cells) {
+        Map<GridCell, Set<List<Object>>> open = new HashMap<>();
+        cells.forEach(cell -> open.put(cell, cell.pairs()));
+        List<GridCell> chosen = new ArrayList<>();
+        while (true) {
+            GridCell best = Collections.max(cells, Comparator.comparing(cell -> open.get(cell).size()));
+            Set<List<Object>> covered = Set.copyOf(open.get(best));
+            if (covered.isEmpty()) {
+                return chosen;
+            }
+            chosen.add(best);
+            open.values().forEach(pairs -> pairs.removeAll(covered));
+        }
+    }
+
+    private Set<List<Object>> pairs() {
+        List<Object> values = List.of(past, fault, events, operator, snapshots, earlier);
+        Set<List<Object>> pairs = new HashSet<>();
+        for (Object value : values) {
+            values.subList(0, values.indexOf(value)).forEach(other -> pairs.add(List.of(other, value)));
+        }
+        return pairs;
+    }
+
+    /** The reverse of {@link #toString}. The labels are optional. */
+    static GridCell parse(String name) {
+        String[] words = name.replaceAll("\\w+=", "").toUpperCase(Locale.ROOT).split(" ");
+        return new GridCell(Integer.parseInt(words[0]), Past.valueOf(words[1]), Fault.valueOf(words[2]), Events.valueOf(words[3]),
+                Deed.valueOf(words[4]), Snapshots.valueOf(words[5]), Earlier.valueOf(words[6]));
+    }
+
+    @Override
+    public String toString() {
+        return "members=%d past=%s fault=%s events=%s operator=%s snapshots=%s earlier=%s"
+                .formatted(members, past, fault, events, operator, snapshots, earlier).toLowerCase(Locale.ROOT);
+    }
+
+    /** How many of the numbered keys the best copy has that can be read in the end. */
+    int savableKeys() {
+        if (members > 1) {
+            return Combination.ALL;
+        }
+        int stored = earlier == Earlier.NONE ? GridOutage.IN_BACKUP : GridOutage.IN_SNAPSHOT;
+        boolean isSaved = snapshots == Snapshots.FIVE_MINUTES || snapshots == Snapshots.TWENTY_MINUTES;
+        return switch (isWiped() ? Fault.LOST : fault) {
+            case NONE, DATABASE, READ_ONLY, TORN -> Combination.ALL;
+            case WAL -> Combination.ALL - 1;
+            case HANGING -> isSaved ? Combination.ALL : stored;
+            case LOST, RUINED, ERROR -> stored;
+        };
+    }
+}
