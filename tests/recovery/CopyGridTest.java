@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
  * Enumerates small outages, because random seeds miss the few in which one copy hides another. The
  * {@link ClusterWatcher} checks each run, and this test checks the keys at the end.
  *
- * <p>GRID=all runs every cell, GRID=NUMBER a fixed sample of that size, and GRID=REGEX the cells in
+ * <p>GRID=all runs every cell, GRID=pairs every pair of values, GRID=NUMBER a fixed sample of that size, and GRID=REGEX the cells in
  * whose names it occurs. target/grid has failures.txt, and a transcript of each cell.
  */
 class CopyGridTest {
@@ -79,6 +79,9 @@ class CopyGridTest {
     }
 
     private static List<GridCell> selected(String wanted) {
+        if (wanted.equals("pairs")) {
+ return GridCell.pairwise();
+}
         if (wanted.matches("\\d+")) {
             return GridCell.all().stream().limit(Long.parseLong(wanted)).toList();
         }

@@ -31,8 +31,20 @@ record GridCell(int members, Past past, Fault fault, Events events, Deed operato
 
     /** Every cell for one member, and every pair of values for three, in a fixed random order. */
     static List<GridCell> all() {
-        List<GridCell> cells = new ArrayList<>(possible(1));
-        cells.removeIf(GridCell::repeatsAnother);
+        return withThreeMembers(ofOneMember());
+    }
+
+    /** Every pair of values for one member too. */
+    static List<GridCell> pairwise() {
+        return withThreeMembers(allPairs(ofOneMember()));
+    }
+
+    private static List<GridCell> ofOneMember() {
+        return possible(1).stream().filter(cell -> !cell.repeatsAnother()).toList();
+    }
+
+    private static List<GridCell> withThreeMembers(List<GridCell> ofOne) {
+        List<GridCell> cells = new ArrayList<>(ofOne);
         cells.addAll(allPairs(possible(3)));
         Collections.shuffle(cells, new Random(1));
         return cells;

@@ -185,7 +185,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
 
     @Override
     public Harness.Ran recover(String... options) {
-        return Harness.in(account.cloud()).with(variables).recover(nodes, options);
+        return Harness.withFewPolls(account.cloud()).with(variables).recover(nodes, options);
     }
 
     Quorum main() {

@@ -4,6 +4,10 @@ import practice.PracticeClock;
 
 import process.Clock;
 
+import practice.Cloud;
+import java.util.List;
+import java.util.Collections;
+import java.util.function.Supplier;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +18,21 @@ import java.util.concurrent.ScheduledExecutorService;
  * The clock of a practice cloud, for a command that runs against it. Whoever waits turns it
  * forward, so that no test waits and what EC2 does later comes in time.
  */
-record CloudClock(PracticeClock cloud) implements Clock {
+record CloudClock(PracticeClock cloud, Supplier<Duration> shortestWait) implements Clock {
+    CloudClock(PracticeClock cloud) {
+        this(cloud, () -> Duration.ZERO);
+    }
+
+    /** Sleeps longer while a command only polls snapshots, because every poll costs real time. */
+    static CloudClock withFewPolls(Cloud cloud) {
+        return new CloudClock(cloud.clock(), () -> Duration.ofSeconds(isPolling(cloud) ? 45 : 0));
+    }
+
+    private static boolean isPolling(Cloud cloud) {
+        List<Cloud.Request> calls = cloud.journal();
+        return calls.size() > 3 && calls.subList(calls.size() - 3, calls.size()).stream().allMatch(call -> call.action().equals("DescribeSnapshots"));
+    }
+
     @Override
     public Instant instant() {
         return cloud.now();
@@ -36,7 +54,7 @@ record CloudClock(PracticeClock cloud) implements Clock {
         }
         cloud.advanceTo(
                 cloud.now()
-                        .plus(longest)
+                        .plus(Collections.max(List.of(longest, shortestWait.get())))
                         .plusNanos(999_999)); // the cloud's time is in whole milliseconds
     }
 

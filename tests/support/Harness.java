@@ -159,6 +159,11 @@ public final class Harness {
         return new Harness(cloud.endpoint(), new CloudClock(cloud.clock()), false, Map.of("NO_COLOR", "1"));
     }
 
+    /** The same, for snapshots that take minutes. */
+    public static Harness withFewPolls(Cloud cloud) {
+        return new Harness(cloud.endpoint(), CloudClock.withFewPolls(cloud), false, Map.of("NO_COLOR", "1"));
+    }
+
     /** The same, where the calls go to a proxy of the cloud. */
     public Harness through(URI proxy) {
         return new Harness(proxy, clock, terminal, env);

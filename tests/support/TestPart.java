@@ -29,7 +29,7 @@ public enum TestPart {
     RECOVER_RANDOM(
             Pace.PER_CORE,
             "CombinationsTest ComplicationsTest DamagedFilesTest EarlierActionsInModelTest"
-                    + " EarlierActionsTest FaultsDuringRecoveryTest SalvageTest"),
+                    + " CopyGridTest EarlierActionsTest FaultsDuringRecoveryTest SalvageTest"),
     NODES_LOST(Pace.TWO_CLUSTERS, "AutoScalingOnNodesTest RebuildOnNodesTest RecoverOnNodesTest"),
     NODES_DAMAGED(
             Pace.TWO_CLUSTERS,
