@@ -126,6 +126,21 @@ public record EtcdData(
         return text("k8s\0").concat(message(none, message(metadata)));
     }
 
+    private static ByteString putOf(String key) {
+        return message(text(nameOf(key)), valueOf(key));
+    }
+
+    /** The reverse of {@link #putOf}. */
+    private static String keyOf(Message put) {
+        String name = new String(put.bytes(1), StandardCharsets.UTF_8);
+        if (!name.equals(KubeSystem.KEY)) {
+            return name;
+        }
+        Message stored = new Message(ByteString.copyFrom(put.bytes(2)).substring(4).toByteArray());
+        Message metadata = new Message(new Message(stored.bytes(2)).bytes(1));
+        return kubeSystem(new String(metadata.bytes(5), StandardCharsets.UTF_8), Instant.ofEpochSecond(new Message(metadata.bytes(8)).number(1)));
+    }
+
     public EtcdData with(List<String> others) {
         return new EtcdData(etcd, token, member, members, List.copyOf(others), bump, damaged);
     }
@@ -191,7 +206,7 @@ public record EtcdData(
                             0,
                             TERM,
                             index,
-                            message(0, 0, 0, message(text(keys.get(index - 1)), text("v")))));
+                            message(0, 0, 0, putOf(keys.get(index - 1)))));
         }
         append.accept(LogRecords.STATE, message(TERM, 0, Math.max(0, keys.size() - 1)));
         return file.array();
@@ -209,14 +224,7 @@ public record EtcdData(
                             (type, data) -> {
                                 Message record = new Message(data);
                                 if (type == LogRecords.ENTRY) {
-                                    logged.put(
-                                            record.number(3),
-                                            new String(
-                                                    new Message(
-                                                                    new Message(record.bytes(4))
-                                                                            .bytes(4))
-                                                            .bytes(1),
-                                                    StandardCharsets.UTF_8));
+logged.put(record.number(3), keyOf(new Message(new Message(record.bytes(4)).bytes(4))));
                                 } else if (type == LogRecords.STATE
                                         && record.number(3) > keys.size()) {
                                     keys.addAll(

@@ -7,6 +7,11 @@ import node.EtcdClient;
 import support.ClusterWatcher;
 import support.RecoveryRules;
 
+import nodes.StoredBackups;
+import practice.Cloud;
+import practice.World;
+import support.ClusterWatcher.Access;
+import support.ClusterWatcher.Copy;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -28,7 +33,8 @@ final class WatchedNodes implements ClusterWatcher.Cluster {
     private final OnNodesFixture nodes;
     private final Map<String, EtcdClient> clients = new HashMap<>();
     private final Set<String> written = new TreeSet<>();
-    private final List<ClusterWatcher.Copy> sets = new ArrayList<>();
+    private final Map<String, Set<String>> sets = new HashMap<>();
+    private Set<String> inCopies = Set.of();
 
     WatchedNodes(OnNodesFixture nodes) {
         this.nodes = nodes;
@@ -39,7 +45,7 @@ final class WatchedNodes implements ClusterWatcher.Cluster {
     }
 
     void tookSet(String name) {
-        servedKeys().ifPresent(keys -> sets.add(new ClusterWatcher.Copy(List.of(name), keys)));
+        servedKeys().ifPresent(keys -> sets.put(name, keys));
     }
 
     @Override
@@ -71,17 +77,7 @@ final class WatchedNodes implements ClusterWatcher.Cluster {
     /** Asking the nodes takes seconds, so it is done only while a key is missing. */
     @Override
     public boolean isApiOnData() {
-        boolean lacksKey =
-                hasQuorumOfMain()
-                        && servedKeys()
-                                .filter(
-                                        keys ->
-                                                sets.stream()
-                                                        .anyMatch(
-                                                                set ->
-                                                                        !keys.containsAll(
-                                                                                set.keys())))
-                                .isPresent();
+        boolean lacksKey = hasQuorumOfMain() && servedKeys().filter(keys -> !keys.containsAll(inCopies)).isPresent();
         return lacksKey && ask(RecoveryRules.ASK_NODES).anyMatch("api"::equals);
     }
 
@@ -105,9 +101,31 @@ final class WatchedNodes implements ClusterWatcher.Cluster {
         }
     }
 
+    /** Reading images would take too long, so only backups and the test's sets have keys. */
     @Override
-    public List<ClusterWatcher.Copy> copies() {
-        return List.copyOf(sets);
+    public List<Copy> copies() {
+        Cloud cloud = nodes.cluster().cloud();
+        List<Copy> copies = new ArrayList<>();
+        for (Copy backup : StoredBackups.in(cloud)) {
+            Set<String> keys = new TreeSet<>(written);
+            keys.retainAll(backup.keys());
+            copies.add(new Copy(backup.names(), keys, backup.access()));
+        }
+        cloud.snapshots().stream().filter(each -> isOfMain(each.tags())).forEach(each -> copies.add(copyIn(each)));
+        cloud.volumes().stream().filter(each -> isOfMain(each.tags()))
+                .forEach(each -> copies.add(new Copy(List.of(each.id()), Set.of(), Access.UNREAD)));
+        inCopies = copies.stream().flatMap(copy -> copy.keys().stream()).collect(Collectors.toSet());
+        return copies;
+    }
+
+    private static boolean isOfMain(Map<String, String> tags) {
+        return "main".equals(tags.get("etcd-ops/etcd")) || tags.keySet().stream().anyMatch(key -> key.endsWith("k8s.io/etcd/main"));
+    }
+
+    private Copy copyIn(World.Snapshot snapshot) {
+        String set = snapshot.tags().getOrDefault("etcd-ops/set", snapshot.id());
+        return new Copy(List.of(snapshot.id(), snapshot.volumeId(), set), sets.getOrDefault(set, Set.of()),
+                sets.containsKey(set) ? Access.READABLE : Access.UNREAD);
     }
 
     private Stream<String> urls() {

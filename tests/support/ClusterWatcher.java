@@ -93,6 +93,7 @@ public final class ClusterWatcher {
     private List<Copy> copies = List.of();
     private List<String> options = List.of();
     private NeedlessOutage outage = new NeedlessOutage();
+    private Optional<Set<String>> behindApiAtStart = Optional.empty();
     private boolean hasMetFault;
     private boolean hasChosenData;
     private boolean keepsApiUp;
@@ -113,6 +114,7 @@ public final class ClusterWatcher {
         outage = new NeedlessOutage();
         hasMetFault = false;
         takeStock();
+        behindApiAtStart = wasApiOnData && !copies.isEmpty() && given.contains("--yes") ? cluster.servedKeys() : Optional.empty();
         Optional<ShownReport> confirmed = ShownReport.planIdIn(String.join(" ", given)).filter(any -> given.contains("--yes")).map(shown::get);
         confirmed.ifPresent(this::confirm);
         keepsApiUp = confirmed.filter(ShownReport::keepsApiUp).isPresent();
@@ -155,12 +157,17 @@ public final class ClusterWatcher {
             broken.add("Promise 1: the API was to stay up, and main lost its quorum at " + step);
         }
         boolean isApiOnData = cluster.isApiOnData();
-        if (isApiOnData && !wasApiOnData) {
+        if (isApiOnData && !wasApiOnData && !isAsAtStart()) {
             checkData("an API server was started");
         }
         hadQuorum = hasQuorum;
         wasApiOnData = isApiOnData;
         timeOutage();
+    }
+
+    /** A run that fails may put back what it found. */
+    private boolean isAsAtStart() {
+        return hasMetFault && behindApiAtStart.filter(keys -> cluster.servedKeys().orElse(Set.of()).containsAll(keys)).isPresent();
     }
 
     private void timeOutage() {
