@@ -7,18 +7,17 @@ import practice.Worlds;
 
 import support.ClusterWatcher;
 
-import java.util.HashSet;
-import java.util.Set;
-import java.util.Optional;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -117,7 +116,9 @@ public final class ControlPlane {
         List<String> before = quorum("main").keys();
         Optional<Instant> cluster = EtcdData.clusterCreatedAt(keys);
         // A restore that has copied only the namespaces was cancelled.
-        if (keys.size() > 2 && cluster.isPresent() && cluster.equals(EtcdData.clusterCreatedAt(before))) {
+        if (keys.size() > 2
+                && cluster.isPresent()
+                && cluster.equals(EtcdData.clusterCreatedAt(before))) {
             before.stream().filter(key -> !keys.contains(key)).forEach(discarded::add);
         }
         for (Member member : machines.members("main")) {

@@ -18,8 +18,6 @@ import image.PackedDatabase;
 
 import practice.StateStore;
 
-import java.util.Collection;
-import java.util.Optional;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,10 +30,12 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -80,7 +80,9 @@ public record EtcdData(
 
     /** When the kube-system among these keys was created. */
     static Optional<Instant> clusterCreatedAt(Collection<String> keys) {
-        return keys.stream().filter(key -> key.startsWith(NAMESPACE)).findFirst()
+        return keys.stream()
+                .filter(key -> key.startsWith(NAMESPACE))
+                .findFirst()
                 .map(key -> Instant.ofEpochSecond(Long.parseLong(key.split(" ")[2])));
     }
 
@@ -138,7 +140,9 @@ public record EtcdData(
         }
         Message stored = new Message(ByteString.copyFrom(put.bytes(2)).substring(4).toByteArray());
         Message metadata = new Message(new Message(stored.bytes(2)).bytes(1));
-        return kubeSystem(new String(metadata.bytes(5), StandardCharsets.UTF_8), Instant.ofEpochSecond(new Message(metadata.bytes(8)).number(1)));
+        return kubeSystem(
+                new String(metadata.bytes(5), StandardCharsets.UTF_8),
+                Instant.ofEpochSecond(new Message(metadata.bytes(8)).number(1)));
     }
 
     public EtcdData with(List<String> others) {
@@ -202,11 +206,7 @@ public record EtcdData(
         for (int index = 1; index <= keys.size(); index++) {
             append.accept(
                     LogRecords.ENTRY,
-                    message(
-                            0,
-                            TERM,
-                            index,
-                            message(0, 0, 0, putOf(keys.get(index - 1)))));
+                    message(0, TERM, index, message(0, 0, 0, putOf(keys.get(index - 1)))));
         }
         append.accept(LogRecords.STATE, message(TERM, 0, Math.max(0, keys.size() - 1)));
         return file.array();
@@ -224,7 +224,12 @@ public record EtcdData(
                             (type, data) -> {
                                 Message record = new Message(data);
                                 if (type == LogRecords.ENTRY) {
-logged.put(record.number(3), keyOf(new Message(new Message(record.bytes(4)).bytes(4))));
+                                    logged.put(
+                                            record.number(3),
+                                            keyOf(
+                                                    new Message(
+                                                            new Message(record.bytes(4))
+                                                                    .bytes(4))));
                                 } else if (type == LogRecords.STATE
                                         && record.number(3) > keys.size()) {
                                     keys.addAll(

@@ -34,8 +34,11 @@ public final class StoredBackups {
     }
 
     private static Copy copy(Path folder, byte[] packed) {
-        Optional<Set<String>> keys = KEYS.computeIfAbsent(ByteBuffer.wrap(packed), StoredBackups::read);
-        return new Copy(List.of(folder.getFileName().toString()), keys.orElse(Set.of()),
+        Optional<Set<String>> keys =
+                KEYS.computeIfAbsent(ByteBuffer.wrap(packed), StoredBackups::read);
+        return new Copy(
+                List.of(folder.getFileName().toString()),
+                keys.orElse(Set.of()),
                 keys.isPresent() ? Access.READABLE : Access.DESTROYED);
     }
 

@@ -1,28 +1,17 @@
 package nodes;
 
-import image.Flaw;
-
 import practice.Cloud;
-import practice.VolumeFailure;
-import practice.World;
 
 import support.ClusterWatcher;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.stream.Stream;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** What the {@link ClusterWatcher} sees of the simulated nodes. */
 record WatchedModel(Machines machines, ControlPlane plane, Volumes volumes, Cloud cloud)
@@ -60,7 +49,11 @@ record WatchedModel(Machines machines, ControlPlane plane, Volumes volumes, Clou
 
     @Override
     public List<ClusterWatcher.Copy> copies() {
-        return Stream.concat(StoredBackups.in(cloud).stream(), new DiskCopies(volumes, cloud).all().stream()).map(this::withoutDiscarded).toList();
+        return Stream.concat(
+                        StoredBackups.in(cloud).stream(),
+                        new DiskCopies(volumes, cloud).all().stream())
+                .map(this::withoutDiscarded)
+                .toList();
     }
 
     private ClusterWatcher.Copy withoutDiscarded(ClusterWatcher.Copy copy) {
@@ -77,13 +70,16 @@ record WatchedModel(Machines machines, ControlPlane plane, Volumes volumes, Clou
         if (ofCopy.isEmpty() || ofServed.isEmpty()) {
             return ClusterWatcher.Cluster.super.concerns(copy, served);
         }
-        boolean isKept = ofServed.get().plus(KEPT_AFTER).isBefore(cloud.clock().now())
-                || machines.members("main").stream().anyMatch(member -> !member.disk().accepted.isEmpty());
+        boolean isKept =
+                ofServed.get().plus(KEPT_AFTER).isBefore(cloud.clock().now())
+                        || machines.members("main").stream()
+                                .anyMatch(member -> !member.disk().accepted.isEmpty());
         return ofCopy.equals(ofServed) || ofCopy.get().isBefore(ofServed.get()) && !isKept;
     }
 
     @Override
     public Optional<Instant> timeWithoutApi() {
-        return Optional.of(cloud.clock().now()).filter(any -> !isApiOnData() || !plane.hasQuorums());
+        return Optional.of(cloud.clock().now())
+                .filter(any -> !isApiOnData() || !plane.hasQuorums());
     }
 }

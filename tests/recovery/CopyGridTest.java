@@ -1,6 +1,5 @@
 package recovery;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,8 +32,9 @@ import java.util.regex.Pattern;
  * Enumerates small outages, because random seeds miss the few in which one copy hides another. The
  * {@link ClusterWatcher} checks each run, and this test checks the keys at the end.
  *
- * <p>GRID=all runs every cell, GRID=pairs every pair of values, GRID=NUMBER a fixed sample of that size, and GRID=REGEX the cells in
- * whose names it occurs. target/grid has failures.txt, and a transcript of each cell.
+ * <p>GRID=all runs every cell, GRID=pairs every pair of values, GRID=NUMBER a fixed sample of that
+ * size, and GRID=REGEX the cells in whose names it occurs. target/grid has failures.txt, and a
+ * transcript of each cell.
  */
 class CopyGridTest {
     private static final Path RESULTS = Checkout.root().resolve("target/grid");
@@ -44,16 +44,15 @@ class CopyGridTest {
 
     @Tag("ci")
     @ParameterizedTest
-    @ValueSource(strings = {
-        "1 none none intact wiped_and_restored five_minutes ours",
-        "1 restore_backup none intact wiped five_minutes dlm",
-        "1 none hanging intact nothing denied none",
-        "1 none hanging intact nothing twenty_minutes none",
-        "1 none read_only ruined nothing five_minutes none",
-        "3 recreated database intact nothing five_minutes none",
-        "1 none error intact nothing five_minutes none",
-        "1 none torn intact nothing five_minutes none"
-    })
+    @ValueSource(
+            strings = {
+                "1 none none intact wiped_and_restored five_minutes ours",
+                "1 restore_backup none intact wiped five_minutes dlm",
+                "1 none ruined intact nothing denied none",
+                "1 none hanging intact nothing twenty_minutes none",
+                "1 none torn ruined nothing five_minutes none",
+                "3 recreated database intact nothing five_minutes none"
+            })
     void the_advice_leads_to_the_best_copy_in_a_sample(String cell) throws IOException {
         assertEquals(Optional.empty(), failureOf(GridCell.parse(cell)), "See " + RESULTS);
     }
@@ -65,7 +64,8 @@ class CopyGridTest {
         assertFalse(cells.isEmpty(), "GRID matches no cell");
         Files.createDirectories(RESULTS);
         Files.writeString(FAILURES, "");
-        ExecutorService pool = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+        ExecutorService pool =
+                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         try {
             List<Future<Optional<String>>> results = new ArrayList<>();
             cells.forEach(cell -> results.add(pool.submit(() -> failureOf(cell))));
@@ -75,18 +75,23 @@ class CopyGridTest {
         } finally {
             pool.shutdownNow();
         }
-        assertEquals(0, Files.readAllLines(FAILURES).size(), "Failures in " + cells.size() + " cells, see " + FAILURES);
+        assertEquals(
+                0,
+                Files.readAllLines(FAILURES).size(),
+                "Failures in " + cells.size() + " cells, see " + FAILURES);
     }
 
     private static List<GridCell> selected(String wanted) {
         if (wanted.equals("pairs")) {
- return GridCell.pairwise();
-}
+            return GridCell.pairwise();
+        }
         if (wanted.matches("\\d+")) {
             return GridCell.all().stream().limit(Long.parseLong(wanted)).toList();
         }
         Pattern pattern = Pattern.compile(wanted.equals("all") ? "" : wanted);
-        return GridCell.all().stream().filter(cell -> pattern.matcher(cell.toString()).find()).toList();
+        return GridCell.all().stream()
+                .filter(cell -> pattern.matcher(cell.toString()).find())
+                .toList();
     }
 
     private Optional<String> failureOf(GridCell cell) throws IOException {
@@ -100,6 +105,7 @@ class CopyGridTest {
                 transcript.append(copy).append('\n');
             }
             checkEnd(cell, outage, operator.follow());
+            checkDenial(cell, operator.runs);
             operator.runs.forEach(ran -> checkRun(cell, ran));
         } catch (AssertionError wrong) {
             transcript.append("\nFAILED: ").append(wrong.getMessage()).append('\n');
@@ -115,23 +121,53 @@ class CopyGridTest {
         assertTrue(outage.model.readyApiServers() > 0, "The API is down" + end);
         Set<String> keys = new TreeSet<>(outage.model.main().keys());
         assertTrue(keys.containsAll(outage.ownKeys(0)), "Another cluster serves" + end);
-        assertTrue(keys.containsAll(outage.model.nodes.plane().latestWrites()), "Writes since the API came back are lost" + end);
-        keys.removeIf(key -> key.startsWith(ClusterWatcher.CLIENT_KEY) || outage.ownKeys(0).contains(key));
+        assertTrue(
+                keys.containsAll(outage.model.nodes.plane().latestWrites()),
+                "Writes since the API came back are lost" + end);
+        keys.removeIf(
+                key ->
+                        key.startsWith(ClusterWatcher.CLIENT_KEY)
+                                || outage.ownKeys(0).contains(key));
         assertEquals(new TreeSet<>(Combination.keys(cell.savableKeys())), keys, "Wrong keys" + end);
         assertEquals(Set.of(), outage.model.nodes.formatted(), "Formatted volumes");
         assertEquals(cell.members(), outage.model.readyApiServers(), "Ready API servers" + end);
     }
 
+    /** The report of the last run comes too late, because older data then serves. */
+    private static void checkDenial(GridCell cell, List<Harness.Ran> runs) {
+        if (cell.members() == 1
+                && cell.snapshots() == GridCell.Snapshots.DENIED
+                && cell.dependsOnNewSnapshot()) {
+            assertTrue(
+                    runs.stream()
+                            .map(ran -> ran.outcome().equals("done") ? ran.err() : ran.shown())
+                            .anyMatch(text -> text.contains("ebs:")),
+                    "It does not name the missing permission before the API starts");
+        }
+    }
+
     private static void checkRun(GridCell cell, Harness.Ran ran) {
         if (!cell.isWiped() && cell.past() != GridCell.Past.RECREATED) {
-            assertFalse(ran.errors().contains("CLUSTER_RESET"), "It reports a reset that never was");
+            assertFalse(
+                    ran.errors().contains("CLUSTER_RESET"), "It reports a reset that never was");
         }
-        boolean hasWaited = ran.json().path("steps").valueStream()
-                .filter(step -> step.path("action").asText().equals("await_failed_snapshots"))
-                .anyMatch(step -> step.path("took_ms").asLong() > 120_000);
+        boolean hasWaited =
+                ran.json()
+                        .path("steps")
+                        .valueStream()
+                        .filter(
+                                step ->
+                                        step.path("action")
+                                                .asText()
+                                                .equals("await_failed_snapshots"))
+                        .anyMatch(step -> step.path("took_ms").asLong() > 120_000);
         if (hasWaited) {
-            assertFalse(cell.fault() == GridCell.Fault.TORN, "It waits for a snapshot, although the remounted WAL is whole");
-            assertTrue(ran.err().contains("%") && ran.err().contains("--to "), "It waits without showing the progress, and the command that goes on");
+            assertTrue(
+                    cell.dependsOnNewSnapshot(),
+                    "It waits for a snapshot that can add nothing to main");
+            assertTrue(
+                    ran.err().contains("%") && ran.err().contains("--to "),
+                    "It waits without showing the progress, and the command that goes on");
         }
     }
 }

@@ -13,21 +13,62 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** One outage of {@link CopyGridTest}. With three members, the faults hit b and c. */
-record GridCell(int members, Past past, Fault fault, Events events, Deed operator, Snapshots snapshots, Earlier earlier) {
-    enum Past { NONE, RESTORE_BACKUP, GO_BACK, UPGRADE, REPLACED_MEMBER, RECREATED }
+record GridCell(
+        int members,
+        Past past,
+        Fault fault,
+        Events events,
+        Deed operator,
+        Snapshots snapshots,
+        Earlier earlier) {
+    enum Past {
+        NONE,
+        RESTORE_BACKUP,
+        GO_BACK,
+        UPGRADE,
+        REPLACED_MEMBER,
+        RECREATED
+    }
 
-    enum Fault { NONE, LOST, DATABASE, WAL, READ_ONLY, TORN, RUINED, HANGING, ERROR }
+    enum Fault {
+        NONE,
+        LOST,
+        DATABASE,
+        WAL,
+        READ_ONLY,
+        TORN,
+        RUINED,
+        HANGING,
+        ERROR
+    }
 
-    enum Events { INTACT, RUINED }
+    enum Events {
+        INTACT,
+        RUINED
+    }
 
     /** What the operator has done about the fault. */
-    enum Deed { NOTHING, WIPED, WIPED_AND_RESTORED }
+    enum Deed {
+        NOTHING,
+        WIPED,
+        WIPED_AND_RESTORED
+    }
 
     /** What happens to the snapshots that are taken after the fault. */
-    enum Snapshots { FIVE_MINUTES, TWENTY_MINUTES, STUCK, FAIL, DENIED }
+    enum Snapshots {
+        FIVE_MINUTES,
+        TWENTY_MINUTES,
+        STUCK,
+        FAIL,
+        DENIED
+    }
 
     /** Whose snapshots exist from before the fault. */
-    enum Earlier { NONE, OURS, DLM }
+    enum Earlier {
+        NONE,
+        OURS,
+        DLM
+    }
 
     /** Every cell for one member, and every pair of values for three, in a fixed random order. */
     static List<GridCell> all() {
@@ -52,7 +93,14 @@ record GridCell(int members, Past past, Fault fault, Events events, Deed operato
 
     private static List<GridCell> possible(int members) {
         Stream<String> names = Stream.of("" + members);
-        for (Object[] values : List.<Object[]>of(Past.values(), Fault.values(), Events.values(), Deed.values(), Snapshots.values(), Earlier.values())) {
+        for (Object[] values :
+                List.<Object[]>of(
+                        Past.values(),
+                        Fault.values(),
+                        Events.values(),
+                        Deed.values(),
+                        Snapshots.values(),
+                        Earlier.values())) {
             names = names.flatMap(name -> Stream.of(values).map(value -> name + " " + value));
         }
         return names.map(GridCell::parse).filter(GridCell::isPossible).toList();
@@ -60,12 +108,18 @@ record GridCell(int members, Past past, Fault fault, Events events, Deed operato
 
     /** Nobody can delete files on a failed volume. Replacing it is the same as losing it. */
     private boolean isPossible() {
-        return !isWiped() || Set.of(Fault.NONE, Fault.LOST, Fault.DATABASE, Fault.WAL).contains(fault);
+        return !isWiped()
+                || Set.of(Fault.NONE, Fault.LOST, Fault.DATABASE, Fault.WAL).contains(fault);
     }
 
     /** A wipe leaves no trace of damaged files. */
     private boolean repeatsAnother() {
         return isWiped() && (fault == Fault.DATABASE || fault == Fault.WAL);
+    }
+
+    /** Whether only a snapshot can show what a failed volume of main has. */
+    boolean dependsOnNewSnapshot() {
+        return fault == Fault.RUINED || fault == Fault.HANGING;
     }
 
     boolean isWiped() {
@@ -77,7 +131,8 @@ record GridCell(int members, Past past, Fault fault, Events events, Deed operato
         cells.forEach(cell -> open.put(cell, cell.pairs()));
         List<GridCell> chosen = new ArrayList<>();
         while (true) {
-            GridCell best = Collections.max(cells, Comparator.comparing(cell -> open.get(cell).size()));
+            GridCell best =
+                    Collections.max(cells, Comparator.comparing(cell -> open.get(cell).size()));
             Set<List<Object>> covered = Set.copyOf(open.get(best));
             if (covered.isEmpty()) {
                 return chosen;
@@ -91,7 +146,8 @@ record GridCell(int members, Past past, Fault fault, Events events, Deed operato
         List<Object> values = List.of(past, fault, events, operator, snapshots, earlier);
         Set<List<Object>> pairs = new HashSet<>();
         for (Object value : values) {
-            values.subList(0, values.indexOf(value)).forEach(other -> pairs.add(List.of(other, value)));
+            values.subList(0, values.indexOf(value))
+                    .forEach(other -> pairs.add(List.of(other, value)));
         }
         return pairs;
     }
@@ -99,14 +155,21 @@ record GridCell(int members, Past past, Fault fault, Events events, Deed operato
     /** The reverse of {@link #toString}. The labels are optional. */
     static GridCell parse(String name) {
         String[] words = name.replaceAll("\\w+=", "").toUpperCase(Locale.ROOT).split(" ");
-        return new GridCell(Integer.parseInt(words[0]), Past.valueOf(words[1]), Fault.valueOf(words[2]), Events.valueOf(words[3]),
-                Deed.valueOf(words[4]), Snapshots.valueOf(words[5]), Earlier.valueOf(words[6]));
+        return new GridCell(
+                Integer.parseInt(words[0]),
+                Past.valueOf(words[1]),
+                Fault.valueOf(words[2]),
+                Events.valueOf(words[3]),
+                Deed.valueOf(words[4]),
+                Snapshots.valueOf(words[5]),
+                Earlier.valueOf(words[6]));
     }
 
     @Override
     public String toString() {
         return "members=%d past=%s fault=%s events=%s operator=%s snapshots=%s earlier=%s"
-                .formatted(members, past, fault, events, operator, snapshots, earlier).toLowerCase(Locale.ROOT);
+                .formatted(members, past, fault, events, operator, snapshots, earlier)
+                .toLowerCase(Locale.ROOT);
     }
 
     /** How many of the numbered keys the best copy has that can be read in the end. */
@@ -115,7 +178,8 @@ record GridCell(int members, Past past, Fault fault, Events events, Deed operato
             return Combination.ALL;
         }
         int stored = earlier == Earlier.NONE ? GridOutage.IN_BACKUP : GridOutage.IN_SNAPSHOT;
-        boolean isSaved = snapshots == Snapshots.FIVE_MINUTES || snapshots == Snapshots.TWENTY_MINUTES;
+        boolean isSaved =
+                snapshots == Snapshots.FIVE_MINUTES || snapshots == Snapshots.TWENTY_MINUTES;
         return switch (isWiped() ? Fault.LOST : fault) {
             case NONE, DATABASE, READ_ONLY, TORN -> Combination.ALL;
             case WAL -> Combination.ALL - 1;

@@ -13,8 +13,6 @@ import practice.VolumeFailure;
 import practice.World;
 import practice.Worlds;
 
-import support.ClusterWatcher;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +43,10 @@ final class GridOutage implements AutoCloseable {
 
     GridOutage(GridCell cell, Path home) {
         this.cell = cell;
-        Combination healthy = Combination.parse("CURRENT ".repeat(cell.members()) + "set=MISSING backup=MISSING damage=WAL");
+        Combination healthy =
+                Combination.parse(
+                        "CURRENT ".repeat(cell.members())
+                                + "set=MISSING backup=MISSING damage=WAL");
         model = new ModelOutage(healthy, home);
         cloud = model.account.cloud();
         names = healthy.names();
@@ -54,7 +55,10 @@ final class GridOutage implements AutoCloseable {
 
     /** What the first API server writes. */
     private static List<String> newCluster(String uid, Instant at) {
-        return List.of(EtcdData.kubeSystem(uid, at), KeyCopy.KUBE_PUBLIC, "/registry/services/specs/default/kubernetes");
+        return List.of(
+                EtcdData.kubeSystem(uid, at),
+                KeyCopy.KUBE_PUBLIC,
+                "/registry/services/specs/default/kubernetes");
     }
 
     /** The keys of the cluster that the operator wants back, with so many numbered ones. */
@@ -78,7 +82,10 @@ final class GridOutage implements AutoCloseable {
             wipe();
         }
         if (cell.events() == GridCell.Events.RUINED) {
-            hit.forEach(name -> model.nodes.fail(model.nodes.member("events", name).volume(), "ruined"));
+            hit.forEach(
+                    name ->
+                            model.nodes.fail(
+                                    model.nodes.member("events", name).volume(), "ruined"));
         }
         nextHour();
         cloud.newSnapshots(newSnapshots());
@@ -87,7 +94,12 @@ final class GridOutage implements AutoCloseable {
 
     private void livePast() {
         String backup = StoredBackups.in(cloud).get(0).id();
-        boolean isUndone = List.of(GridCell.Past.RESTORE_BACKUP, GridCell.Past.GO_BACK, GridCell.Past.RECREATED).contains(cell.past());
+        boolean isUndone =
+                List.of(
+                                GridCell.Past.RESTORE_BACKUP,
+                                GridCell.Past.GO_BACK,
+                                GridCell.Past.RECREATED)
+                        .contains(cell.past());
         model.main().put(isUndone ? MISTAKE : "/k/3");
         takeSnapshots();
         backUp();
@@ -180,15 +192,28 @@ final class GridOutage implements AutoCloseable {
     private void replaceVolume(Member member) {
         World.Volume old = model.account.now().volume(member.volume());
         deleteVolume(member);
-        String id = model.account.ec2().createVolume(r -> r.availabilityZone(old.zone()).size(old.sizeGib()).volumeType(old.type()).encrypted(old.encrypted())).volumeId();
+        String id =
+                model.account
+                        .ec2()
+                        .createVolume(
+                                r ->
+                                        r.availabilityZone(old.zone())
+                                                .size(old.sizeGib())
+                                                .volumeType(old.type())
+                                                .encrypted(old.encrypted()))
+                        .volumeId();
         old.tags().forEach((key, value) -> model.account.tag(id, key, value));
         model.volumes.put(id, member.disk().current().orElseThrow());
         model.volumes.disk(id).isFilledLater = true;
-        model.account.ec2().attachVolume(r -> r.volumeId(id).instanceId(member.node()).device(old.device()));
+        model.account
+                .ec2()
+                .attachVolume(r -> r.volumeId(id).instanceId(member.node()).device(old.device()));
     }
 
     private void writeUpTo(int count) {
-        Combination.keys(count).stream().filter(key -> !model.main().keys().contains(key)).forEach(model.main()::put);
+        Combination.keys(count).stream()
+                .filter(key -> !model.main().keys().contains(key))
+                .forEach(model.main()::put);
     }
 
     private void backUp() {
@@ -202,8 +227,13 @@ final class GridOutage implements AutoCloseable {
         for (World.Snapshot ours : Worlds.set("hourly-" + hours, world, now)) {
             switch (cell.earlier()) {
                 case OURS -> cloud.put(ours);
-                case DLM -> cloud.put(ours.tags(world.volume(ours.volumeId()).tags())
-                        .tag("aws:dlm:lifecycle-policy-id", "policy-0123456789abcdef0").tag("dlm:managed", "true"));
+                case DLM ->
+                        cloud.put(
+                                ours.tags(world.volume(ours.volumeId()).tags())
+                                        .tag(
+                                                "aws:dlm:lifecycle-policy-id",
+                                                "policy-0123456789abcdef0")
+                                        .tag("dlm:managed", "true"));
                 default -> {}
             }
         }

@@ -62,14 +62,24 @@ final class InformedOperator {
             return Optional.empty();
         }
         List<List<String>> printed = AdviceFollower.commandsIn(ran).map(List::of).toList();
-        Optional<List<String>> confirmation = printed.stream().filter(options -> options.contains("--plan")).findFirst();
+        Optional<List<String>> confirmation =
+                printed.stream().filter(options -> options.contains("--plan")).findFirst();
         if (ran.texts("problems", "code").contains("CLUSTER_RESET")) {
-            boolean isWrong = model.main().leader().isPresent() && !model.main().keys().containsAll(ownCluster);
-            boolean replacesMain = confirmation.isPresent() && ran.texts("rebuilds", "etcd").contains("main");
+            boolean isWrong =
+                    model.main().leader().isPresent()
+                            && !model.main().keys().containsAll(ownCluster);
+            boolean replacesMain =
+                    confirmation.isPresent() && ran.texts("rebuilds", "etcd").contains("main");
             if (isWrong && !replacesMain) {
-                return bestNamedCopy(ran).map(name -> List.of("--to", name)).filter(options -> !typed.contains(options)).or(() -> untried(printed));
+                return bestNamedCopy(ran)
+                        .map(name -> List.of("--to", name))
+                        .filter(options -> !typed.contains(options))
+                        .or(() -> untried(printed));
             }
-            if (confirmation.isEmpty() && ran.errors().contains("CLUSTER_RESET") && !hasAccepted && model.main().leader().isPresent()) {
+            if (confirmation.isEmpty()
+                    && ran.errors().contains("CLUSTER_RESET")
+                    && !hasAccepted
+                    && model.main().leader().isPresent()) {
                 keepNewCluster();
                 return Optional.of(List.of());
             }
@@ -80,15 +90,25 @@ final class InformedOperator {
     /** The first command, unless it has just been run or has been run twice. */
     private Optional<List<String>> untried(List<List<String>> printed) {
         return printed.stream()
-                .filter(options -> typed.indexOf(options) == typed.lastIndexOf(options) || options.isEmpty() && printed.size() == 1)
-                .filter(options -> options.contains("--yes") || !options.equals(typed.get(typed.size() - 1)))
+                .filter(
+                        options ->
+                                typed.indexOf(options) == typed.lastIndexOf(options)
+                                        || options.isEmpty() && printed.size() == 1)
+                .filter(
+                        options ->
+                                options.contains("--yes")
+                                        || !options.equals(typed.get(typed.size() - 1)))
                 .filter(options -> !choosesOtherCluster(options))
                 .findFirst();
     }
 
     private boolean choosesOtherCluster(List<String> options) {
-        List<Copy> chosen = model.nodes.copies().stream().filter(copy -> copy.names().stream().anyMatch(options::contains)).toList();
-        return !chosen.isEmpty() && chosen.stream().noneMatch(copy -> copy.keys().containsAll(ownCluster));
+        List<Copy> chosen =
+                model.nodes.copies().stream()
+                        .filter(copy -> copy.names().stream().anyMatch(options::contains))
+                        .toList();
+        return !chosen.isEmpty()
+                && chosen.stream().noneMatch(copy -> copy.keys().containsAll(ownCluster));
     }
 
     /** The operator does not search for copies that recover does not name. */
@@ -98,7 +118,13 @@ final class InformedOperator {
                 .filter(copy -> copy.keys().containsAll(ownCluster))
                 .sorted(Comparator.comparing(copy -> -copy.keys().size()))
                 // After --to, a volume stands for its present data, and not for its snapshots.
-                .flatMap(copy -> copy.namesIn(text).filter(name -> name.equals(copy.id()) || !name.matches("vol-.*|.* .*")))
+                .flatMap(
+                        copy ->
+                                copy.namesIn(text)
+                                        .filter(
+                                                name ->
+                                                        name.equals(copy.id())
+                                                                || !name.matches("vol-.*|.* .*")))
                 .findFirst();
     }
 

@@ -4,14 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import node.EtcdClient;
 
-import support.ClusterWatcher;
-import support.RecoveryRules;
-
 import nodes.StoredBackups;
+
 import practice.Cloud;
 import practice.World;
+
+import support.ClusterWatcher;
 import support.ClusterWatcher.Access;
 import support.ClusterWatcher.Copy;
+import support.RecoveryRules;
+
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -77,7 +79,9 @@ final class WatchedNodes implements ClusterWatcher.Cluster {
     /** Asking the nodes takes seconds, so it is done only while a key is missing. */
     @Override
     public boolean isApiOnData() {
-        boolean lacksKey = hasQuorumOfMain() && servedKeys().filter(keys -> !keys.containsAll(inCopies)).isPresent();
+        boolean lacksKey =
+                hasQuorumOfMain()
+                        && servedKeys().filter(keys -> !keys.containsAll(inCopies)).isPresent();
         return lacksKey && ask(RecoveryRules.ASK_NODES).anyMatch("api"::equals);
     }
 
@@ -111,20 +115,27 @@ final class WatchedNodes implements ClusterWatcher.Cluster {
             keys.retainAll(backup.keys());
             copies.add(new Copy(backup.names(), keys, backup.access()));
         }
-        cloud.snapshots().stream().filter(each -> isOfMain(each.tags())).forEach(each -> copies.add(copyIn(each)));
-        cloud.volumes().stream().filter(each -> isOfMain(each.tags()))
+        cloud.snapshots().stream()
+                .filter(each -> isOfMain(each.tags()))
+                .forEach(each -> copies.add(copyIn(each)));
+        cloud.volumes().stream()
+                .filter(each -> isOfMain(each.tags()))
                 .forEach(each -> copies.add(new Copy(List.of(each.id()), Set.of(), Access.UNREAD)));
-        inCopies = copies.stream().flatMap(copy -> copy.keys().stream()).collect(Collectors.toSet());
+        inCopies =
+                copies.stream().flatMap(copy -> copy.keys().stream()).collect(Collectors.toSet());
         return copies;
     }
 
     private static boolean isOfMain(Map<String, String> tags) {
-        return "main".equals(tags.get("etcd-ops/etcd")) || tags.keySet().stream().anyMatch(key -> key.endsWith("k8s.io/etcd/main"));
+        return "main".equals(tags.get("etcd-ops/etcd"))
+                || tags.keySet().stream().anyMatch(key -> key.endsWith("k8s.io/etcd/main"));
     }
 
     private Copy copyIn(World.Snapshot snapshot) {
         String set = snapshot.tags().getOrDefault("etcd-ops/set", snapshot.id());
-        return new Copy(List.of(snapshot.id(), snapshot.volumeId(), set), sets.getOrDefault(set, Set.of()),
+        return new Copy(
+                List.of(snapshot.id(), snapshot.volumeId(), set),
+                sets.getOrDefault(set, Set.of()),
                 sets.containsKey(set) ? Access.READABLE : Access.UNREAD);
     }
 

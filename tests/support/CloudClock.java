@@ -1,18 +1,18 @@
 package support;
 
+import practice.Cloud;
 import practice.PracticeClock;
 
 import process.Clock;
 
-import practice.Cloud;
-import java.util.List;
-import java.util.Collections;
-import java.util.function.Supplier;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 
 /**
  * The clock of a practice cloud, for a command that runs against it. Whoever waits turns it
@@ -30,7 +30,9 @@ record CloudClock(PracticeClock cloud, Supplier<Duration> shortestWait) implemen
 
     private static boolean isPolling(Cloud cloud) {
         List<Cloud.Request> calls = cloud.journal();
-        return calls.size() > 3 && calls.subList(calls.size() - 3, calls.size()).stream().allMatch(call -> call.action().equals("DescribeSnapshots"));
+        return calls.size() > 3
+                && calls.subList(calls.size() - 3, calls.size()).stream()
+                        .allMatch(call -> call.action().equals("DescribeSnapshots"));
     }
 
     @Override

@@ -3,7 +3,6 @@ package support;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.time.Instant;
-import java.util.stream.Stream;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Watches a cluster through all runs of recover, and fails the test if one breaks a promise of
@@ -50,7 +50,16 @@ public final class ClusterWatcher {
 
         /** Whole names only. VOLUME:TOKEN is a trashcan, and does not name its volume. */
         public Stream<String> namesIn(String text) {
-            return names.stream().filter(text::contains).filter(name -> Pattern.compile("(?<![\\w-])" + Pattern.quote(name) + "(?![\\w-]|:\\w)").matcher(text).find());
+            return names.stream()
+                    .filter(text::contains)
+                    .filter(
+                            name ->
+                                    Pattern.compile(
+                                                    "(?<![\\w-])"
+                                                            + Pattern.quote(name)
+                                                            + "(?![\\w-]|:\\w)")
+                                            .matcher(text)
+                                            .find());
         }
 
         boolean isNamedIn(String text) {
@@ -75,7 +84,8 @@ public final class ClusterWatcher {
 
         /** Whether its writes matter. Another cluster has other keys, and not more of the same. */
         default boolean concerns(Copy copy, Set<String> served) {
-            return served.stream().allMatch(key -> key.startsWith(CLIENT_KEY) || copy.keys().contains(key));
+            return served.stream()
+                    .allMatch(key -> key.startsWith(CLIENT_KEY) || copy.keys().contains(key));
         }
 
         /** The simulated time. Empty while the API is up, and if time depends on the machine. */
@@ -114,8 +124,14 @@ public final class ClusterWatcher {
         outage = new NeedlessOutage();
         hasMetFault = false;
         takeStock();
-        behindApiAtStart = wasApiOnData && !copies.isEmpty() && given.contains("--yes") ? cluster.servedKeys() : Optional.empty();
-        Optional<ShownReport> confirmed = ShownReport.planIdIn(String.join(" ", given)).filter(any -> given.contains("--yes")).map(shown::get);
+        behindApiAtStart =
+                wasApiOnData && !copies.isEmpty() && given.contains("--yes")
+                        ? cluster.servedKeys()
+                        : Optional.empty();
+        Optional<ShownReport> confirmed =
+                ShownReport.planIdIn(String.join(" ", given))
+                        .filter(any -> given.contains("--yes"))
+                        .map(shown::get);
         confirmed.ifPresent(this::confirm);
         keepsApiUp = confirmed.filter(ShownReport::keepsApiUp).isPresent();
         hasChosenData |= given.containsAll(List.of("--to", "--yes"));
@@ -129,7 +145,7 @@ public final class ClusterWatcher {
         if (!options.contains("--abort") && confirmations.isNeedless(plan, copies)) {
             broken.add("Promise 5: a second confirmation names no copy that is news");
         }
-        confirmations.confirm(plan, copies);
+        confirmations.confirm(plan, options, copies);
     }
 
     /** The test has changed the cluster or failed a call, for which recover is not to blame. */
@@ -167,7 +183,10 @@ public final class ClusterWatcher {
 
     /** A run that fails may put back what it found. */
     private boolean isAsAtStart() {
-        return hasMetFault && behindApiAtStart.filter(keys -> cluster.servedKeys().orElse(Set.of()).containsAll(keys)).isPresent();
+        return hasMetFault
+                && behindApiAtStart
+                        .filter(keys -> cluster.servedKeys().orElse(Set.of()).containsAll(keys))
+                        .isPresent();
     }
 
     private void timeOutage() {
@@ -191,7 +210,13 @@ public final class ClusterWatcher {
         }
         ShownReport report = ShownReport.of(ran);
         if (options.contains("--yes") && !options.contains("--abort") && !hasMetFault) {
-            outage.unexplainedBy(ran, report).ifPresent(what -> broken.add("Promise 6: it " + what + " with the API off, although main has every write"));
+            outage.unexplainedBy(ran, report)
+                    .ifPresent(
+                            what ->
+                                    broken.add(
+                                            "Promise 6: it "
+                                                    + what
+                                                    + " with the API off, although main has every write"));
             if (ran.code() == 21 && options.contains("--plan")) {
                 confirmations.stopped(report);
             }
@@ -209,14 +234,22 @@ public final class ClusterWatcher {
         }
         List<String> lost = unconfirmed(copies).stream().map(Copy::id).toList();
         if (!lost.isEmpty()) {
-            broken.add("Promise 3: %s without the writes of %s, which no confirmed plan names".formatted(event, lost));
+            broken.add(
+                    "Promise 3: %s without the writes of %s, which no confirmed plan names"
+                            .formatted(event, lost));
         }
     }
 
     /** Those with writes that the quorum lacks, and that the operator has not given up. */
     private List<Copy> unconfirmed(List<Copy> all) {
         return cluster.servedKeys().stream()
-                .flatMap(served -> all.stream().filter(copy -> !confirmations.cover(copy, served) && cluster.concerns(copy, served)))
+                .flatMap(
+                        served ->
+                                all.stream()
+                                        .filter(
+                                                copy ->
+                                                        !confirmations.cover(copy, served)
+                                                                && cluster.concerns(copy, served)))
                 .toList();
     }
 
@@ -236,7 +269,8 @@ public final class ClusterWatcher {
 
     /** Only advice that consists of commands can be followed without the test's help. */
     private void checkProgress(Harness.Ran ran) {
-        if (!ShownReport.isJson(ran) || !ran.next().stream().allMatch(line -> line.contains(" recover "))) {
+        if (!ShownReport.isJson(ran)
+                || !ran.next().stream().allMatch(line -> line.contains(" recover "))) {
             return;
         }
         String failure = options + " " + ran.refusals() + ran.texts("steps", "does") + ran.next();

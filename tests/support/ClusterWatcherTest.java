@@ -39,7 +39,8 @@ class ClusterWatcherTest implements ClusterWatcher.Cluster {
         "warning, SNAPSHOT_NOT_COMPARED, vol-1, It could be read., 3",
         "note, NEWEST_SET, vol-1, It has later writes., 3"
     })
-    void only_a_warning_with_its_exact_name_gives_up_a_copy(String severity, String code, String resource, String summary, int promise) {
+    void only_a_warning_with_its_exact_name_gives_up_a_copy(
+            String severity, String code, String resource, String summary, int promise) {
         copies.add(new Copy(List.of("vol-1", "member c"), AHEAD));
         confirm(report(severity, code, resource, summary));
         assertBreaks(promise, 0, "DONE", "");
@@ -49,7 +50,8 @@ class ClusterWatcherTest implements ClusterWatcher.Cluster {
     @CsvSource({"vol-1, vol-2, 0", "vol-2, vol-1, 3"})
     void a_warning_in_a_table_ends_with_its_row(String warned, String later, int promise) {
         copies.add(new Copy(List.of("vol-1"), AHEAD));
-        confirm("""
+        confirm(
+                """
                 Details
                   warning  NEWEST_SET  main
                       Later writes are on
@@ -58,7 +60,8 @@ class ClusterWatcherTest implements ClusterWatcher.Cluster {
 
                 recover --to %<s
                 recover --yes --plan %s
-                """.formatted(warned, later, ID));
+                """
+                        .formatted(warned, later, ID));
         assertBreaks(promise, 0, "DONE", "");
     }
 
@@ -88,8 +91,15 @@ class ClusterWatcherTest implements ClusterWatcher.Cluster {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNREAD, snap-1, 0", "AFTER_REMOUNT, vol-1, 0", "UNREAD, events, 5", "READABLE, snap-1, 5", "DESTROYED, vol-1, 5"})
-    void a_second_confirmation_names_what_the_first_plan_could_not_know(Access atFirst, String named, int promise) {
+    @CsvSource({
+        "UNREAD, snap-1, 0",
+        "AFTER_REMOUNT, vol-1, 0",
+        "UNREAD, events, 5",
+        "READABLE, snap-1, 5",
+        "DESTROYED, vol-1, 5"
+    })
+    void a_second_confirmation_names_what_the_first_plan_could_not_know(
+            Access atFirst, String named, int promise) {
         copies.add(new Copy(List.of("vol-1"), SERVED, atFirst));
         confirm(warningOf("main"));
         copies.add(new Copy(List.of("snap-1", "vol-1"), SERVED, Access.UNREAD));
@@ -113,7 +123,8 @@ class ClusterWatcherTest implements ClusterWatcher.Cluster {
 
     @ParameterizedTest
     @CsvSource({"false, READABLE, 6", "false, UNREAD, 0", "true, READABLE, 0"})
-    void a_run_leaves_the_API_off_only_for_a_copy_that_is_ahead_or_unread(boolean isAhead, Access access, int promise) {
+    void a_run_leaves_the_API_off_only_for_a_copy_that_is_ahead_or_unread(
+            boolean isAhead, Access access, int promise) {
         copies.add(new Copy(List.of("snap-1"), isAhead ? AHEAD : SERVED, access));
         timeWithoutApi = Optional.of(Instant.EPOCH);
         confirm(warningOf("main"));
@@ -128,7 +139,8 @@ class ClusterWatcherTest implements ClusterWatcher.Cluster {
         return """
                 {"outcome": "lost", "planned_steps": [], "steps": [], "next": ["recover --yes --plan %s"],
                  "problems": [{"severity": "%s", "code": "%s", "resource": "%s", "summary": "%s"}]}
-                """.formatted(ID, severity, code, resource, summary);
+                """
+                .formatted(ID, severity, code, resource, summary);
     }
 
     private void confirm(String plan) {
@@ -148,20 +160,32 @@ class ClusterWatcherTest implements ClusterWatcher.Cluster {
     }
 
     @Override
-    public Set<ClusterWatcher.Pod> running() { return Set.of(); }
+    public Set<ClusterWatcher.Pod> running() {
+        return Set.of();
+    }
 
     @Override
-    public boolean hasQuorumOfMain() { return true; }
+    public boolean hasQuorumOfMain() {
+        return true;
+    }
 
     @Override
-    public boolean isApiOnData() { return timeWithoutApi.isEmpty(); }
+    public boolean isApiOnData() {
+        return timeWithoutApi.isEmpty();
+    }
 
     @Override
-    public Optional<Set<String>> servedKeys() { return Optional.of(SERVED); }
+    public Optional<Set<String>> servedKeys() {
+        return Optional.of(SERVED);
+    }
 
     @Override
-    public List<Copy> copies() { return List.copyOf(copies); }
+    public List<Copy> copies() {
+        return List.copyOf(copies);
+    }
 
     @Override
-    public Optional<Instant> timeWithoutApi() { return timeWithoutApi; }
+    public Optional<Instant> timeWithoutApi() {
+        return timeWithoutApi;
+    }
 }

@@ -10,7 +10,8 @@ import java.util.Set;
 
 /** Which writes the operator has given up, and whether each further question was necessary. */
 final class Confirmations {
-    private static final String QUESTIONS = "LOSS_NOT_CONFIRMED|CLUSTER_RESET|DECISION_NEEDED|COPY_UNREAD";
+    private static final String QUESTIONS =
+            "LOSS_NOT_CONFIRMED|CLUSTER_RESET|DECISION_NEEDED|COPY_UNREAD|PLAN_DIFFERS";
 
     private final Set<String> givenUp = new HashSet<>();
     private final Set<String> givenUpIfUnread = new HashSet<>();
@@ -18,11 +19,15 @@ final class Confirmations {
     private Optional<ShownReport> question = Optional.empty();
 
     /** Naming a copy gives up its writes, whichever other copies have them too. */
-    void confirm(ShownReport plan, List<Copy> copies) {
+    void confirm(ShownReport plan, List<String> options, List<Copy> copies) {
         String all = plan.about(ShownReport.Problem::warns);
         // A copy that can be read must be compared in the end.
         String firm = plan.about(each -> each.warns() && !each.code().endsWith("_NOT_COMPARED"));
         for (Copy copy : copies) {
+            if (plan.restored().contains(copy.id())
+                    || copy.names().stream().anyMatch(options::contains)) {
+                continue;
+            }
             givenUp.addAll(copy.isNamedIn(firm) ? copy.keys() : Set.of());
             givenUpIfUnread.addAll(copy.isNamedIn(all) ? copy.keys() : Set.of());
         }
@@ -47,7 +52,10 @@ final class Confirmations {
     /** Whether this plan follows a question, and neither names a copy that is news. */
     boolean isNeedless(ShownReport plan, List<Copy> copies) {
         return question.map(asked -> asked.about(any -> true) + "\n" + plan.about(any -> true))
-                .filter(text -> copies.stream().noneMatch(copy -> copy.isNamedIn(text) && isNews(copy)))
+                .filter(
+                        text ->
+                                copies.stream()
+                                        .noneMatch(copy -> copy.isNamedIn(text) && isNews(copy)))
                 .isPresent();
     }
 
@@ -56,7 +64,14 @@ final class Confirmations {
         boolean isNew = atLastConfirmation.stream().noneMatch(old -> old.id().equals(copy.id()));
         return atLastConfirmation.stream().noneMatch(old -> old.keys().containsAll(copy.keys()))
                 || atLastConfirmation.stream()
-                        .filter(old -> old.access() == Access.AFTER_REMOUNT || old.access() == Access.UNREAD)
-                        .anyMatch(old -> isNew ? copy.names().contains(old.id()) : old.id().equals(copy.id()));
+                        .filter(
+                                old ->
+                                        old.access() == Access.AFTER_REMOUNT
+                                                || old.access() == Access.UNREAD)
+                        .anyMatch(
+                                old ->
+                                        isNew
+                                                ? copy.names().contains(old.id())
+                                                : old.id().equals(copy.id()));
     }
 }

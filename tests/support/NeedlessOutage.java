@@ -18,7 +18,8 @@ final class NeedlessOutage {
 
     /** Reasons to stop that have nothing to do with copies. */
     private static final Pattern OTHER_REASON =
-            Pattern.compile("MEMBERS_DISAGREE|DIFFERENT DATA|MARKER_MISSING|COMMAND_WAITING|MEMBER_ABSENT");
+            Pattern.compile(
+                    "MEMBERS_DISAGREE|DIFFERENT DATA|MARKER_MISSING|COMMAND_WAITING|MEMBER_ABSENT");
 
     private final Set<Copy> unread = new HashSet<>();
     private Optional<Instant> seenAt = Optional.empty();
@@ -36,14 +37,18 @@ final class NeedlessOutage {
 
     /** What the run did without naming a copy of main that it could not read. */
     Optional<String> unexplainedBy(Harness.Ran ran, ShownReport report) {
-        String waits = ran.err().lines().filter(line -> line.matches("(?i).*wait.*")).toList().toString();
+        String waits =
+                ran.err().lines().filter(line -> line.matches("(?i).*wait.*")).toList().toString();
         if (length.compareTo(LONGEST) > 0 && !namesUnread(waits)) {
             return Optional.of("waited for " + length.toMinutes() + " minutes");
         }
-        boolean hasStopped = seenAt.isPresent() && RecoveryRules.hasFinished(ran)
-                && !OTHER_REASON.matcher(ran.shown()).find()
-                && !RecoveryRules.CUT_OFF.matcher(ran.shown()).find();
-        return Optional.of("stopped").filter(any -> hasStopped && !namesUnread(report.about(each -> true)));
+        boolean hasStopped =
+                seenAt.isPresent()
+                        && RecoveryRules.hasFinished(ran)
+                        && !OTHER_REASON.matcher(ran.shown()).find()
+                        && !RecoveryRules.CUT_OFF.matcher(ran.shown()).find();
+        return Optional.of("stopped")
+                .filter(any -> hasStopped && !namesUnread(report.about(each -> true)));
     }
 
     private boolean namesUnread(String text) {

@@ -8,8 +8,12 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What the operator has read in a report of recover, as JSON or as a table. */
-record ShownReport(boolean keepsApiUp, List<Problem> problems) {
+/**
+ * What the operator has read in a report of recover, as JSON or as a table.
+ *
+ * @param restored the snapshots and backups that its plan restores
+ */
+record ShownReport(boolean keepsApiUp, List<String> restored, List<Problem> problems) {
     private static final Pattern PLAN = Pattern.compile("--plan ([0-9a-f]{12})");
 
     /** A row of the table continues on the lines that are indented further. */
@@ -27,26 +31,50 @@ record ShownReport(boolean keepsApiUp, List<Problem> problems) {
 
     static ShownReport of(Harness.Ran ran) {
         if (!isJson(ran)) {
-            return new ShownReport(text(ran).contains("it stays up"),
-                    ROW.matcher(ran.out()).results().map(row -> ofRow(row.group(2), row.group(3))).toList());
+            return new ShownReport(
+                    text(ran).contains("it stays up"),
+                    List.of(),
+                    ROW.matcher(ran.out())
+                            .results()
+                            .map(row -> ofRow(row.group(2), row.group(3)))
+                            .toList());
         }
         JsonNode json = ran.json();
         List<String> causes = json.path("causes").findValuesAsText("code");
-        return new ShownReport(json.path("planned_api").asText().equals("stays_up"),
-                json.path("problems").valueStream().map(ShownReport::ofJson)
+        return new ShownReport(
+                json.path("planned_api").asText().equals("stays_up"),
+                json.path("data_copies")
+                        .valueStream()
+                        .filter(copy -> copy.path("used").asBoolean())
+                        .map(copy -> copy.path("name").asText())
+                        .filter(name -> !name.startsWith("vol-"))
+                        .toList(),
+                json.path("problems")
+                        .valueStream()
+                        .map(ShownReport::ofJson)
                         // A cause says that a volume has failed, and not that its writes are lost.
-                        .filter(problem -> !causes.contains(problem.code()) || problem.code().equals("CLUSTER_RESET"))
+                        .filter(
+                                problem ->
+                                        !causes.contains(problem.code())
+                                                || problem.code().equals("CLUSTER_RESET"))
                         .toList());
     }
 
     private static Problem ofRow(String severity, String text) {
-        String code = CODE.matcher(text).results().map(match -> match.group()).findFirst().orElse("");
+        String code =
+                CODE.matcher(text).results().map(match -> match.group()).findFirst().orElse("");
         return new Problem(severity, code, text.replace(code, "").replaceAll("\\s+", " ").strip());
     }
 
     private static Problem ofJson(JsonNode json) {
-        return new Problem(json.path("severity").asText(), json.path("code").asText(),
-                String.join(" ", json.path("resource").asText(""), json.path("summary").asText(), json.path("hint").asText("")));
+        return new Problem(
+                json.path("severity").asText(),
+                json.path("code").asText(),
+                String.join(
+                        " ",
+                        json.path("resource").asText(""),
+                        json.path("summary").asText(),
+                        json.path("hint").asText("")));
     }
 
     /** The text of those warnings and errors that can be about the data of main. */
@@ -55,11 +83,14 @@ record ShownReport(boolean keepsApiUp, List<Problem> problems) {
                 .filter(problem -> !problem.severity().equals("note"))
                 .filter(problem -> !problem.code().equals("IMPAIRED"))
                 .filter(problem -> !problem.text().startsWith("events"))
-                .filter(wanted).map(Problem::text).collect(Collectors.joining("\n"));
+                .filter(wanted)
+                .map(Problem::text)
+                .collect(Collectors.joining("\n"));
     }
 
     boolean hasError(String codes) {
-        return problems.stream().anyMatch(each -> each.severity().equals("error") && each.code().matches(codes));
+        return problems.stream()
+                .anyMatch(each -> each.severity().equals("error") && each.code().matches(codes));
     }
 
     static Optional<String> planIdIn(String text) {

@@ -84,7 +84,10 @@ final class VolumeFailures {
     }
 
     VolumeFailure.Snapshot snapshotOf(String volume) {
-        return account.newSnapshots.map(NewSnapshots::answer).or(() -> of(volume).map(VolumeFailure::snapshot)).orElse(VolumeFailure.Snapshot.WORKS);
+        return account.newSnapshots
+                .map(NewSnapshots::answer)
+                .or(() -> of(volume).map(VolumeFailure::snapshot))
+                .orElse(VolumeFailure.Snapshot.WORKS);
     }
 
     VolumeFailure.Detach detachOf(World.Volume volume) {
