@@ -39,6 +39,9 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
             Instant.now().truncatedTo(ChronoUnit.SECONDS).minus(Duration.ofHours(12));
     private static final String C = Worlds.CLUSTER;
 
+    /** As on EBS. Instant snapshots would hide whatever recover does while one is pending. */
+    private static final Duration SNAPSHOT_TAKES = Duration.ofMinutes(5);
+
     final RestoreFixture account;
     final Volumes volumes = new Volumes();
     final SimulatedNodes nodes;
@@ -69,7 +72,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
      * @param base the keys that every copy of main has before the numbered ones
      */
     ModelOutage(Combination faults, Path home, UnaryOperator<World> edit, List<String> base) {
-        this(faults, home, edit, base, RestoreFixture.quick());
+        this(faults, home, edit, base, RestoreFixture.quick().snapshotTakes(SNAPSHOT_TAKES));
     }
 
     ModelOutage(
