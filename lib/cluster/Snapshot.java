@@ -52,4 +52,8 @@ public record Snapshot(
         }
         return stateMessage.isEmpty() ? "EC2 gives no reason." : "EC2 says: " + stateMessage.replaceFirst("\\.$", "") + ".";
     }
+
+    public boolean isPending() {
+        return !isCompleted() && !isFailed();
+    }
 }

@@ -87,6 +87,11 @@ public final class CachedReadings implements Readings {
     }
 
     @Override
+    public boolean areSnapshotsRefused() {
+        return inspection.failure().isPresent();
+    }
+
+    @Override
     public LocalCopy backup(String url) throws Halt, UnusableCopy {
         return databases.backup(url);
     }

@@ -98,7 +98,8 @@ public final class IncidentFile {
                         old.acceptedRisks,
                         old.confirmed,
                         backups,
-                        old.volumes));
+                        old.volumes,
+                        false));
         return record;
     }
 

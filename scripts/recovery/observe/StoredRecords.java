@@ -4,6 +4,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.Check;
+import scripts.recovery.state.Check.Remedy;
 import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.RecordFile;
@@ -171,7 +172,8 @@ public final class StoredRecords {
 
     /** Empty unless a later release has written a record. */
     public Optional<Check> formatCheck() {
-        String hint = "Use the release of etcd-ops that began the recovery, or a later one.";
+        Remedy hint =
+                Remedy.of("Use the release of etcd-ops that began the recovery, or a later one.");
         return tooNew.stream()
                 .findFirst()
                 .map(place -> "The recovery record " + place + " is from a later release.")

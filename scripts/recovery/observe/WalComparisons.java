@@ -13,7 +13,6 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.Lead;
 import scripts.recovery.state.LogEntry;
 import scripts.recovery.state.MemberDisk;
-import scripts.recovery.state.Node;
 import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Switchover;
@@ -82,16 +81,14 @@ final class WalComparisons {
                     saved.isEmpty()
                             ? Optional.empty()
                             : readings.snapshot(saved.get()).map(Inspected::data);
-            if (data.isEmpty()) {
-                return Optional.of(notCompared("It has no readable new snapshot."));
-            }
-            if (data.get().lastIndex() == 0) {
-                return Optional.empty();
+            if (data.isEmpty() || data.get().lastIndex() == 0) {
+                return Optional.of(unread("It has no readable new snapshot."));
             }
             List<MemberDisk> serving =
-                    failed.now().disks(etcd).stream()
-                            .filter(disk -> disk.serves(etcd) && disk.starts(data.get().token()))
-                            .toList();
+                    failed.now()
+                            .disks(
+                                    etcd,
+                                    disk -> disk.serves(etcd) && disk.starts(data.get().token()));
             LogEntry last =
                     new LogEntry(
                             LogEntry.State.LOGGED,
@@ -104,8 +101,8 @@ final class WalComparisons {
         }
     }
 
-    private static Lead damaged(WalScan scan) {
-        return new Lead(Lead.Kind.WAL_DAMAGED, notCompared(scan.reason()).evidence());
+    private static Lead unread(String why) {
+        return new Lead(Lead.Kind.UNREAD, notCompared(why).evidence());
     }
 
     private static Lead notCompared(String why) {
@@ -122,9 +119,7 @@ final class WalComparisons {
         boolean isSwitched =
                 now.record().of(etcd).hasNewIds()
                         || Switchover.of(etcd, now).filter(Switchover::isServed).isPresent();
-        return isSwitched
-                && now.record().hasStoppedApi()
-                && now.allNodes().stream().noneMatch(Node::runsApiServer);
+        return isSwitched && now.isApiHeld();
     }
 
     private Optional<Lead> lead(
@@ -154,7 +149,7 @@ final class WalComparisons {
             case DAMAGED ->
                     compare(etcd, disk.member(), scan.entries(), serving)
                             .filter(lead -> lead.kind() != Lead.Kind.TOO_OLD)
-                            .or(() -> Optional.of(damaged(scan)).filter(any -> !isUnused));
+                            .or(() -> Optional.of(unread(scan.reason())).filter(any -> !isUnused));
             case UNREAD -> throw new Halt(ProblemCode.COPY_UNREAD, scan.reason());
         };
     }

@@ -1,5 +1,7 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.state.FailedVolume;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -7,8 +9,7 @@ import java.util.Set;
 
 /** The kinds of step. The report names them in lower case. */
 public enum Action {
-    /** The targets of this and the next two are failed volumes. */
-    SAVE_FAILED(30, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_PREPARES),
+    SAVE_FAILED(30, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_PREPARES, Effect.ONLY_SAVES),
     REMOUNT_FAILED(40, Stops.TO_UNMOUNT, Starts.ON_FAILED_VOLUME, Effect.ONLY_PREPARES),
     RETIRE_FAILED(40, Stops.TO_UNMOUNT, Starts.NOBODY, Effect.ONLY_PREPARES),
 
@@ -22,7 +23,7 @@ public enum Action {
     /** etcd-manager then creates them again. */
     RENEW_KEYS(20, Stops.NOBODY, Starts.ALL, Effect.ONLY_PREPARES),
     SAVE_VOLUMES(30, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_PREPARES),
-    /** Its targets are availability zones. */
+
     LAUNCH_NODES(180, Stops.NOBODY, Starts.IN_ZONES, Effect.ONLY_PREPARES),
     PROVIDE_VOLUMES(60, Stops.TO_RESTORE_VOLUME, Starts.UNMOUNTED, Effect.MAY_ADD_MEMBERS),
     STAGE(30, Stops.NOBODY, Starts.STOPPED),
@@ -53,9 +54,14 @@ public enum Action {
     ON_VOLUMES(0, Stops.AS_DECLARED, Starts.AS_DECLARED, Effect.MAY_ADD_MEMBERS),
     DECIDE(0, Stops.NOBODY, Starts.NOBODY),
     AWAIT_SNAPSHOTS(60, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_WAITS),
-    /** Its targets are the failed volumes whose snapshots may have the latest writes. */
+    /** For the pending copies in the {@link CopyList}. */
     AWAIT_FAILED_SNAPSHOTS(
-            120, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_PREPARES, Effect.ONLY_WAITS),
+            120,
+            Stops.NOBODY,
+            Starts.NOBODY,
+            Effect.ONLY_PREPARES,
+            Effect.ONLY_WAITS,
+            Effect.ONLY_SAVES),
     AWAIT_LEADER(30, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_WAITS),
     AWAIT_UPGRADE(120, Stops.NOBODY, Starts.NOBODY, Effect.ONLY_WAITS),
     START_SERVING(60, Stops.NOBODY, Starts.NOBODY, Effect.MAY_ADD_MEMBERS),
@@ -92,7 +98,7 @@ public enum Action {
         IN_ZONES,
         /** Auto Scaling can give any member a new node afterwards, at a time of its own. */
         ON_REPLACED_NODES,
-        /** Members that get the data which the gate has passed. */
+        /** Members that get the data which the plan has chosen. */
         ON_CHOSEN_DATA,
         /** As its step on volumes says. */
         AS_DECLARED
@@ -104,6 +110,8 @@ public enum Action {
         ONLY_PREPARES,
         ONLY_WAITS,
 
+        /** It can only add copies, so any question about the data follows it. */
+        ONLY_SAVES,
         /** An empty member may get the data of a serving quorum. */
         MAY_ADD_MEMBERS,
         /** Gives votes to members that had none. */
@@ -135,7 +143,21 @@ public enum Action {
     }
 
     PlannedStep on(List<String> etcds, List<String> nodes, String does) {
-        return new PlannedStep(this, etcds, nodes, does, seconds, Optional.empty());
+        return on(etcds, new PlannedStep.Targets(nodes, List.of(), List.of()), does);
+    }
+
+    PlannedStep on(List<String> etcds, PlannedStep.Targets targets, String does) {
+        return new PlannedStep(this, etcds, targets, does, seconds, Optional.empty());
+    }
+
+    /**
+     * @param does with %s in place of their members
+     */
+    PlannedStep onFailed(List<FailedVolume> volumes, String does) {
+        List<String> etcds = volumes.stream().map(FailedVolume::etcd).distinct().toList();
+        List<String> ids = volumes.stream().map(FailedVolume::id).toList();
+        String names = String.join(" and ", volumes.stream().map(FailedVolume::name).toList());
+        return on(etcds, new PlannedStep.Targets(List.of(), List.of(), ids), does.formatted(names));
     }
 
     /**

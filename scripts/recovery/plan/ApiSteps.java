@@ -88,13 +88,12 @@ public final class ApiSteps {
                         .flatMap(etcd -> Switchover.of(etcd, now).stream())
                         .anyMatch(each -> each.isUnderWay() && !each.isServed());
         boolean mayBeOutdated =
-                new Consent(plan).unacceptedRisk().isPresent()
-                        || Gate.missed("main", now).isPresent() && !strategy.mayLeaveWrites("main")
+                new Consent(plan).unconfirmedCopy().isPresent()
+                        || Expectations.missed("main", now).isPresent()
+                                && !strategy.copies().has("main", ListedCopy.Standing.AHEAD)
                         || now.etcdNames().stream().anyMatch(strategy::restoresQuorum);
         boolean asks = !strategy.doubts().isEmpty() || strategy.endsWithQuestion();
-        boolean awaitsComparison =
-                plan.failedVolumes().stream()
-                        .anyMatch(each -> each.mayBeAheadOfQuorum() && !each.isRecorded());
+        boolean awaitsComparison = plan.copies().has("main", ListedCopy.Standing.PENDING);
         return mayBeReset || awaitsComparison || isSwitching || mayBeOutdated || asks;
     }
 

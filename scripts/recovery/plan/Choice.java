@@ -67,4 +67,12 @@ public record Choice(
                 .filter(found -> found.used().isEmpty() && found.ranking().choices().isEmpty())
                 .isPresent();
     }
+
+    /** Plans nothing, and keeps the copies if none of them could be used. */
+    Choice postponed() {
+        return selection
+                .filter(found -> found.used().isEmpty())
+                .map(onVolumes(etcd)::after)
+                .orElse(onVolumes(etcd));
+    }
 }

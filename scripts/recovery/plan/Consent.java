@@ -7,6 +7,7 @@ import cluster.ProblemCode;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
+import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestorePoint;
@@ -25,11 +26,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Decides whether the recorded confirmation covers a plan. */
-public record Consent(RecoveryPlan plan) {
-    static String key(Problem risk) {
-        return risk.code() + " " + risk.resource();
+/**
+ * The one rule for consent: the operator confirms which copies are given up. A later plan that
+ * gives up no more proceeds, whatever its method.
+ */
+public record Consent(RecoveryPlan plan, KeptData kept) {
+    public Consent(RecoveryPlan plan) {
+        this(plan, KeptData.UNREVIEWED);
     }
 
     private Observation now() {
@@ -51,23 +56,63 @@ public record Consent(RecoveryPlan plan) {
      *
      * @param target the recovery point after --to in this run
      */
-    public Optional<String> missingAtStart(Optional<String> target) {
-        Strategy strategy = plan.strategy();
+    public Optional<Halt> objectionAtStart(Optional<String> target) {
         boolean needsReview =
-                !plan.keys().isEmpty() || !now().toStop().isEmpty() || !strategy.risks().isEmpty();
+                !plan.keys().isEmpty()
+                        || !now().toStop().isEmpty()
+                        || !plan.unknownRecords().isEmpty()
+                        || plan.copies().givenUp().stream()
+                                .anyMatch(copy -> !copy.is(ListedCopy.Standing.UNREAD));
         if (!given().isGiven()) {
-            return (needsReview ? missing() : Optional.<String>empty()).or(this::lateBump);
+            return question().filter(any -> needsReview).or(this::lateBump).map(Consent::asking);
         }
-        return missing()
-                .or(
-                        () ->
-                                plan.rebuilds().stream()
-                                        .filter(each -> !each.isTo(target) && losesNewWrites(each))
-                                        .findFirst()
-                                        .map(
-                                                each ->
-                                                        each.etcd()
-                                                                + " has served since you confirmed the plan."));
+        Optional<String> served =
+                plan.rebuilds().stream()
+                        .filter(each -> !each.isTo(target) && losesNewWrites(each))
+                        .map(each -> each.etcd() + " has served since you confirmed the plan.")
+                        .findFirst();
+        return question().or(() -> served).map(Consent::asking);
+    }
+
+    /** Empty to proceed with the next step. LOSS_NOT_CONFIRMED asks, and PLAN_DIFFERS refuses. */
+    public Optional<Halt> objection(RecoveryPlan previous) {
+        // A volume that works again can make a rebuild needless.
+        boolean hasChanged =
+                previous.rebuilds().stream()
+                        .filter(
+                                earlier ->
+                                        earlier.isGoBack()
+                                                || previous.failedVolumes().isEmpty()
+                                                        && !kept.mayLose(earlier.etcd()))
+                        .anyMatch(this::isDropped);
+        if (hasChanged || plan.isAbort() != previous.isAbort()) {
+            return Optional.of(
+                    new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again."));
+        }
+        boolean isHarmless =
+                plan.steps().get(0).action().has(Action.Effect.ONLY_SAVES) || plan.onlyLacksApi();
+        return isHarmless ? Optional.empty() : question().map(Consent::asking);
+    }
+
+    private static Halt asking(String why) {
+        return new Halt(ProblemCode.LOSS_NOT_CONFIRMED, why + " Review the plan.");
+    }
+
+    /** Whether the plan no longer brings back the data of this rebuild. */
+    private boolean isDropped(Rebuild earlier) {
+        List<Rebuild> known = new ArrayList<>(plan.rebuilds());
+        known.addAll(now().record().finishedRebuilds());
+        boolean isReplaced =
+                plan.strategy()
+                        .plans(
+                                earlier.etcd(),
+                                other ->
+                                        !earlier.isGoBack()
+                                                && !other.keepsData()
+                                                && kept.covers(other, plan));
+        return !earlier.keepsData()
+                && !isReplaced
+                && known.stream().noneMatch(other -> other.key().equals(earlier.key()));
     }
 
     private Optional<String> lateBump() {
@@ -85,15 +130,59 @@ public record Consent(RecoveryPlan plan) {
                 && (now().serves(etcd) || given().hasServedSince(etcd, now()));
     }
 
-    /** Why the next step needs another confirmation. */
-    public Optional<String> missing() {
+    /** What the plan gives up or stops, and nobody has confirmed. */
+    public Optional<String> question() {
+        Optional<String> ofCopy =
+                unconfirmedCopies()
+                        .filter(copy -> !kept.mayLose(copy.etcd()))
+                        .map(copy -> "Newer data may exist. " + copy.message().summary())
+                        .findFirst();
+        return ofCopy.or(this::unconfirmedChange)
+                .or(() -> plan.unknownRecords().stream().map(Problem::summary).findFirst());
+    }
+
+    /** A copy that holds back the API servers, and the end of the recovery. */
+    public Optional<ListedCopy> unconfirmedCopy() {
+        return unconfirmedCopies()
+                .filter(copy -> !Observation.isExpendable(copy.etcd()))
+                .findFirst();
+    }
+
+    private Stream<ListedCopy> unconfirmedCopies() {
+        return plan.copies().givenUp().stream().filter(copy -> !isConfirmed(copy));
+    }
+
+    private boolean isConfirmed(ListedCopy copy) {
+        if (copy.message().is(ProblemCode.BACKUP_NEWER)
+                && given().hasLaterBackup(copy.etcd(), now())) {
+            return false;
+        }
+        // Earlier releases recorded an unread copy only if they were about to stop or retire it.
+        boolean wasImplied =
+                given().isGiven()
+                        && !given().listsUnread()
+                        && copy.is(ListedCopy.Standing.UNREAD)
+                        && (plan.failedVolumes().isEmpty()
+                                || copy.message().is(ProblemCode.SNAPSHOT_NOT_COMPARED));
+        return wasImplied
+                || given().risks().contains(copy.key())
+                || given().risks().contains(ListedCopy.keyOf(copy.message()));
+    }
+
+    private Optional<String> unconfirmedChange() {
+        Set<String> confirmed = carriedOver().rebuilds();
         for (Rebuild rebuild : plan.rebuilds()) {
-            if (!completesRestore(rebuild) && !given().rebuilds().contains(rebuild.key())) {
-                return Optional.of("The plan for " + rebuild.etcd() + " needs your confirmation.");
+            if (!completesRestore(rebuild) && !confirmed.contains(rebuild.key())) {
+                String lost =
+                        kept.lost(rebuild.etcd(), plan)
+                                .map(copy -> " It may lack writes of " + copy.name() + ".")
+                                .orElse("");
+                return Optional.of(
+                        "The plan for " + rebuild.etcd() + " needs your confirmation." + lost);
             }
         }
         for (FailedVolume failed : plan.failedVolumes()) {
-            if (!given().rebuilds().contains(failed.key())) {
+            if (!confirmed.contains(failed.key())) {
                 return Optional.of("The repair of " + failed.id() + " needs your confirmation.");
             }
         }
@@ -104,22 +193,15 @@ public record Consent(RecoveryPlan plan) {
         for (RecoveryPoint point : plan.strategy().restorePoints()) {
             RestorePoint accepted = given().points().get(point.etcd());
             boolean losesMore = accepted == null || RestorePoint.of(point).losesMoreThan(accepted);
-            if (point.loss() != DataLoss.NONE && losesMore) {
+            if (point.loss() != DataLoss.NONE && losesMore && !kept.mayLose(point.etcd())) {
                 String restore = "The restore of " + point.etcd();
                 return Optional.of(restore + " can lose more data than you confirmed.");
             }
             mayLoseData |= point.loss() != DataLoss.NONE;
         }
-        Optional<String> deleted = given().deletedVolume(now().facts());
-        if (mayLoseData && deleted.isPresent()) {
-            return Optional.of(deleted.get() + " was deleted after you confirmed the plan.");
-        }
-        return unacceptedRisk()
-                .map(
-                        risk ->
-                                risk.is(ProblemCode.RECORD_DAMAGED, ProblemCode.VOLUME_NOT_SAVED)
-                                        ? risk.summary()
-                                        : "Newer data may exist (" + key(risk) + ").");
+        Optional<String> deleted =
+                mayLoseData ? given().deletedVolume(now().facts()) : Optional.empty();
+        return deleted.map(volume -> volume + " was deleted after you confirmed the plan.");
     }
 
     /**
@@ -140,20 +222,6 @@ public record Consent(RecoveryPlan plan) {
         return rebuild.isBump() || rebuild.keepsData() && given().isGiven() && isCovered;
     }
 
-    public Optional<Problem> unacceptedRisk() {
-        return plan.strategy().risks().stream().filter(risk -> !isAccepted(risk)).findFirst();
-    }
-
-    private boolean isAccepted(Problem risk) {
-        boolean isKnown = given().risks().contains(key(risk));
-        if (!risk.is(ProblemCode.BACKUP_NEWER)) {
-            return isKnown;
-        }
-        String etcd = risk.resource();
-        Instant newest = now().store(etcd).flatMap(BackupStore::newestAt).orElseThrow();
-        return isKnown && newest.toEpochMilli() <= given().backups().getOrDefault(etcd, 0L);
-    }
-
     /** The confirmation after the operator has accepted this plan. */
     public Confirmation accepted(Instant time) {
         Set<String> plans = new TreeSet<>(given().plans());
@@ -161,7 +229,9 @@ public record Consent(RecoveryPlan plan) {
         Set<String> stops = new TreeSet<>(given().stops());
         stops.addAll(plan.stopKeys());
         Set<String> risks = new TreeSet<>(given().risks());
-        plan.strategy().risks().forEach(risk -> risks.add(key(risk)));
+        plan.namedCopies().all().stream()
+                .filter(copy -> !copy.is(ListedCopy.Standing.INCLUDED))
+                .forEach(copy -> risks.add(copy.key()));
         Map<String, RestorePoint> points = new TreeMap<>(given().points());
         plan.strategy().restorePoints().forEach(p -> points.put(p.etcd(), RestorePoint.of(p)));
         Map<String, Long> backups = new TreeMap<>(given().backups());
@@ -176,12 +246,18 @@ public record Consent(RecoveryPlan plan) {
                 risks,
                 points,
                 backups,
-                volumes());
+                volumes(),
+                true);
     }
 
-    /** The same confirmation, without the rebuilds that were dropped and with the new volumes. */
+    /** The same confirmation, for the rebuilds and repairs of this plan that it covers. */
     public Confirmation carriedOver() {
-        return given().keepingRebuilds(rebuildKeys()::contains).withVolumes(volumes());
+        Set<String> keys = new TreeSet<>(kept.isReviewed() ? plan.keys() : List.of());
+        plan.rebuilds().stream()
+                .filter(rebuild -> !kept.covers(rebuild, plan))
+                .forEach(rebuild -> keys.remove(rebuild.key()));
+        plan.keys().stream().filter(given().rebuilds()::contains).forEach(keys::add);
+        return given().withRebuilds(keys).withVolumes(volumes());
     }
 
     private Set<String> rebuildKeys() {

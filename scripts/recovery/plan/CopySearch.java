@@ -44,6 +44,8 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     /** The latest snapshots of a damaged volume can have damage that only a full read finds. */
     private static final int SNAPSHOTS_OF_DAMAGED = 3;
 
+    private static final int MOST_BACKUPS = 3;
+
     /**
      * @param survivors the members whose volume may hold intact data, with or without a node
      */
@@ -109,6 +111,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         List<DataCopy> torn = new ArrayList<>();
         for (MemberDisk disk : now.disks(etcd)) {
             if (disk.is(MemberDisk.Kind.MISSING, MemberDisk.Kind.EMPTY)
+                    || disk.is(MemberDisk.Kind.DAMAGED) && now.record().of(etcd).hasFailedVolume()
                     || now.placement(etcd).leftOut().contains(disk)) {
                 latestIfTorn(disk).ifPresent(torn::add);
             }
@@ -117,8 +120,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     }
 
     private Optional<DataCopy> latestIfTorn(MemberDisk disk) throws Halt {
-        for (Snapshot snapshot :
-                RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), Instant.MAX, now)) {
+        for (Snapshot snapshot : snapshotsOf(disk, Instant.MAX)) {
             Optional<Inspected> read = sources.read(snapshot);
             Optional<Copy> files = read.flatMap(Inspected::activeCopy);
             if (files.isPresent()) {
@@ -147,7 +149,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
      * and must not outrank the copies that were read.
      */
     private boolean hasLostWal(MemberDisk disk) throws Halt {
-        if (disk.node().isEmpty() || revision(disk).isPresent()) {
+        if (disk.node().isEmpty() || disk.revision(etcd).isPresent()) {
             return false;
         }
         DataCopy wal = fromWal(disk, Kind.MEMBER);
@@ -161,7 +163,8 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
             return wal;
         }
         long applied = disk.applied(etcd).orElseThrow();
-        return wal.at(new Position(RaftPosition.withUnknownTerm(applied), applied, revision(disk)));
+        return wal.at(
+                new Position(RaftPosition.withUnknownTerm(applied), applied, disk.revision(etcd)));
     }
 
     /** Whether the member's database is ahead of its WAL. */
@@ -200,9 +203,10 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
             int wanted = disk.is(MemberDisk.Kind.DAMAGED) ? SNAPSHOTS_OF_DAMAGED : 1;
             // One snapshot of a rolled-back volume is compared, but it must not hide earlier ones.
             boolean hasRolledBack = false;
-            for (Snapshot snapshot :
-                    RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), until, now)) {
-                if (wanted == 0 || live.contains(SnapshotRecord.sourceVolume(snapshot))) {
+            for (Snapshot snapshot : snapshotsOf(disk, until)) {
+                // A later snapshot of a failed volume can lack what an fsck has removed.
+                boolean isWanted = wanted > 0 || now.record().of(etcd).isOfFailedVolume(snapshot);
+                if (!isWanted || live.contains(SnapshotRecord.sourceVolume(snapshot))) {
                     continue;
                 }
                 if (hasRolledBack && new RolledBackData(now.facts()).isIn(snapshot)) {
@@ -224,12 +228,14 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         return copies;
     }
 
+    private List<Snapshot> snapshotsOf(MemberDisk disk, Instant until) {
+        return RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), until, now);
+    }
+
     private List<DataCopy> backups(Instant until, boolean hasSurvivor) throws Halt {
         List<DataCopy> copies = new ArrayList<>();
-        for (Rebuild.Data backup :
-                now.store(etcd)
-                        .map(store -> RebuildSources.latestBackups(store, until))
-                        .orElse(List.of())) {
+        List<Rebuild.Data> all = RebuildSources.backups(etcd, until, now);
+        for (Rebuild.Data backup : all.stream().limit(MOST_BACKUPS).toList()) {
             try {
                 DatabaseFile file = sources.fetch(etcd, backup, now).contents();
                 Optional<String> rejection = now.record().of(etcd).rejection(backup);
@@ -256,7 +262,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
             } catch (Halt failed) {
                 // --to names the survivor of one etcd cluster only, and events are not worth an
                 // outage.
-                if (!hasSurvivor || !etcd.equals("events")) {
+                if (!hasSurvivor || !Observation.isExpendable(etcd)) {
                     throw failed;
                 }
                 copies.add(
@@ -348,7 +354,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         if (saved.isPresent()) {
             return saved.get();
         }
-        DataCopy atLeast = withoutWal(disk);
+        DataCopy atLeast = withoutWal(etcd, disk, now);
         boolean isEnough =
                 atLeast.position().isPresent()
                         && others.stream().allMatch(other -> covers(atLeast, other));
@@ -360,8 +366,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
     private Optional<DataCopy> atRest(MemberDisk disk) throws Halt {
         Volume volume = disk.volume().orElseThrow();
         Optional<Snapshot> latest =
-                RebuildSources.latestSnapshots(now.etcd(etcd), disk.member(), Instant.MAX, now)
-                        .stream()
+                snapshotsOf(disk, Instant.MAX).stream()
                         .findFirst()
                         .filter(each -> SnapshotRecord.isOfVolumeAtRest(each, volume))
                         .filter(each -> each.startAt().plus(Content.HOLDS).isAfter(now.time()));
@@ -372,7 +377,7 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
         return Optional.of(read.withData(dataOf(disk))).filter(DataCopy::isRead);
     }
 
-    private DataCopy withoutWal(MemberDisk disk) {
+    static DataCopy withoutWal(String etcd, MemberDisk disk, Observation now) {
         Optional<Content> saved = Optional.ofNullable(now.facts().contents().get(disk.volumeId()));
 
         Identity identity = disk.identity(etcd);
@@ -382,7 +387,9 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
             position =
                     Optional.of(
                             new Position(
-                                    RaftPosition.withUnknownTerm(commit), commit, revision(disk)));
+                                    RaftPosition.withUnknownTerm(commit),
+                                    commit,
+                                    disk.revision(etcd)));
         } else if (saved.isPresent() && disk.node().isEmpty()) {
             position = Optional.of(new Position(saved.get().end(), 0, OptionalLong.empty()));
         }
@@ -404,12 +411,8 @@ record CopySearch(RebuildSources sources, Observation now, String etcd) {
                 dataOf(disk),
                 disk.volume(),
                 disk.identity(etcd).withIdsOf(wal),
-                wal.map(log -> Position.of(log, revision(disk))),
+                wal.map(log -> Position.of(log, disk.revision(etcd))),
                 "");
-    }
-
-    private OptionalLong revision(MemberDisk disk) {
-        return disk.node().map(node -> node.member(etcd).revision()).orElse(OptionalLong.empty());
     }
 
     private static Rebuild.Data dataOf(MemberDisk disk) {

@@ -11,6 +11,7 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Trashed;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +96,15 @@ record DataDoubts(RebuildSources sources, Observation now) {
                         store ->
                                 notes.addAll(
                                         sources.readings().lifecycleDangers(store, now.time())));
-        List<String> evidence = new ArrayList<>(reset.olderCopy().stream().toList());
+        List<String> evidence = new ArrayList<>();
+        if (!reset.olderCopies().isEmpty()) {
+            evidence.add(
+                    "The serving cluster is younger than "
+                            + String.join(" and ", reset.olderCopies())
+                            + ".");
+        }
+        Optional<Instant> continued =
+                reset.trashcans().own().flatMap(FormerCluster::continuedUntil);
         reset.partial()
                 .ifPresent(
                         copy ->
@@ -103,7 +112,9 @@ record DataDoubts(RebuildSources sources, Observation now) {
                                         "It copied no key after "
                                                 + copy.lastKey()
                                                 + ", except perhaps those that Kubernetes creates by itself."));
-        if (trashed.isPresent()) {
+        if (continued.isPresent()) {
+            evidence.add("No trashcan has the cluster's last data. " + laterWrites(reset));
+        } else if (trashed.isPresent()) {
             evidence.add(
                     "It moved the cluster's own data to data-trashcan at %s. %s"
                             .formatted(trashed.get().timeOfMove(now.time()), laterWrites(reset)));
@@ -115,9 +126,12 @@ record DataDoubts(RebuildSources sources, Observation now) {
                 Reset.ETCD,
                 reset.partial().isPresent()
                         ? "etcd-manager has restored only a part of a backup to main"
-                        : "etcd-manager has replaced main with an empty cluster",
+                        : trashed.isPresent()
+                                ? "etcd-manager has replaced main with an empty cluster"
+                                : "main was emptied, or the cluster was recreated",
                 String.join(" ", evidence),
-                trashed.map(Trashed::movedAt),
+                continued.or(() -> trashed.map(Trashed::movedAt)),
+                reset.olderCopies(),
                 notes);
     }
 

@@ -11,7 +11,6 @@ import scripts.recovery.state.ExpectedData;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
-import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
@@ -25,14 +24,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how each etcd cluster is recovered. Read it from the top. It has three questions:
- *
- * <ol>
- *   <li>Can each member's volume be used? {@link VolumeRepairs} has answered, and {@code now} is
- *       the state after its steps.
- *   <li>Does a quorum commit writes? {@link Commits} answers.
- *   <li>Does the result hold the best copy's writes? Every choice passes the {@link Gate}.
- * </ol>
+ * Decides how each etcd cluster is recovered. Read it from the top. {@code now} is the state after
+ * the steps of {@link VolumeRepairs}.
  *
  * @param usual the steps on volumes, if nothing were done on the nodes
  */
@@ -47,7 +40,7 @@ record Decision(
     List<Choice> choices() throws Halt {
         List<Choice> choices = new ArrayList<>();
         for (String etcd : now.etcdNames()) {
-            choices.add(new Gate(now, usual).pass(choose(etcd)));
+            choices.add(new Standings(sources, now, usual, choose(etcd)).withLoss());
         }
         checkTargetIsUsed(choices);
         // All etcd clusters share their nodes, so one list of steps launches and completes them.
@@ -87,7 +80,7 @@ record Decision(
     /** A quorum that no API server has used yet gives way to the newer copy that was expected. */
     private Optional<Choice> restoringExpected(String etcd) throws Halt {
         Optional<ExpectedData> missed =
-                Gate.missed(etcd, now)
+                Expectations.missed(etcd, now)
                         .filter(
                                 data ->
                                         data.isBackup()
@@ -97,13 +90,10 @@ record Decision(
                                                                         .get(data.name()))
                                                         .filter(record(etcd)::isOfFailedVolume)
                                                         .isPresent());
-        boolean isUnused =
-                now.record().hasStoppedApi()
-                        && now.allNodes().stream().noneMatch(Node::runsApiServer);
+        boolean isUnused = now.isApiHeld();
         boolean hasAcceptedLoss =
-                new Gate(now, usual)
-                        .missedByQuorum(etcd)
-                        .map(Consent::key)
+                Expectations.listed(etcd, now, false)
+                        .map(ListedCopy::key)
                         .filter(now.record().confirmation().risks()::contains)
                         .isPresent();
         if (missed.isEmpty()
@@ -120,7 +110,7 @@ record Decision(
             }
             return restore.map(Choice::of);
         } catch (UnusableCopy unusable) {
-            return Optional.empty(); // The gate names it.
+            return Optional.empty(); // The list of copies names it.
         }
     }
 

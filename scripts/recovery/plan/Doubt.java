@@ -13,6 +13,7 @@ import java.util.Optional;
  * Why the data of an etcd cluster is not accepted, although its members may serve it.
  *
  * @param resetAt when etcd-manager replaced the data; empty for other doubts
+ * @param olderCopies those that show a reset without a trashcan
  * @param notes what else the plan must say
  */
 public record Doubt(
@@ -21,9 +22,10 @@ public record Doubt(
         String sentence,
         String evidence,
         Optional<Instant> resetAt,
+        List<String> olderCopies,
         List<Problem> notes) {
     Doubt(ProblemCode code, String etcd, String sentence, String evidence) {
-        this(code, etcd, sentence, evidence, Optional.empty(), List.of());
+        this(code, etcd, sentence, evidence, Optional.empty(), List.of(), List.of());
     }
 
     public String summary() {

@@ -13,7 +13,9 @@ import scripts.recovery.state.UnusableCopy;
 
 import sets.RecoveryPoint.DataLoss;
 
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,8 +26,38 @@ import java.util.OptionalLong;
 /**
  * The copies of an etcd cluster that etcd-manager has replaced: the members' trashcans, and the
  * snapshots and S3 backups from before. Only the best trashcan is copied to this machine.
+ *
+ * @param successors the later copies that may be of the same Kubernetes cluster
  */
-record FormerCluster(RebuildSources sources, Observation now, String etcd, Trashed trashed) {
+record FormerCluster(
+        RebuildSources sources,
+        Observation now,
+        String etcd,
+        Trashed trashed,
+        List<DataCopy> successors) {
+    FormerCluster followedBy(List<DataCopy> copies) {
+        return new FormerCluster(sources, now, etcd, trashed, copies);
+    }
+
+    /** The newest copies of other etcd clusters from between the move and this time. */
+    List<DataCopy> storedSinceMove(Instant until) throws Halt {
+        List<DataCopy> copies = new CopySearch(sources, now, etcd).stored(List.of(), until);
+        copies.removeIf(
+                copy -> !copy.seenAt().isAfter(trashed.movedAt()) || copy.seenAt().isAfter(until));
+        for (DataCopy own : ranking().copies()) {
+            copies.removeIf(copy -> copy.identity().matches(own.identity()));
+        }
+        return copies;
+    }
+
+    /** The time of the newest later copy, if the trashcan is not the cluster's last data. */
+    Optional<Instant> continuedUntil() {
+        return successors.stream()
+                .filter(DataCopy::isRead)
+                .map(DataCopy::seenAt)
+                .max(Comparator.naturalOrder());
+    }
+
     Ranking ranking() throws Halt {
         return ranking(Map.of());
     }
@@ -37,12 +69,15 @@ record FormerCluster(RebuildSources sources, Observation now, String etcd, Trash
 
         Map<DataCopy, MemberDisk> unopened = new LinkedHashMap<>();
         for (MemberDisk disk : now.disks(etcd)) {
-            if (trashed.isOn(disk)) {
+            if (trashed.isOn(disk) && continuedUntil().isEmpty()) {
                 unopened.put(fromWal(disk), disk);
             }
         }
         List<DataCopy> copies = new ArrayList<>(unopened.keySet());
-        copies.addAll(stored());
+        copies.addAll(successors);
+        if (continuedUntil().isEmpty()) {
+            copies.addAll(stored());
+        }
         unopened.keySet().removeIf(copy -> refused.containsKey(copy.name()));
         copies.replaceAll(copy -> copy.withFlaw(refused.getOrDefault(copy.name(), copy.flaw())));
         while (true) {
@@ -98,9 +133,7 @@ record FormerCluster(RebuildSources sources, Observation now, String etcd, Trash
     /** Replaces the data of every member with this copy. */
     Rebuild restoring(DataCopy copy) {
         List<MemberDisk> used =
-                now.disks(etcd).stream()
-                        .filter(disk -> !disk.is(MemberDisk.Kind.MISSING, MemberDisk.Kind.EMPTY))
-                        .toList();
+                now.disks(etcd, disk -> !disk.is(MemberDisk.Kind.MISSING, MemberDisk.Kind.EMPTY));
         return new Rebuild(
                 etcd,
                 copy.origin(),

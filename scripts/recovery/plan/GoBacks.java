@@ -5,11 +5,9 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.SnapshotRecord;
 
-import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
-import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Rebuild.Origin;
@@ -31,8 +29,7 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
      */
     static boolean isRetry(Optional<String> planId, Observation now) {
         RecoveryRecord record = now.record();
-        boolean isApiStillOff =
-                record.hasStoppedApi() && now.allNodes().stream().noneMatch(Node::runsApiServer);
+        boolean isApiStillOff = now.isApiHeld();
         boolean hasFailedSince =
                 now.etcdNames().stream()
                         .anyMatch(
@@ -107,10 +104,7 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
     }
 
     Optional<Rebuild> find(String etcd, String name) throws Halt {
-        List<MemberDisk> used =
-                now.disks(etcd).stream()
-                        .filter(disk -> !disk.is(Kind.MISSING, Kind.EMPTY))
-                        .toList();
+        List<MemberDisk> used = now.disks(etcd, disk -> !disk.is(Kind.MISSING, Kind.EMPTY));
         Optional<MemberDisk> member = now.mounted(etcd, name.replaceFirst(":.*", ""));
         if (member.isPresent()) {
             try {
@@ -119,7 +113,7 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
                         : Optional.of(
                                 Methods.restoring(
                                         etcd,
-                                        filesOf(etcd, member.get()),
+                                        new Salvages(sources, now, etcd).best(member.get()),
                                         used,
                                         DataLoss.POSSIBLE));
             } catch (UnusableCopy unusable) {
@@ -142,19 +136,11 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
                 .map(data -> Methods.restoring(etcd, origin, data, used));
     }
 
-    private DataCopy filesOf(String etcd, MemberDisk member) throws Halt, UnusableCopy {
-        List<DataCopy> bases =
-                member.is(Kind.DAMAGED)
-                        ? new CopySearch(sources, now, etcd).stored(List.of())
-                        : List.of();
-        return new Salvages(sources, now, etcd).best(member, bases);
-    }
-
     private Optional<Rebuild> fromTrashcan(String etcd, MemberDisk member, String name)
             throws Halt, UnusableCopy {
         for (Trashed trashed : Trashed.of(etcd, now)) {
             if (trashed.isOn(member) && trashed.nameOn(member).equals(name)) {
-                FormerCluster former = new FormerCluster(sources, now, etcd, trashed);
+                FormerCluster former = new FormerCluster(sources, now, etcd, trashed, List.of());
                 return Optional.of(former.restoring(former.salvage(member)));
             }
         }

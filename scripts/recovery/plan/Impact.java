@@ -12,7 +12,6 @@ import steps.NodeStep;
 import steps.Step;
 
 import java.util.List;
-import java.util.function.Predicate;
 
 /** The members that one step stops and lets run, in any etcd cluster of its nodes. */
 public record Impact(PlannedStep step, RecoveryPlan plan) {
@@ -39,11 +38,11 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
                     RebuildVolumes.of(etcd, plan).mustDetach() ? now().nodeIds() : List.of();
             case REPLACED ->
                     MemberDisk.nodeIds(
-                            disks(
-                                    etcd,
-                                    disk ->
-                                            disk.is(MemberDisk.Kind.EMPTY)
-                                                    || now().unfit(etcd).contains(disk)));
+                            now().disks(
+                                            etcd,
+                                            disk ->
+                                                    disk.is(MemberDisk.Kind.EMPTY)
+                                                            || now().unfit(etcd).contains(disk)));
             case UNSWITCHED ->
                     MemberDisk.nodeIds(
                             Switchover.of(etcd, now())
@@ -103,23 +102,23 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
     /** The members that may start because of it. */
     List<MemberDisk> started(String etcd) {
         boolean isOwn = step.etcds().contains(etcd);
-        return disks(
-                etcd,
-                disk ->
-                        switch (step.action().starts) {
-                            case NOBODY -> false;
-                            case ALL, ON_CHOSEN_DATA -> isOwn;
-                            case STOPPED -> isOwn && disk.isStopped(etcd);
-                            case UNMOUNTED -> isOwn && disk.is(MemberDisk.Kind.UNMOUNTED);
-                            case ON_FAILED_VOLUME ->
-                                    disk.volume()
-                                            .map(Volume::id)
-                                            .filter(step.nodes()::contains)
-                                            .isPresent();
-                            case IN_ZONES, ON_REPLACED_NODES ->
-                                    now().placement(etcd).absent().contains(disk);
-                            case AS_DECLARED -> onVolumes().starts(etcd);
-                        });
+        return now().disks(
+                        etcd,
+                        disk ->
+                                switch (step.action().starts) {
+                                    case NOBODY -> false;
+                                    case ALL, ON_CHOSEN_DATA -> isOwn;
+                                    case STOPPED -> isOwn && disk.isStopped(etcd);
+                                    case UNMOUNTED -> isOwn && disk.is(MemberDisk.Kind.UNMOUNTED);
+                                    case ON_FAILED_VOLUME ->
+                                            disk.volume()
+                                                    .map(Volume::id)
+                                                    .filter(step.volumes()::contains)
+                                                    .isPresent();
+                                    case IN_ZONES, ON_REPLACED_NODES ->
+                                            now().placement(etcd).absent().contains(disk);
+                                    case AS_DECLARED -> onVolumes().starts(etcd);
+                                });
     }
 
     /** Whether a member may start on data of its own, and vote with it. */
@@ -144,7 +143,7 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
                 .filter(
                         each ->
                                 step.action().stops == Action.Stops.TO_UNMOUNT
-                                        ? step.nodes().contains(each.id())
+                                        ? step.volumes().contains(each.id())
                                         : step.action().stops == Action.Stops.WHOLE_NODES
                                                 && each.isOnNodeToStop())
                 .toList();
@@ -152,9 +151,5 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
 
     private Step onVolumes() {
         return step.onVolumes().orElseThrow();
-    }
-
-    private List<MemberDisk> disks(String etcd, Predicate<MemberDisk> wanted) {
-        return now().disks(etcd).stream().filter(wanted).toList();
     }
 }

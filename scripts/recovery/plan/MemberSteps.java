@@ -30,9 +30,8 @@ public record MemberSteps(
     /** The members that wait on an empty volume alongside a serving quorum. */
     public static List<MemberDisk> empty(String etcd, Observation now) {
         List<String> names = now.emptyMembers();
-        return now.disks(etcd).stream()
-                .filter(disk -> disk.is(Kind.EMPTY) && names.contains(etcd + "/" + disk.member()))
-                .toList();
+        return now.disks(
+                etcd, disk -> disk.is(Kind.EMPTY) && names.contains(etcd + "/" + disk.member()));
     }
 
     /** The steps on volumes only start a member on its empty volume. This step follows them. */

@@ -32,7 +32,7 @@ import java.util.Optional;
 
 /**
  * Chooses the shortest way to a quorum with the best copy: a restore of volumes, a rejoin, or a
- * switch. The methods only move data. The {@link Gate} says what that leaves behind.
+ * switch. The methods only move data. {@link Standings} says what that leaves behind.
  */
 final class Methods {
     private final RebuildSources sources;
@@ -180,14 +180,7 @@ final class Methods {
     private Optional<DataCopy> answeringMember(Ranking ranking) {
         return ranking.copies().stream()
                 .filter(copy -> copy.is(DataCopy.Kind.MEMBER_DATABASE) && copy.isRead())
-                .filter(
-                        copy ->
-                                diskOf(copy)
-                                        .node()
-                                        .orElseThrow()
-                                        .member(name)
-                                        .revision()
-                                        .isPresent())
+                .filter(copy -> diskOf(copy).revision(name).isPresent())
                 .filter(copy -> ranking.standing(copy) == Ranking.Standing.USABLE)
                 .filter(copy -> ranking.best().filter(copy::includes).isPresent())
                 .findFirst();
@@ -320,7 +313,7 @@ final class Methods {
     }
 
     private DataLoss lossOf(DataCopy copy) {
-        if (copy.data().salvage() != null && !copy.data().salvage().isWhole()) {
+        if (copy.hasDamagedWal()) {
             return DataLoss.POSSIBLE;
         }
         return disks.size() == 1 ? DataLoss.NONE : DataLoss.NONE_IF_SURVIVOR_CURRENT;

@@ -32,6 +32,12 @@ record Notes(RebuildSources sources, Observation now) {
         if (choice.etcd().equals(Reset.ETCD) && choice.rebuild().isEmpty()) {
             notes.addAll(Reset.ofKeptData(now));
         }
+        choice.selection().flatMap(Selection::note).ifPresent(notes::add);
+        if (Observation.isExpendable(choice.etcd()) && choice.selection().isPresent()) {
+            String summary =
+                    "events gets the best copy at hand. Later events may be lost. Its volumes are kept.";
+            notes.add(Problem.note(ProblemCode.WRITES_NOT_SAVED, choice.etcd(), summary, ""));
+        }
         if (choice.lacksCopy()) {
             notes.add(
                     Problem.warning(

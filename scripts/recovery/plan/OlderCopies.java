@@ -1,109 +1,186 @@
 package scripts.recovery.plan;
 
+import cluster.MemberSnapshot;
+import cluster.Problem;
+import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 
 import image.ClusterIdentity;
 import image.KubeSystem;
 
+import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
-import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
-
-import store.BackupStore;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Finds a reset that has left no trashcan: the cluster is younger than its own backups. The
- * listings show that, unless its namespace has no readable creation time.
+ * Finds the copies from before a Kubernetes cluster was created, which show that it was reset or
+ * recreated. A copy is read only if its time does not place it.
  */
 record OlderCopies(RebuildSources sources, Observation now) {
-    /** etcd-manager backs up a new cluster before any API server has created the namespace. */
+    private static final String ETCD = Reset.ETCD;
+
+    /** A new cluster has a backup, and can have snapshots, before an API server has used it. */
     private static final Duration FIRST_START = Duration.ofHours(1);
 
-    /** Names the latest copy from before the serving data, unless somebody has chosen that data. */
-    Optional<String> before(ClusterIdentity served) throws Halt {
-        List<MemberDisk> members =
-                now.disks(Reset.ETCD).stream().filter(disk -> disk.serves(Reset.ETCD)).toList();
-        boolean isChosen =
-                members.stream()
-                        .anyMatch(
-                                disk ->
-                                        disk.isAccepted()
-                                                || RecoveryRecord.timeOfToken(disk.token())
-                                                        .isPresent());
-        Optional<Instant> namespace = served.namespace().flatMap(KubeSystem::createdAt);
-        if (isChosen || served.namespace().isEmpty() && !served.isBlank()) {
-            return Optional.empty();
+    /** Without a quorum, the doubt is part of the plan, and confirming the plan settles it. */
+    List<ListedCopy> listed(Choice choice) throws Halt {
+        Selection selection = choice.selection().orElseThrow();
+        boolean isOld = now.oldestDataDirectory(ETCD).filter(this::isLongAgo).isPresent();
+        if (isOld || selection.used().isEmpty()) {
+            return List.of();
         }
-        Stream<Instant> directories =
-                members.stream()
-                        .flatMap(
-                                disk ->
-                                        disk
-                                                .node()
-                                                .orElseThrow()
-                                                .member(Reset.ETCD)
-                                                .joinedAt()
-                                                .stream());
-        Optional<Instant> born =
-                Stream.concat(namespace.stream(), directories)
-                        .min(Comparator.naturalOrder())
-                        .filter(time -> time.plus(ClusterIdentity.KEPT_AFTER).isAfter(now.time()));
-        Optional<String> older = born.flatMap(this::before);
-        boolean isUndated = served.namespace().isPresent() && namespace.isEmpty();
-        return older.isPresent() && isUndated && isInCopy(served, born.get().minusSeconds(1))
-                ? Optional.empty()
-                : older;
+        List<String> older = before(identityOf(choice));
+        String summary =
+                "The plan keeps a cluster that is younger than "
+                        + String.join(" and ", older)
+                        + ". Confirm only if it was recreated on purpose.";
+        List<ListedCopy> list = new ArrayList<>();
+        for (String name : older) {
+            String hint = "To restore the earlier cluster instead, add --to " + name;
+            Problem warning = Problem.warning(ProblemCode.CLUSTER_RESET, ETCD, summary, hint);
+            list.add(ListedCopy.of(ETCD, name, ListedCopy.Standing.OTHER_CLUSTER, warning));
+        }
+        return list;
     }
 
-    /** New data directories can also hold restored data. The namespace is then the same. */
-    private boolean isInCopy(ClusterIdentity served, Instant until) throws Halt {
-        for (DataCopy copy : new CopySearch(sources, now, Reset.ETCD).stored(List.of(), until)) {
-            if (copy.isRead() && namespaceIn(copy).equals(served.namespace())) {
+    /**
+     * The backup is on this machine already. It tells nothing if it is from before the first API
+     * server.
+     */
+    private ClusterIdentity identityOf(Choice choice) throws Halt {
+        Ranking ranking = choice.selection().orElseThrow().ranking();
+        Optional<DataCopy> backup =
+                ranking.copies().stream()
+                        .filter(copy -> copy.is(DataCopy.Kind.S3_BACKUP) && copy.isRead())
+                        .findFirst();
+        if (backup.filter(
+                        copy ->
+                                copy.revision() > 1
+                                        && ranking.standing(copy) != Ranking.Standing.OTHER_CLUSTER)
+                .isPresent()) {
+            return sources.identity(backup.get().data(), now);
+        }
+        DataCopy used = choice.selection().get().used().orElseThrow();
+        Optional<MemberDisk> member =
+                now.mounted(ETCD, used.name()).filter(any -> backup.isPresent());
+        try {
+            if (choice.rebuild().filter(Rebuild::restoresBackup).isPresent()) {
+                return sources.identity(sources.fetch(choice.rebuild().get(), now));
+            }
+            if (member.isPresent()) {
+                return sources.identity(
+                        sources.readings()
+                                .salvage(ETCD, member.get(), member.get().token(), Optional.empty())
+                                .files());
+            }
+        } catch (UnusableCopy damaged) {
+            // The quorum shows it later.
+        }
+        return backup.filter(copy -> copy.revision() == 1).isPresent()
+                ? ClusterIdentity.BLANK
+                : ClusterIdentity.UNKNOWN;
+    }
+
+    /** Whether a confirmed plan has named the older copies of the cluster that serves now. */
+    static boolean areGivenUp(Observation now) {
+        Confirmation given = now.record().confirmation();
+        Instant confirmed = Instant.ofEpochMilli(given.at());
+        return given.risks()
+                        .contains(
+                                ListedCopy.keyOf(
+                                        Problem.warning(ProblemCode.CLUSTER_RESET, ETCD, "")))
+                && now.oldestDataDirectory(ETCD).filter(confirmed::isBefore).isEmpty();
+    }
+
+    /** The latest backup and snapshot from before this cluster, unless somebody has chosen it. */
+    List<String> before(ClusterIdentity kept) throws Halt {
+        Optional<Instant> namespace = kept.namespace().flatMap(KubeSystem::createdAt);
+        Optional<Instant> directory = now.oldestDataDirectory(ETCD);
+        Instant born =
+                Stream.concat(namespace.stream(), directory.stream())
+                        .min(Comparator.naturalOrder())
+                        .orElse(kept.isBlank() ? now.time() : Instant.EPOCH);
+        if (isLongAgo(born) || kept.namespace().isEmpty() && !kept.isBlank() || isChosen(kept)) {
+            return List.of();
+        }
+        // A data directory can hold restored data, and a namespace can follow an empty etcd.
+        boolean isPlaced =
+                namespace.isPresent()
+                        && directory.equals(Optional.of(born))
+                        && Trashed.of(ETCD, now).isEmpty();
+        List<String> names = new ArrayList<>();
+        for (List<Rebuild.Data> listing : List.of(backupsBefore(born), snapshotsBefore(born))) {
+            for (Rebuild.Data copy : listing) {
+                ClusterIdentity older =
+                        isPlaced ? ClusterIdentity.UNKNOWN : sources.identity(copy, now);
+                if (older.namespace().isPresent() && kept.continues(older)) {
+                    return List.of();
+                }
+                if (!older.isBlank()) {
+                    names.add(copy.name());
+                    break;
+                }
+            }
+        }
+        return names;
+    }
+
+    private boolean isLongAgo(Instant time) {
+        return !time.plus(ClusterIdentity.KEPT_AFTER).isAfter(now.time());
+    }
+
+    /** The choice outlasts an upgrade or a restore, which moves the chosen data to the trashcan. */
+    private boolean isChosen(ClusterIdentity kept) {
+        for (MemberDisk disk : now.disks(ETCD)) {
+            boolean isCurrent = disk.serves(ETCD) || !now.serves(ETCD);
+            if (isCurrent && disk.hasChosen(disk.token())
+                    || disk.trashed().stream()
+                            .anyMatch(
+                                    data ->
+                                            disk.hasChosen(data.token())
+                                                    && kept.predates(data.writtenAt()))) {
                 return true;
             }
         }
         return false;
     }
 
-    private Optional<KubeSystem> namespaceIn(DataCopy copy) throws Halt {
-        try {
-            return sources.readings().kubeSystem(sources.fetch(Reset.ETCD, copy.data(), now));
-        } catch (UnusableCopy damaged) {
-            return Optional.empty();
-        }
+    private List<Rebuild.Data> backupsBefore(Instant born) {
+        List<Rebuild.Data> all = RebuildSources.backups(ETCD, born.minusMillis(1), now);
+        boolean hasFirst =
+                !all.isEmpty()
+                        && all.get(all.size() - 1).at() > born.minus(FIRST_START).toEpochMilli();
+        return hasFirst ? all.subList(0, all.size() - 1) : all;
     }
 
-    private Optional<String> before(Instant born) {
-        NavigableMap<Instant, String> copies = new TreeMap<>();
-        for (String backup : now.store(Reset.ETCD).map(BackupStore::backups).orElse(List.of())) {
-            BackupStore.time(backup).ifPresent(at -> copies.put(at, "S3 backup " + backup));
-        }
-        if (!copies.isEmpty() && copies.firstKey().plus(FIRST_START).isAfter(born)) {
-            copies.pollFirstEntry();
-        }
-        for (MemberDisk disk : now.disks(Reset.ETCD)) {
-            for (Snapshot snapshot :
-                    RebuildSources.latestSnapshots(
-                            now.etcd(Reset.ETCD), disk.member(), born, now)) {
-                SnapshotRecord.of(snapshot)
-                        .set()
-                        .ifPresent(set -> copies.put(snapshot.startAt(), "snapshot set " + set));
-            }
-        }
-        return Optional.ofNullable(copies.lowerEntry(born))
-                .map(copy -> "The serving cluster is younger than the " + copy.getValue() + ".");
+    private List<Rebuild.Data> snapshotsBefore(Instant born) {
+        return RebuildSources.snapshots(now.etcd(ETCD), born.minusMillis(1), now)
+                .map(MemberSnapshot::snapshot)
+                .filter(snapshot -> !isOfNewVolume(snapshot, born))
+                .map(snapshot -> DataCopy.dataOf(snapshot, now.facts()))
+                .toList();
+    }
+
+    /** Other tools also snapshot a volume that no node has used yet. */
+    private boolean isOfNewVolume(Snapshot snapshot, Instant born) {
+        return SnapshotRecord.of(snapshot).set().isEmpty()
+                && now.facts()
+                        .volume(snapshot.volume())
+                        .filter(volume -> volume.createdAt().plus(FIRST_START).isAfter(born))
+                        .isPresent();
     }
 }

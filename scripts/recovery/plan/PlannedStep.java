@@ -15,25 +15,35 @@ import java.util.Optional;
  * One step of a plan. The table, the report, the guards and the loop all read these values.
  *
  * @param etcds the etcd clusters that it acts on; empty if it concerns none in particular
- * @param nodes the nodes that it stops or starts, if they are known in advance, the zones in which
- *     it launches them, or the failed volumes that it repairs
  * @param seconds how long it usually takes
  * @param onVolumes the step of {@code steps.RecoveryPlanner} that it stands for
  */
 public record PlannedStep(
         Action action,
         List<String> etcds,
-        List<String> nodes,
+        Targets targets,
         String does,
         int seconds,
         Optional<Step> onVolumes) {
+    /** As far as they are known in advance: instances, zones to launch in, and failed volumes. */
+    record Targets(List<String> nodes, List<String> zones, List<String> volumes) {
+        static final Targets NONE = new Targets(List.of(), List.of(), List.of());
+    }
+
+    public List<String> nodes() {
+        return targets.nodes;
+    }
+
+    public List<String> volumes() {
+        return targets.volumes;
+    }
 
     static PlannedStep of(Step step) {
         boolean asks = step instanceof QuestionStep;
         return new PlannedStep(
                 asks ? Action.DECIDE : Action.ON_VOLUMES,
                 step instanceof NodeStep onNodes ? onNodes.etcds() : List.of(),
-                List.of(),
+                Targets.NONE,
                 (asks ? "stop for your decision: " : "") + step.does(),
                 step.seconds(),
                 Optional.of(step));
@@ -49,7 +59,7 @@ public record PlannedStep(
                 ? new PlannedStep(
                         action,
                         etcds,
-                        nodes,
+                        targets,
                         "start etcd " + String.join(" and ", etcds),
                         seconds,
                         onVolumes)
@@ -94,7 +104,9 @@ public record PlannedStep(
                         .sorted()
                         .toList();
         return Action.LAUNCH_NODES.on(
-                etcds, zones, "start the nodes in " + String.join(", ", zones));
+                etcds,
+                new Targets(List.of(), zones, List.of()),
+                "start the nodes in " + String.join(", ", zones));
     }
 
     /** The availability zones in which it launches nodes. */
@@ -102,6 +114,6 @@ public record PlannedStep(
         if (onVolumes.orElse(null) instanceof NodeStep step && step.has(NodeStep.Effect.BOOTS)) {
             return step.targets();
         }
-        return action == Action.LAUNCH_NODES ? nodes : List.of();
+        return targets.zones;
     }
 }

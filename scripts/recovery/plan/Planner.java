@@ -55,7 +55,8 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
             }
         }
         RecoveryPlan plan = withRepairs(now, history, doubts);
-        return plan.with(new SnapshotWait(plan, history).steps(), fallback(plan, history));
+        return plan.with(new SnapshotWait(plan, history).steps())
+                .withFallback(fallback(plan, history));
     }
 
     /**
@@ -78,18 +79,34 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
                         history,
                         request.offersRebuilds());
         return Optional.of(onUsableVolumes(retiring.expected(), history, plan.strategy().doubts()))
-                .filter(then -> then.refusal().isEmpty() && then.strategy().risks().isEmpty())
+                .filter(then -> then.refusal().isEmpty())
+                .map(then -> withFailedVolumes(then, retiring.now(), retiring.failed()))
                 .filter(then -> then.strategy().hasRebuilds() && !then.recoveryPoints().isEmpty());
+    }
+
+    /** The choices are those of the state after the repairs, in which no volume has failed. */
+    private RecoveryPlan withFailedVolumes(
+            RecoveryPlan plan, Observation now, List<FailedVolume> failed) {
+        List<ListedCopy> copies = new ArrayList<>();
+        for (String etcd : now.etcdNames()) {
+            UnreadVolumes volumes =
+                    new UnreadVolumes(
+                            new RebuildSources(readings), now, plan.strategy().choice(etcd));
+            copies.addAll(
+                    volumes.ofFailed(
+                            failed.stream().filter(each -> each.etcd().equals(etcd)).toList()));
+        }
+        return plan.with(plan.strategy().withCopies(copies));
     }
 
     private RecoveryPlan withRepairs(Observation now, History history, List<Doubt> doubts) {
         VolumeRepairs repairs = VolumeRepairs.of(now, history, request.offersRebuilds());
         RecoveryPlan plan = afterRepairs(repairs, doubts);
-        if (repairs.failed().isEmpty()) {
-            return plan;
-        }
         plan = withMainFirst(plan, repairs, doubts).orElse(plan);
-        if (history.has(Action.RESUME_API) || !ApiSteps.canPrecedeRepairs(plan)) {
+        plan = withFailedVolumes(plan, now, repairs.failed());
+        if (repairs.failed().isEmpty()
+                || history.has(Action.RESUME_API)
+                || !ApiSteps.canPrecedeRepairs(plan)) {
             return plan;
         }
         List<PlannedStep> steps = new ArrayList<>(plan.steps());
@@ -235,25 +252,10 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
     private RecoveryPlan abort(Observation now, History history, List<Doubt> doubts) {
         Recovery none = onVolumes(now, history, Set.of()).onVolumes().withoutSteps();
         UndoSteps undo = new UndoSteps(now, history);
+        Strategy strategy =
+                new Strategy(List.of(), CopyList.NONE, none, now.damagedRecords(), doubts);
         RecoveryPlan plan =
-                new RecoveryPlan(
-                        now,
-                        now,
-                        new Strategy(
-                                List.of(),
-                                List.of(),
-                                none,
-                                List.of(),
-                                now.damagedRecords(),
-                                doubts),
-                        undo.ofAbort(),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        true,
-                        Optional.empty(),
-                        List.of(),
-                        Optional.empty());
+                RecoveryPlan.of(now, strategy, undo.ofAbort(), RecoveryPlan.Revisions.NONE, true);
         return undo.whyNoAbort().map(plan::refused).orElse(plan);
     }
 
@@ -283,19 +285,9 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
     }
 
     private RecoveryPlan plan(Observation now, History history, Strategy strategy) {
-        RevisionBumps bumps = new RevisionBumps(now, strategy, readings);
-        return new RecoveryPlan(
-                now,
-                now,
-                strategy,
-                new StepOrder(now, strategy, bumps.due(), history).steps(),
-                bumps.recoveryPoints(),
-                bumps.due(),
-                bumps.warnings(),
-                false,
-                Optional.empty(),
-                List.of(),
-                Optional.empty());
+        RecoveryPlan.Revisions revisions = new RevisionBumps(now, strategy, readings).all();
+        List<PlannedStep> steps = new StepOrder(now, strategy, revisions.bumps(), history).steps();
+        return RecoveryPlan.of(now, strategy, steps, revisions, false);
     }
 
     /** What is done on the nodes replaces the usual steps for its etcd cluster. */
@@ -317,32 +309,20 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
                             ? Strategy.of(usual.onVolumes().withoutSteps())
                             : onVolumes(now, history, others);
         }
-        List<Problem> risks = new ArrayList<>();
-        List<Problem> notes = new ArrayList<>();
-        Gate gate = new Gate(now, usual);
-        List<Verdict> verdicts = new ArrayList<>();
+        List<Problem> notes = new ArrayList<>(now.damagedRecords());
+        CopyList copies = CopyList.NONE;
         for (Choice choice : choices) {
-            Verdict verdict = gate.judge(choice, rest.volumeSteps());
-            verdicts.add(verdict);
-            risks.addAll(verdict.risks());
-            notes.addAll(verdict.notes());
+            copies =
+                    copies.plus(
+                            new Standings(sources, now, usual, choice).list(rest.volumeSteps()));
             notes.addAll(new Notes(sources, now).of(choice));
         }
-        risks.addAll(gate.risks(rest.volumeSteps()));
         notes.addAll(
                 begun.notes(
                         choices.stream().flatMap(choice -> choice.rebuild().stream()).toList()));
         notes.addAll(goBacks.notes());
-        // A damaged copy is harmless next to an intact one, which has the confirmation.
-        boolean mayHideFacts = !now.record().confirmation().isGiven();
-        (mayHideFacts ? risks : notes).addAll(now.damagedRecords());
         return new Strategy(
-                choices,
-                verdicts,
-                rest.onVolumes(),
-                risks.stream().distinct().toList(),
-                notes.stream().distinct().toList(),
-                List.of());
+                choices, copies, rest.onVolumes(), notes.stream().distinct().toList(), List.of());
     }
 
     /**
@@ -361,10 +341,7 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
     private PlanningState planning(Observation now) {
         Map<String, NodeReport> reports = new HashMap<>();
         for (String etcd : now.etcdNames()) {
-            List<MemberDisk> empty =
-                    now.disks(etcd).stream()
-                            .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
-                            .toList();
+            List<MemberDisk> empty = now.disks(etcd, disk -> disk.is(MemberDisk.Kind.EMPTY));
             reports.put(etcd, new NodeReport(volumeIds(empty), volumeIds(now.unfit(etcd))));
         }
         return new PlanningState(

@@ -5,12 +5,14 @@ import cluster.Volume;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;
+import scripts.recovery.state.Observation;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Orders all copies of one etcd cluster's data: first by their history, then by their position in
@@ -42,7 +44,9 @@ public final class Ranking {
         boolean isOpen =
                 copies.stream()
                         .anyMatch(copy -> copy.is(Kind.MEMBER) && !copy.identity().isKnown());
-        latest = isOpen ? List.of(new Lineage(copies, quorum)) : Lineage.latest(copies, quorum);
+        List<Lineage> rivals =
+                isOpen ? List.of(new Lineage(copies, quorum)) : Lineage.latest(copies, quorum);
+        latest = Observation.isExpendable(etcd) ? rivals.stream().limit(1).toList() : rivals;
         for (DataCopy copy : copies) {
             if (!copy.identity().isKnown()
                     || latest.size() == 1 && latest.get(0).copies().contains(copy)) {
@@ -181,12 +185,17 @@ public final class Ranking {
 
     /** Damage can shorten a log, and a backup does not record entries that wrote no key. */
     private static boolean isBehind(DataCopy other, DataCopy copy) {
-        boolean isCut = other.data().salvage() != null && !other.data().salvage().isWhole();
+
         return copy.isAfter(other)
-                && !isCut
+                && !other.hasDamagedWal()
                 && (!other.is(Kind.S3_BACKUP)
                         || copy.position()
                                 .orElseThrow()
                                 .hasHigherRevisionThan(other.position().orElseThrow()));
+    }
+
+    /** A member's WAL, and what was saved from it, share their name. */
+    Stream<DataCopy> named(String name) {
+        return current.stream().filter(copy -> copy.name().equals(name));
     }
 }

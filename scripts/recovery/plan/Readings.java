@@ -32,10 +32,15 @@ import java.util.Optional;
  * that the read failed, and an {@link UnusableCopy} that the data did.
  */
 public interface Readings {
+    String PERMISSIONS = "Allow ebs:ListSnapshotBlocks, ebs:GetSnapshotBlock and kms:Decrypt.";
+
     /** What all nodes can do. If they differ, the members would get different data. */
     RestoreSupport restoreSupport(String etcd, String version, Observation now);
 
     SetProof proof(SnapshotSet set);
+
+    /** Whether AWS has refused one, after which no other is read. */
+    boolean areSnapshotsRefused();
 
     /** Empty if AWS refuses to read the snapshot. */
     Optional<Inspected> snapshot(Snapshot snapshot) throws Halt;

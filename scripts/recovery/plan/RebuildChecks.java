@@ -9,6 +9,7 @@ import image.DatabaseFile;
 import restore.Proposal;
 
 import scripts.recovery.state.Check;
+import scripts.recovery.state.Check.Remedy;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
@@ -27,7 +28,7 @@ import java.util.Optional;
 /** Checks the data, the nodes' programs and the free space that a rebuild needs. */
 public record RebuildChecks(RebuildSources sources, Observation now) {
     private static final long MIB = 1 << 20;
-    private static final String HINT = "See runbooks/go-back.md, Troubleshooting";
+    private static final Remedy HINT = Remedy.see("go-back.md", "Troubleshooting");
 
     /** A new member preallocates two WAL files of 64 MB, and the old one goes on writing. */
     private static final long RESERVE = 256 * MIB;
@@ -119,7 +120,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                 now.versions(etcd.etcd()).whyNoMemberIsAdded().ifPresent(failures::add);
             }
         }
-        String hint = "See runbooks/restore-troubleshooting.md, A member cannot be added";
+        Remedy hint = Remedy.troubleshooting("A member cannot be added");
         return failures.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Check("etcd version", failures, hint, true));

@@ -7,6 +7,7 @@ import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 
+import image.ClusterIdentity;
 import image.Inspected;
 import image.Member;
 
@@ -40,8 +41,6 @@ public record RebuildSources(Readings readings) {
     /** Reading more snapshots than this would delay the plan. */
     private static final int MOST_CANDIDATES = 10;
 
-    private static final int MOST_BACKUPS = 3;
-
     static Optional<Rebuild.Data> backup(BackupStore store, String name) {
         if (storedAs(store, name).isEmpty()) {
             return Optional.empty();
@@ -58,8 +57,12 @@ public record RebuildSources(Readings readings) {
                 .map(found -> store.url() + "/" + found);
     }
 
-    /** Newest first. The older ones matter only if these are damaged. */
-    static List<Rebuild.Data> latestBackups(BackupStore store, Instant until) {
+    /** Newest first. */
+    static List<Rebuild.Data> backups(String etcd, Instant until, Observation now) {
+        return now.store(etcd).map(store -> backups(store, until)).orElse(List.of());
+    }
+
+    private static List<Rebuild.Data> backups(BackupStore store, Instant until) {
         List<String> names = new ArrayList<>(store.backups());
         Collections.reverse(names);
         return names.stream()
@@ -70,7 +73,6 @@ public record RebuildSources(Readings readings) {
                                                 name.substring(BackupStore.KEPT.length())))
                 .flatMap(name -> backup(store, name).stream())
                 .filter(backup -> !Instant.ofEpochMilli(backup.at()).isAfter(until))
-                .limit(MOST_BACKUPS)
                 .toList();
     }
 
@@ -86,17 +88,14 @@ public record RebuildSources(Readings readings) {
         }
         String what = etcd + " in snapshot set " + name;
         for (Snapshot snapshot : set.get().snapshots()) {
-            if (!snapshot.isCompleted() && !snapshot.isFailed()) {
+            if (snapshot.isPending()) {
                 throw refusal("The snapshots of " + what + " have not completed yet.");
             }
         }
         SetProof proof = readings.proof(set.get());
         if (!proof.isRead()) {
             throw refusal(
-                    "The snapshots of "
-                            + what
-                            + " could not be read. Allow ebs:ListSnapshotBlocks,"
-                            + " ebs:GetSnapshotBlock and kms:Decrypt.");
+                    "The snapshots of " + what + " could not be read. " + Readings.PERMISSIONS);
         }
         if (proof.newestFirst().isEmpty() || set.get().isMarked()) {
             throw refusal("No snapshot of " + what + " is restorable.");
@@ -118,14 +117,22 @@ public record RebuildSources(Readings readings) {
     static List<Snapshot> latestSnapshots(
             EtcdCluster etcd, String member, Instant until, Observation now) {
         List<Snapshot> all =
-                newestFirst(etcd, now)
+                snapshots(etcd, until, now)
                         .filter(each -> each.member().member().equals(member))
                         .map(MemberSnapshot::snapshot)
-                        .filter(each -> each.state().equals("pending") || isAvailable(each))
-                        .filter(each -> !each.startAt().isAfter(until))
                         .toList();
         long rolledBack = all.stream().filter(new RolledBackData(now.facts())::isIn).count();
         return all.stream().limit(MOST_CANDIDATES + rolledBack).toList();
+    }
+
+    /** The same for all members, without a limit. */
+    static Stream<MemberSnapshot> snapshots(EtcdCluster etcd, Instant until, Observation now) {
+        return newestFirst(etcd, now)
+                .filter(
+                        each ->
+                                each.snapshot().state().equals("pending")
+                                        || isAvailable(each.snapshot()))
+                .filter(each -> !each.snapshot().startAt().isAfter(until));
     }
 
     private static Stream<MemberSnapshot> newestFirst(EtcdCluster etcd, Observation now) {
@@ -216,5 +223,21 @@ public record RebuildSources(Readings readings) {
 
     private static Halt refusal(String why) {
         return new Halt(ProblemCode.CHECK_FAILED, why);
+    }
+
+    /** Of a backup or snapshot of main. */
+    ClusterIdentity identity(Rebuild.Data data, Observation now) throws Halt {
+        try {
+            if (!data.isInS3() && contentsOf(data.location(), now).data().isBlank()) {
+                return ClusterIdentity.BLANK;
+            }
+            return identity(fetch(Reset.ETCD, data, now));
+        } catch (UnusableCopy unreadable) {
+            return ClusterIdentity.UNKNOWN;
+        }
+    }
+
+    ClusterIdentity identity(LocalCopy copy) throws Halt, UnusableCopy {
+        return ClusterIdentity.of(readings.kubeSystem(copy), copy.contents().revision());
     }
 }

@@ -73,7 +73,7 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
     }
 
     private boolean formsQuorum(String etcd) {
-        return strategy.rebuild(etcd).filter(Rebuild::formsQuorum).isPresent();
+        return strategy.plans(etcd, Rebuild::formsQuorum);
     }
 
     private boolean electsByItself(String etcd) {

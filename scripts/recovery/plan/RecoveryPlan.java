@@ -7,12 +7,13 @@ import restore.InheritedTags;
 import restore.Proposal;
 
 import scripts.recovery.state.Causes;
+import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Downtime;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
-import scripts.recovery.state.VolumeRepair;
 
 import sets.RecoveryPoint;
 
@@ -34,27 +35,132 @@ import java.util.Set;
  *
  * @param expected the state from which the rebuilds start. It differs while tags or failed volumes
  *     must be repaired first
- * @param recoveryPoints the results of the restores so far and of the planned ones
- * @param bumps the etcd clusters whose revision a later step bumps
- * @param warnings about revisions that go back
  * @param isAbort whether the steps return to the state before the recovery
  * @param refusal why the request cannot be carried out
  * @param failedVolumes those that it repairs
- * @param fallback the plan that follows if no remount succeeds, unless that needs no other data or
- *     must ask anyway
+ * @param fallback the plan that follows if no remount succeeds, unless that needs no other data
  */
 public record RecoveryPlan(
         Observation now,
         Observation expected,
         Strategy strategy,
         List<PlannedStep> steps,
-        List<RecoveryPoint> recoveryPoints,
-        List<String> bumps,
-        List<Problem> warnings,
+        Revisions revisions,
         boolean isAbort,
         Optional<Halt> refusal,
         List<FailedVolume> failedVolumes,
         Optional<RecoveryPlan> fallback) {
+    /**
+     * @param points the results of the restores so far and of the planned ones
+     * @param bumps the etcd clusters whose revision a later step bumps
+     * @param warnings about revisions that go back
+     */
+    public record Revisions(
+            List<RecoveryPoint> points, List<String> bumps, List<Problem> warnings) {
+        static final Revisions NONE = new Revisions(List.of(), List.of(), List.of());
+    }
+
+    static RecoveryPlan of(
+            Observation now,
+            Strategy strategy,
+            List<PlannedStep> steps,
+            Revisions revisions,
+            boolean isAbort) {
+        return new RecoveryPlan(
+                now,
+                now,
+                strategy,
+                steps,
+                revisions,
+                isAbort,
+                Optional.empty(),
+                List.of(),
+                Optional.empty());
+    }
+
+    RecoveryPlan refused(Halt why) {
+        return with(strategy, List.of(), Revisions.NONE, Optional.of(why));
+    }
+
+    /** What is left of it if its steps are not taken yet. */
+    RecoveryPlan withoutRebuilds(List<Problem> notes) {
+        return with(strategy.postponed(notes), List.of(), Revisions.NONE, Optional.empty());
+    }
+
+    RecoveryPlan with(Strategy other) {
+        return with(other, steps, revisions, refusal);
+    }
+
+    /** A refusal stays only if there is no step to take. */
+    RecoveryPlan with(List<PlannedStep> all) {
+        return with(strategy, all, revisions, refusal.filter(any -> all.isEmpty()));
+    }
+
+    private RecoveryPlan with(
+            Strategy other, List<PlannedStep> all, Revisions results, Optional<Halt> why) {
+        return new RecoveryPlan(
+                now, expected, other, all, results, isAbort, why, failedVolumes, fallback);
+    }
+
+    /** This plan of an expected state, after the steps that lead there from the observed one. */
+    RecoveryPlan after(List<Step> first, Observation observed) {
+        List<PlannedStep> all = new ArrayList<>(first.stream().map(PlannedStep::of).toList());
+        all.addAll(steps);
+        return with(strategy.after(first)).with(all).from(observed, failedVolumes, fallback);
+    }
+
+    /** This plan of the state after the repairs, with the steps from the observed one. */
+    RecoveryPlan after(VolumeRepairs repairs, List<PlannedStep> all) {
+        return with(all).from(repairs.now(), repairs.failed(), fallback);
+    }
+
+    RecoveryPlan withFallback(Optional<RecoveryPlan> other) {
+        return from(now, failedVolumes, other);
+    }
+
+    private RecoveryPlan from(
+            Observation observed, List<FailedVolume> failed, Optional<RecoveryPlan> other) {
+        return new RecoveryPlan(
+                observed, expected, strategy, steps, revisions, isAbort, refusal, failed, other);
+    }
+
+    public List<RecoveryPoint> recoveryPoints() {
+        return revisions.points;
+    }
+
+    public List<String> bumps() {
+        return revisions.bumps;
+    }
+
+    public CopyList copies() {
+        return strategy.copies();
+    }
+
+    /** All that a confirmation covers, which includes those of the fallback. */
+    public CopyList namedCopies() {
+        return copies().plus(fallback.map(other -> other.copies().all()).orElse(List.of()));
+    }
+
+    /** A damaged record is harmless next to an intact one, which has the confirmation. */
+    public List<Problem> unknownRecords() {
+        return isAbort || now.record().confirmation().isGiven() ? List.of() : now.damagedRecords();
+    }
+
+    /** The copy with which --to would not wait for the pending ones of this etcd cluster. */
+    public Optional<String> copyAtHand(String etcd) {
+        Optional<String> serving =
+                now.disks(etcd).stream()
+                        .filter(disk -> disk.serves(etcd))
+                        .map(MemberDisk::volumeId)
+                        .findFirst();
+        return fallback.orElse(this)
+                .strategy
+                .selection(etcd)
+                .flatMap(Selection::used)
+                .filter(copy -> copy.position().isPresent())
+                .map(DataCopy::name)
+                .or(() -> serving);
+    }
 
     /** What the plan's new volumes inherit, including the empty ones. */
     public List<Problem> inheritedTags() {
@@ -67,99 +173,11 @@ public record RecoveryPlan(
                 proposals.stream().flatMap(proposal -> proposal.restore().stream()).toList());
     }
 
-    RecoveryPlan refused(Halt why) {
-        return new RecoveryPlan(
-                now,
-                expected,
-                strategy,
-                List.of(),
-                List.of(),
-                bumps,
-                List.of(),
-                isAbort,
-                Optional.of(why),
-                failedVolumes,
-                fallback);
-    }
-
-    /** This plan of an expected state, after the steps that lead there from the observed one. */
-    RecoveryPlan after(List<Step> first, Observation observed) {
-        List<PlannedStep> all = new ArrayList<>(first.stream().map(PlannedStep::of).toList());
-        all.addAll(steps);
-        return new RecoveryPlan(
-                observed,
-                expected,
-                strategy.after(first),
-                all,
-                recoveryPoints,
-                bumps,
-                warnings,
-                false,
-                refusal,
-                failedVolumes,
-                fallback);
-    }
-
-    /** This plan of the state after the repairs, with the steps from the observed one. */
-    RecoveryPlan after(VolumeRepairs repairs, List<PlannedStep> all) {
-        return new RecoveryPlan(
-                repairs.now(),
-                expected,
-                strategy.withRisks(repairs.risks()),
-                all,
-                recoveryPoints,
-                bumps,
-                warnings,
-                false,
-                Optional.empty(),
-                repairs.failed(),
-                fallback);
-    }
-
-    /** A refusal stays only if there is no step to take. */
-    RecoveryPlan with(List<PlannedStep> all, Optional<RecoveryPlan> ifRemountsFail) {
-        return new RecoveryPlan(
-                now,
-                expected,
-                strategy,
-                all,
-                recoveryPoints,
-                bumps,
-                warnings,
-                isAbort,
-                refusal.filter(any -> all.isEmpty()),
-                failedVolumes,
-                ifRemountsFail);
-    }
-
-    /** What is left of it if its steps are not taken yet. */
-    RecoveryPlan withoutRebuilds(List<Problem> notes) {
-        return new RecoveryPlan(
-                now,
-                expected,
-                strategy.postponed(notes),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                false,
-                refusal,
-                failedVolumes,
-                fallback);
-    }
-
     /** The keys of the rebuilds and repairs, which a plain --yes does not confirm. */
     public List<String> keys() {
         List<String> keys = new ArrayList<>(rebuilds().stream().map(Rebuild::key).toList());
         failedVolumes.forEach(volume -> keys.add(volume.key()));
         return keys;
-    }
-
-    /** Whether the volume is retired, or will be. */
-    boolean givesUp(VolumeRepair repair) {
-        return repair.stage() == VolumeRepair.Stage.RETIRING
-                || failedVolumes.stream()
-                        .anyMatch(each -> each.id().equals(repair.volume()) && !each.mayRecover());
     }
 
     public boolean hasWork() {
@@ -189,7 +207,7 @@ public record RecoveryPlan(
                         && Set.of(Action.RESUME_API, Action.AWAIT_LEADER)
                                 .contains(steps.get(0).action());
         return isHarmless
-                && new Consent(this).unacceptedRisk().isEmpty()
+                && new Consent(this).unconfirmedCopy().isEmpty()
                 && rebuilds().stream()
                         .allMatch(rebuild -> rebuild.origin() == Rebuild.Origin.QUORUM);
     }
@@ -205,9 +223,9 @@ public record RecoveryPlan(
 
     /** Whether it gives up writes that an earlier plan kept. */
     public boolean losesMoreThan(RecoveryPlan earlier) {
-        for (RecoveryPoint point : recoveryPoints) {
+        for (RecoveryPoint point : recoveryPoints()) {
             Optional<RecoveryPoint> before =
-                    earlier.fallback.orElse(earlier).recoveryPoints.stream()
+                    earlier.fallback.orElse(earlier).recoveryPoints().stream()
                             .filter(each -> each.etcd().equals(point.etcd()))
                             .findFirst();
             if (before.map(point::losesMoreThan)
@@ -282,15 +300,10 @@ public record RecoveryPlan(
                 : store.newestUntil(reset.get()).flatMap(BackupStore::time);
     }
 
-    public boolean mayLeaveWrites() {
-        return now.etcdNames().stream().anyMatch(strategy::mayLeaveWrites)
-                || failedVolumes.stream().anyMatch(each -> each.lead().isPresent());
-    }
-
     /** The S3 backup that is known to be ahead of the survivors. */
     public Optional<String> backupAhead() {
         return now.etcdNames().stream()
-                .filter(strategy::leavesBackupBehind)
+                .filter(strategy.copies()::isBackupAhead)
                 .filter(strategy::comparesCopies)
                 .findFirst()
                 .flatMap(now::store)
@@ -332,7 +345,8 @@ public record RecoveryPlan(
         if (rebuilds().isEmpty()) {
             lines.addAll(strategy.onNodes());
         }
-        strategy.risks().forEach(risk -> lines.add(Consent.key(risk)));
+        namedCopies().givenUp().stream().map(ListedCopy::key).distinct().forEach(lines::add);
+        unknownRecords().forEach(record -> lines.add(ListedCopy.keyOf(record)));
         if (isAbort) {
             lines.add("abort " + (now.record().isUnrecorded() ? "" : now.record().id()));
         }

@@ -14,11 +14,13 @@ import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Namespaces;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,9 +33,9 @@ import java.util.Optional;
  * and key counts would mistake later deletions for a gap.
  *
  * @param partial what an unfinished restore has copied; empty after a reset
- * @param olderCopy what shows the reset if no trashcan does
+ * @param olderCopies what shows the reset if no trashcan does
  */
-record Reset(Trashcans trashcans, Optional<KeyCopy> partial, Optional<String> olderCopy) {
+record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderCopies) {
     static final String ETCD = ClusterIdentity.ETCD;
 
     static Optional<Reset> find(RebuildSources sources, Observation now) throws Halt {
@@ -52,24 +54,16 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, Optional<String> ol
         return shown.isPresent() ? shown : withoutTrashcan(sources, now);
     }
 
-    /** A trashcan with this cluster's data shows a restore or an upgrade, which are on purpose. */
+    /** Any trashcan holds this same cluster then, and says nothing about the copies before it. */
     private static Optional<Reset> withoutTrashcan(RebuildSources sources, Observation now)
             throws Halt {
         Optional<ClusterIdentity> served = answering(now).map(node -> identity(node, now));
-        if (served.isEmpty()) {
+        if (served.isEmpty() || OlderCopies.areGivenUp(now)) {
             return Optional.empty();
         }
-        List<Trashed> trashed = Trashed.of(ETCD, now);
-        if (trashed.stream().anyMatch(data -> needsNoComparison(served.get(), now.time(), data))) {
-            return Optional.empty();
-        }
-        Trashcans trashcans = Trashcans.of(sources, now);
-        if (trashcans.own().isPresent()) {
-            return Optional.empty();
-        }
-        return new OlderCopies(sources, now)
-                .before(served.get())
-                .map(evidence -> new Reset(trashcans, Optional.empty(), Optional.of(evidence)));
+        List<String> older = new OlderCopies(sources, now).before(served.get());
+        return Optional.of(new Reset(Trashcans.NONE, Optional.empty(), older))
+                .filter(any -> !older.isEmpty());
     }
 
     /**
@@ -85,13 +79,9 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, Optional<String> ol
                                                 .plus(ClusterIdentity.KEPT_AFTER)
                                                 .isAfter(now.time()));
         Optional<MemberDisk> survivor =
-                now.disks(ETCD).stream()
-                        .filter(
-                                disk ->
-                                        disk.is(Kind.MEMBER)
-                                                && !disk.trashed().isEmpty()
-                                                && !disk.isAccepted())
-                        .findFirst();
+                now.disks(ETCD, disk -> disk.is(Kind.MEMBER, Kind.DAMAGED)).stream()
+                        .filter(disk -> !disk.trashed().isEmpty() && !disk.isAccepted())
+                        .min(Comparator.comparing(MemberDisk::kind));
         EtcdRecord record = now.record().of(ETCD);
         if (!isRecent
                 || survivor.isEmpty()
@@ -102,13 +92,16 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, Optional<String> ol
         }
         try {
             Readings readings = sources.readings();
-            Readings.Salvaged data =
-                    readings.salvage(
-                            ETCD, survivor.get(), survivor.get().token(), Optional.empty());
+            MemberDisk disk = survivor.get();
+            Rebuild.Data base = new Salvages(sources, now, ETCD).best(disk).data().salvage().base();
+            Readings.Salvaged data = sources.salvage(ETCD, disk, disk.token(), base, now);
             ClusterIdentity identity =
                     ClusterIdentity.of(
                             readings.kubeSystem(data.files()),
                             data.files().contents().revision() + data.writes());
+            if (disk.is(Kind.DAMAGED) && identity.namespace().isEmpty()) {
+                return Optional.empty(); // It may be in the WAL.
+            }
             return of(
                     Optional.of(readings.keyCopy(data.files())).filter(KeyCopy::isUnconfirmed),
                     Optional.of(identity).filter(present -> isInDoubt(present, now)),
@@ -130,10 +123,10 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, Optional<String> ol
         }
         Trashcans trashcans = Trashcans.of(sources, now);
         if (restored.isPresent() && trashcans.isPartial(restored.get())) {
-            return Optional.of(new Reset(trashcans, restored, Optional.empty()));
+            return Optional.of(new Reset(trashcans, restored, List.of()));
         }
         if (replacing.isPresent() && !trashcans.areContinuedBy(replacing.get(), now.time())) {
-            return Optional.of(new Reset(trashcans, Optional.empty(), Optional.empty()));
+            return Optional.of(new Reset(trashcans.withSuccessors(), Optional.empty(), List.of()));
         }
         return Optional.empty();
     }

@@ -25,6 +25,10 @@ import java.util.Optional;
  * checked before the switch.
  */
 record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
+    RecoveryPlan.Revisions all() {
+        return new RecoveryPlan.Revisions(recoveryPoints(), due(), warnings());
+    }
+
     /** The etcd clusters that need steps for it. A restore of a backup includes the bump. */
     List<String> due() {
         List<String> due = new ArrayList<>();
@@ -32,14 +36,11 @@ record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
             boolean isInDoubt = record(etcd).backupLead() == BackupLead.UNKNOWN;
             boolean goesBack =
                     record(etcd).bump() == Bump.OWED
-                            || strategy.leavesBackupBehind(etcd)
+                            || strategy.copies().isBackupAhead(etcd)
                             || point(etcd)
                                     .filter(p -> p.revisionGoesBack() || isInDoubt)
                                     .isPresent();
-            boolean isIncluded =
-                    strategy.rebuild(etcd)
-                            .filter(r -> r.isBump() || r.replacesDatabase())
-                            .isPresent();
+            boolean isIncluded = strategy.plans(etcd, r -> r.isBump() || r.replacesDatabase());
             if (goesBack && !isIncluded && !isBumped(etcd) && mayBump(etcd)) {
                 due.add(etcd);
             }

@@ -43,6 +43,13 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
                 stored);
     }
 
+    /** Reads other copies only if the member is damaged. */
+    DataCopy best(MemberDisk disk) throws Halt, UnusableCopy {
+        boolean isDamaged = disk.is(MemberDisk.Kind.DAMAGED);
+        return best(
+                disk, isDamaged ? new CopySearch(sources, now, etcd).stored(List.of()) : List.of());
+    }
+
     /** The same for damaged files in a snapshot. If nothing fits, the result has a flaw. */
     DataCopy ofSnapshot(DataCopy torn, List<DataCopy> stored) throws Halt {
         try {

@@ -10,11 +10,9 @@ import scripts.recovery.state.DataCopy.Kind;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -62,54 +60,70 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
         return copy.is(Kind.S3_BACKUP) ? ProblemCode.BACKUP_NEWER : ProblemCode.NEWEST_SET;
     }
 
-    /** Why the survivors are not used, and the copies that could not be compared. */
-    List<Problem> notes() {
-        List<Problem> notes = new ArrayList<>();
-        used.filter(copy -> !copy.isOfMember() && !ranking.survivors().isEmpty())
-                .ifPresent(
-                        copy ->
-                                notes.add(
-                                        Problem.note(
-                                                codeOfNewer(copy),
-                                                ranking.etcd(),
-                                                "The "
-                                                        + copy.description()
-                                                        + " has writes that the surviving data lacks.",
-                                                "It is restored instead.")));
-        uncompared().forEach(copy -> notes.add(doubt(copy)));
-        return notes;
+    /** Why the survivors are not used. */
+    Optional<Problem> note() {
+        if (used.isEmpty() || used.get().isOfMember() || ranking.survivors().isEmpty()) {
+            return Optional.empty();
+        }
+        String summary =
+                "The " + used.get().description() + " has writes that the surviving data lacks.";
+        return Optional.of(
+                Problem.note(
+                        codeOfNewer(used.get()),
+                        ranking.etcd(),
+                        summary,
+                        "It is restored instead."));
     }
 
-    /** One of each kind and member. */
+    /** The copies that may have later writes. The newest of a history stands for its older ones. */
     List<DataCopy> uncompared() {
-        List<DataCopy> copies = new ArrayList<>();
-        Set<String> named = new HashSet<>();
-        for (DataCopy copy : leftBehind()) {
-            boolean isOlder =
-                    !used.orElseThrow().isOfMember() && copy.seenAt().isBefore(used.get().seenAt());
-            boolean isSalvaged = copy.name().equals(used.get().name());
-            if (!isAhead(copy)
-                    && !isOlder
-                    && !isSalvaged
-                    && named.add(copy.kind() + copy.member())) {
-                copies.add(copy);
-            }
-        }
+        List<DataCopy> copies = new ArrayList<>(used.isEmpty() ? ranking.copies() : leftBehind());
+        copies.removeAll(ahead());
+        copies.removeIf(
+                copy ->
+                        !copy.isRead()
+                                && ranking.copies().stream()
+                                        .anyMatch(other -> standsFor(other, copy)));
+        used.filter(DataCopy::hasDamagedWal).ifPresent(copies::add);
         return copies;
     }
 
-    private Problem doubt(DataCopy copy) {
-        ProblemCode code =
-                switch (copy.origin()) {
-                    case S3_BACKUP -> ProblemCode.BACKUP_NOT_COMPARED;
-                    case MEMBER_FILES -> ProblemCode.WRITES_NOT_SAVED;
-                    default -> ProblemCode.SNAPSHOT_NOT_COMPARED;
-                };
-        String why = copy.isRead() ? used.orElseThrow().flaw() : copy.flaw();
-        return Problem.warning(
-                code,
-                ranking.etcd(),
-                "It is unknown whether the " + copy.description() + " has later writes. " + why);
+    private boolean standsFor(DataCopy other, DataCopy unread) {
+        boolean isUsed = used.equals(Optional.of(other));
+        if (other.isOfMember()) {
+            return isUsed && other.name().equals(unread.name());
+        }
+        // One member can lag behind the others, and the quorum of a backup cannot.
+        boolean isOfQuorum =
+                other.is(Kind.S3_BACKUP)
+                        && other.isRead()
+                        && ranking.standing(other) != Standing.OTHER_CLUSTER;
+        boolean isOfSameSource =
+                other.kind() == unread.kind()
+                        && other.member().equals(unread.member())
+                        && other.volume().equals(unread.volume());
+        boolean isOfSameSet = other.data().name().equals(unread.data().name());
+        return isUsed && isOfSameSet && !other.isRead()
+                || other.seenAt().isAfter(unread.seenAt())
+                        && (isUsed && !isOfSameSet
+                                || isOfQuorum
+                                || isOfSameSource && other.isRead());
+    }
+
+    /** If so, no snapshot of this volume has later writes. */
+    boolean hasWholeWalOf(String volume) {
+        return ranking.named(volume).noneMatch(DataCopy::hasDamagedWal)
+                && ranking.named(volume)
+                        .anyMatch(
+                                copy ->
+                                        copy.is(Kind.MEMBER)
+                                                || copy.position()
+                                                        .filter(
+                                                                at ->
+                                                                        copy.isRead()
+                                                                                || at.end().term()
+                                                                                        > 0)
+                                                        .isPresent());
     }
 
     /** Whether the newest S3 backup is ahead of the survivors. Empty unless they were compared. */

@@ -1,17 +1,12 @@
 package scripts.recovery.plan;
 
-import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
-import scripts.recovery.state.VolumeRepair;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * The snapshots of the volumes that are given up may have the latest writes. The plan waits for
- * them as late as it can.
- */
+/** Places the wait for the pending copies as late as it can be. */
 record SnapshotWait(RecoveryPlan plan, History history) {
     private static final Set<Action> OF_REPAIR =
             Set.of(Action.RESUME_API, Action.SAVE_FAILED, Action.STOP_NODES, Action.REMOUNT_FAILED);
@@ -30,17 +25,23 @@ record SnapshotWait(RecoveryPlan plan, History history) {
                     Action.CHECK_SURVIVORS);
 
     List<PlannedStep> steps() {
-        List<String> etcds =
-                plan.now().etcdNames().stream().filter(etcd -> !awaited(etcd).isEmpty()).toList();
-        if (etcds.isEmpty() || !plan.hasWork() && !history.has(Action.SAVE_FAILED)) {
+        List<ListedCopy> awaited = plan.copies().awaited();
+        boolean mayEndRefusal =
+                plan.strategy().choices().stream().anyMatch(Choice::lacksCopy)
+                        && plan.failedVolumes().stream()
+                                .allMatch(each -> each.blockedNode().isEmpty());
+        if (awaited.isEmpty() || !plan.hasWork() && !mayEndRefusal) {
             return plan.steps();
         }
+        List<String> etcds = awaited.stream().map(ListedCopy::etcd).distinct().toList();
+        List<String> volumes = awaited.stream().map(ListedCopy::name).distinct().toList();
         boolean areRejoins = etcds.stream().allMatch(this::rejoins);
         List<PlannedStep> steps = new ArrayList<>(plan.steps());
         // A stopped node would mount its volume again.
         boolean retiresFirst = !plan.now().toStop().isEmpty() || history.has(Action.STOP_NODES);
         long before =
                 steps.stream()
+                        .takeWhile(step -> !endangers(step, volumes))
                         .map(PlannedStep::action)
                         .takeWhile(
                                 action ->
@@ -48,52 +49,27 @@ record SnapshotWait(RecoveryPlan plan, History history) {
                                                 || areRejoins && BEFORE_REJOIN.contains(action)
                                                 || retiresFirst && action == Action.RETIRE_FAILED)
                         .count();
-        List<String> volumes = etcds.stream().flatMap(etcd -> awaited(etcd).stream()).toList();
+
         steps.add(
                 (int) before,
                 Action.AWAIT_FAILED_SNAPSHOTS.on(
                         etcds,
-                        volumes,
-                        "wait for the snapshots of the failed volumes, to compare them"));
+                        List.of(),
+                        "wait for the snapshots of " + String.join(" and ", volumes)));
         return steps;
     }
 
     private boolean rejoins(String etcd) {
-        return plan.strategy()
-                .rebuild(etcd)
-                .filter(each -> each.origin() == Rebuild.Origin.SURVIVORS)
-                .isPresent();
+        return plan.strategy().plans(etcd, each -> each.origin() == Rebuild.Origin.SURVIVORS);
     }
 
-    private List<String> awaited(String etcd) {
-
-        Observation now = plan.now();
-        return now.record().of(etcd).volumeRepairs().stream()
-                .filter(
-                        repair ->
-                                mayHaveLaterWrites(etcd, repair)
-                                        && repair.isBeingSaved(now.facts()))
-                .map(VolumeRepair::volume)
-                .filter(volume -> !wasAwaited(volume))
-                .toList();
-    }
-
-    private boolean mayHaveLaterWrites(String etcd, VolumeRepair repair) {
-        if (!plan.strategy().comparesCopies(etcd)) {
-            return plan.failedVolumes().stream()
-                    .anyMatch(
-                            each -> each.id().equals(repair.volume()) && each.mayBeAheadOfQuorum());
-        }
-        // The fsck of a remount that has worked can have removed files.
-        return plan.givesUp(repair)
-                || plan.strategy().rebuild(etcd).filter(Rebuild::replacesDatabase).isPresent();
-    }
-
-    private boolean wasAwaited(String volume) {
-        return history.steps().stream()
-                .anyMatch(
-                        step ->
-                                step.action() == Action.AWAIT_FAILED_SNAPSHOTS
-                                        && step.nodes().contains(volume));
+    /** Whether it stops or retires a volume of which the snapshot must decide that. */
+    private boolean endangers(PlannedStep step, List<String> awaited) {
+        return new Impact(step, plan)
+                .failedVolumes().stream()
+                        .filter(volume -> awaited.contains(volume.id()))
+                        .anyMatch(
+                                volume ->
+                                        volume.needsSnapshotFirst() || volume.mayBeAheadOfQuorum());
     }
 }

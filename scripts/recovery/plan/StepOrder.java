@@ -70,6 +70,9 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
             steps.add(ApiSteps.resume());
         }
         steps.addAll(others);
+        if (settlesOlderCopies()) {
+            steps.add(Action.ACCEPT_DATA.of("keep the new cluster, and set the trashcans aside"));
+        }
         steps.add(startServing());
         steps.add(takeSet());
         return steps;
@@ -103,12 +106,11 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         List<PlannedStep> steps = new ArrayList<>();
         for (String etcd : now.etcdNames()) {
             boolean isDue =
-                    strategy.rebuild(etcd)
-                            .filter(
-                                    each ->
-                                            each.origin() == Rebuild.Origin.AGREEMENT
-                                                    || addsMembers && each.keepsData())
-                            .isPresent();
+                    strategy.plans(
+                            etcd,
+                            each ->
+                                    each.origin() == Rebuild.Origin.AGREEMENT
+                                            || addsMembers && each.keepsData());
             if (isDue && now.commits(etcd).isCorrupt()) {
                 steps.add(
                         Action.DISARM_CORRUPT.on(
@@ -119,16 +121,30 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
         return steps;
     }
 
+    /** The volumes must remember it after the recovery. The token of a switch does that too. */
+    private boolean settlesOlderCopies() {
+        boolean isChosen =
+                strategy.plans(Reset.ETCD, Rebuild::replacesDatabase)
+                        || now.disks(Reset.ETCD).stream()
+                                .anyMatch(disk -> disk.hasChosen(disk.token()));
+        boolean isNamed =
+                strategy.copies().has(Reset.ETCD, ListedCopy.Standing.OTHER_CLUSTER)
+                        || OlderCopies.areGivenUp(now);
+        return isNamed
+                && !isChosen
+                && strategy.doubts().isEmpty()
+                && !history.has(Action.ACCEPT_DATA);
+    }
+
     /** Whether --to names a member whose data a reset has left. */
     private boolean keepsDataOfReset() {
         List<String> replaced = Trashed.of(Reset.ETCD, now).stream().map(Trashed::token).toList();
-        return strategy.rebuild(Reset.ETCD)
-                .filter(
-                        each ->
-                                each.isGoBack()
-                                        && each.origin() == Rebuild.Origin.MEMBER_FILES
-                                        && !replaced.contains(each.token()))
-                .isPresent();
+        return strategy.plans(
+                Reset.ETCD,
+                each ->
+                        each.isGoBack()
+                                && each.origin() == Rebuild.Origin.MEMBER_FILES
+                                && !replaced.contains(each.token()));
     }
 
     /** A recovery that was interrupted can have healthy volumes and still lack its last steps. */

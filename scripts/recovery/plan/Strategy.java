@@ -27,39 +27,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * From which data each etcd cluster gets its quorum, and what that may lose.
  *
  * @param onVolumes the steps for the etcd clusters that are not rebuilt
- * @param risks signs of newer data, which a person must accept
  * @param notes what else the plan must say
  * @param doubts about the data that is there now
  */
 public record Strategy(
         List<Choice> choices,
-        List<Verdict> verdicts,
+        CopyList copies,
         Recovery onVolumes,
-        List<Problem> risks,
         List<Problem> notes,
         List<Doubt> doubts) {
     static Strategy of(Recovery onVolumes) {
-        return new Strategy(List.of(), List.of(), onVolumes, List.of(), List.of(), List.of());
+        return new Strategy(List.of(), CopyList.NONE, onVolumes, List.of(), List.of());
     }
 
     Strategy with(List<Doubt> found) {
-        return new Strategy(choices, verdicts, onVolumes, risks, notes, found);
+        return new Strategy(choices, copies, onVolumes, notes, found);
     }
 
-    Strategy withRisks(List<Problem> more) {
-        return new Strategy(
-                choices,
-                verdicts,
-                onVolumes,
-                Stream.concat(risks.stream(), more.stream()).distinct().toList(),
-                notes,
-                doubts);
+    Strategy withCopies(List<ListedCopy> more) {
+        return new Strategy(choices, copies.plus(more), onVolumes, notes, doubts);
     }
 
     Strategy after(List<Step> first) {
@@ -68,26 +60,15 @@ public record Strategy(
         Recovery steps =
                 new Recovery(
                         all, onVolumes.recheck(), onVolumes.aid(), onVolumes.followUp(), List.of());
-        return new Strategy(choices, verdicts, steps, risks, notes, doubts);
+        return new Strategy(choices, copies, steps, notes, doubts);
     }
 
     /** Keeps the copies that were compared, and plans nothing. */
     Strategy postponed(List<Problem> why) {
-        List<Choice> open =
-                choices.stream()
-                        .map(
-                                each ->
-                                        new Choice(
-                                                each.etcd(),
-                                                false,
-                                                Optional.empty(),
-                                                each.selection()
-                                                        .filter(found -> found.used().isEmpty()),
-                                                Optional.empty()))
-                        .toList();
+        List<Choice> open = choices.stream().map(Choice::postponed).toList();
         List<Problem> all = new ArrayList<>(why);
         notes.stream().filter(note -> note.is(ProblemCode.NO_READABLE_COPY)).forEach(all::add);
-        return new Strategy(open, List.of(), onVolumes.withoutSteps(), List.of(), all, doubts);
+        return new Strategy(open, CopyList.NONE, onVolumes.withoutSteps(), all, doubts);
     }
 
     /** Whether the data of this etcd cluster comes from the best of its copies. */
@@ -102,28 +83,18 @@ public record Strategy(
 
     /** What the quorum must have that this plan forms. */
     public Optional<ExpectedData> expected(String etcd) {
-        return selection(etcd).flatMap(Gate::expected);
+        return selection(etcd).flatMap(Expectations::of);
     }
 
-    /** Whether the gate has found a copy that is ahead, or may be. */
-    public boolean mayLeaveWrites(String etcd) {
-        return etcdsWith(Verdict.Finding.LEAVES_WRITES).contains(etcd);
-    }
-
-    private List<String> etcdsWith(Verdict.Finding finding) {
-        return verdicts.stream()
-                .filter(each -> each.findings().contains(finding))
-                .map(Verdict::etcd)
-                .toList();
-    }
-
-    /** Whether the quorum lacks writes of the S3 backup, so that its revision goes back. */
-    public boolean leavesBackupBehind(String etcd) {
-        return etcdsWith(Verdict.Finding.LEAVES_BACKUP).contains(etcd);
+    Choice choice(String etcd) {
+        return choices.stream()
+                .filter(each -> each.etcd().equals(etcd))
+                .findFirst()
+                .orElse(Choice.onVolumes(etcd));
     }
 
     Optional<Selection> selection(String etcd) {
-        return selections().stream().filter(each -> each.ranking().etcd().equals(etcd)).findFirst();
+        return choice(etcd).selection();
     }
 
     public List<Rebuild> rebuilds() {
@@ -144,7 +115,7 @@ public record Strategy(
     }
 
     public Optional<Rebuild> rebuild(String etcd) {
-        return rebuilds().stream().filter(rebuild -> rebuild.etcd().equals(etcd)).findFirst();
+        return choice(etcd).rebuild();
     }
 
     boolean replacesData(String etcd) {
@@ -196,31 +167,29 @@ public record Strategy(
         return step instanceof QuestionStep asked && asked.question().asksForBackup();
     }
 
-    /** The etcd clusters whose survivors could not be compared with the S3 backup. */
-    public List<String> notCompared() {
-        return etcdsWith(Verdict.Finding.BACKUP_NOT_COMPARED);
-    }
-
     /** The latest comparison of the S3 backup with the survivors, in this plan or before it. */
     public BackupLead backupLead(String etcd, RecoveryRecord record) {
         Optional<Boolean> isAhead = selection(etcd).flatMap(Selection::isBackupAhead);
         if (isAhead.isPresent()) {
             return isAhead.get() ? BackupLead.AHEAD : BackupLead.NOT_AHEAD;
         }
-        return notCompared().contains(etcd) ? BackupLead.UNKNOWN : record.of(etcd).backupLead();
+        return copies.isBackupUncompared(etcd) ? BackupLead.UNKNOWN : record.of(etcd).backupLead();
     }
 
     /**
      * Those of the snapshots that are pending, and whose contents can change the next steps.
      * Without a quorum, the survivors' data shows damage, membership changes and the start order.
      */
-    public List<String> pendingReads(Collection<Snapshot> snapshots, Observation now) {
+    public List<Snapshot> pendingReads(Collection<Snapshot> snapshots, Observation now) {
         boolean inspects =
                 volumeSteps().stream()
                         .anyMatch(s -> s instanceof CommandStep.Verify verify && verify.inspects());
         Set<String> read = new HashSet<>();
         for (EtcdCluster etcd : now.etcds()) {
-            boolean isInDoubt = inspects || endsWithQuestion() || !now.serves(etcd.etcd());
+            boolean isInDoubt =
+                    inspects
+                            || endsWithQuestion()
+                            || !now.serves(etcd.etcd()) && !Observation.isExpendable(etcd.etcd());
             if (isInDoubt && !etcd.isAtHome(now.facts())) {
                 etcd.claimsNotRetired().forEach(claim -> read.add(claim.volume().id()));
             }
@@ -231,8 +200,11 @@ public record Strategy(
                 .forEach(etcd -> etcd.volumeRepairs().forEach(each -> read.remove(each.volume())));
         return snapshots.stream()
                 .filter(snapshot -> read.contains(snapshot.volume()))
-                .filter(snapshot -> !snapshot.isCompleted() && !snapshot.isFailed())
-                .map(Snapshot::id)
+                .filter(Snapshot::isPending)
                 .toList();
+    }
+
+    public boolean plans(String etcd, Predicate<Rebuild> kind) {
+        return rebuild(etcd).filter(kind).isPresent();
     }
 }

@@ -14,8 +14,12 @@ import scripts.recovery.state.UnusableCopy;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Which of the etcd clusters in the trashcans of main had the cluster's own data last.
@@ -24,11 +28,13 @@ import java.util.Optional;
  * @param later the etcd clusters after it, which a reset or an unfinished restore had left
  */
 record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
+    static final Trashcans NONE = new Trashcans(Optional.empty(), List.of());
+
     /** Follows the finished restores from the oldest trashcan on. */
     static Trashcans of(RebuildSources sources, Observation now) throws Halt {
-        Trashcans found = new Trashcans(Optional.empty(), List.of());
+        Trashcans found = NONE;
         for (Trashed data : Trashed.of(Reset.ETCD, now)) {
-            found = found.followedBy(new FormerCluster(sources, now, Reset.ETCD, data));
+            found = found.followedBy(new FormerCluster(sources, now, Reset.ETCD, data, List.of()));
         }
         return found;
     }
@@ -46,6 +52,50 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
         List<FormerCluster> all = new ArrayList<>(later);
         all.add(next);
         return new Trashcans(own, all);
+    }
+
+    /** The cluster can have gone on after its last trashcan, in data that was then deleted. */
+    Trashcans withSuccessors() throws Halt {
+        if (own.isEmpty()) {
+            return this;
+        }
+        FormerCluster former = own.get();
+        Set<DataCopy> found = new LinkedHashSet<>();
+        List<DataCopy> copies = former.storedSinceMove(Instant.MAX);
+        while (!copies.isEmpty()) {
+            DataCopy newest = Collections.max(copies, Comparator.comparing(DataCopy::seenAt));
+            ClusterIdentity identity = former.sources().identity(newest.data(), former.now());
+            if (!identity.isKnown()) {
+                found.add(newest.isRead() ? newest.withFlaw("It is damaged.") : newest);
+            } else if (areContinuedBy(identity, newest.seenAt()) && !isPartial(newest)) {
+                copies.stream()
+                        .filter(
+                                copy ->
+                                        copy.equals(newest)
+                                                || copy.identity().matches(newest.identity()))
+                        .forEach(found::add);
+                break;
+            }
+            // All copies since the creation of another cluster's namespace are that cluster's.
+            Instant since =
+                    identity.namespace()
+                            .flatMap(KubeSystem::createdAt)
+                            .filter(newest.seenAt()::isAfter)
+                            .orElse(newest.seenAt());
+            copies = former.storedSinceMove(since.minusMillis(1));
+        }
+        return new Trashcans(Optional.of(former.followedBy(List.copyOf(found))), later);
+    }
+
+    private boolean isPartial(DataCopy stored) throws Halt {
+        RebuildSources sources = own.orElseThrow().sources();
+        try {
+            return isPartial(
+                    sources.readings()
+                            .keyCopy(sources.fetch(Reset.ETCD, stored.data(), own.get().now())));
+        } catch (UnusableCopy unreadable) {
+            return false;
+        }
     }
 
     /** Whether this is the same Kubernetes cluster, or one that the operator has kept. */

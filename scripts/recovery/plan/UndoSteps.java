@@ -45,7 +45,8 @@ record UndoSteps(Observation now, History history) {
         EtcdRecord record = now.record().of(etcd);
         Optional<Switchover> switchover = Switchover.of(etcd, now);
         boolean isUnchecked =
-                record.hasFailedVolume() && !now.serves(etcd) || Gate.missed(etcd, now).isPresent();
+                record.hasFailedVolume() && !now.serves(etcd)
+                        || Expectations.missed(etcd, now).isPresent();
         if (isUnchecked && etcd.equals("main") && now.record().hasStoppedApi()) {
             return Optional.of("The API servers could start on data that lacks later writes.");
         }

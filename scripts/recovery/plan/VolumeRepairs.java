@@ -1,11 +1,9 @@
 package scripts.recovery.plan;
 
-import cluster.Problem;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
-import scripts.recovery.state.Lead;
 import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
@@ -103,11 +101,11 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
 
     /** After a remount, its member may have accepted writes again. */
     private boolean isUnsaved(FailedVolume volume) {
-        boolean isSaved = volume.repair().isUnderWay() && volume.savedIn().isPresent();
+        boolean isSaved =
+                volume.repair().isUnderWay() && volume.hasSnapshot()
+                        || volume.isUnchangedSinceSnapshot();
         for (PlannedStep step : history.steps()) {
-            boolean isOfVolume =
-                    step.nodes().contains(volume.id())
-                            && !step.action().has(Action.Effect.ONLY_WAITS);
+            boolean isOfVolume = step.volumes().contains(volume.id());
             if (isOfVolume || step.action() == Action.STOP_NODES) {
                 boolean isStillSaved =
                         isSaved
@@ -128,9 +126,8 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
                 .filter(each -> each.mayWorkAgain() && !wasTried(each))
                 .map(
                         each ->
-                                on(
-                                        each,
-                                        Action.REMOUNT_FAILED,
+                                Action.REMOUNT_FAILED.onFailed(
+                                        List.of(each),
                                         "check whether the volume of %s works again"))
                 .toList();
     }
@@ -138,9 +135,7 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
     private boolean wasTried(FailedVolume volume) {
         return history.stuck().contains(volume.id())
                 || history.has(Action.STOP_NODES)
-                || history.steps().stream()
-                        .filter(step -> !step.action().has(Action.Effect.ONLY_WAITS))
-                        .anyMatch(step -> step.nodes().contains(volume.id()));
+                || history.steps().stream().anyMatch(step -> step.volumes().contains(volume.id()));
     }
 
     /** One step for each volume. The stop of its node remounts a volume too. */
@@ -148,25 +143,19 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
         List<PlannedStep> steps = new ArrayList<>();
         for (FailedVolume each : failed) {
             if (each.mayRecover() && !each.isOnNodeToStop()) {
-                steps.add(on(each, Action.REMOUNT_FAILED, "remount the volume of %s"));
+                steps.add(
+                        Action.REMOUNT_FAILED.onFailed(List.of(each), "remount the volume of %s"));
             } else if (!each.mayRecover()
                     && mayRetire) { // A new node could attach a volume that no running node holds,
                 // so that goes first.
                 boolean isUrgent = each.node().isEmpty() && !history.stuck().contains(each.id());
                 steps.add(
                         isUrgent ? 0 : steps.size(),
-                        on(
-                                each,
-                                Action.RETIRE_FAILED,
-                                "detach and retire the failed volume of %s"));
+                        Action.RETIRE_FAILED.onFailed(
+                                List.of(each), "detach and retire the failed volume of %s"));
             }
         }
         return steps;
-    }
-
-    private static PlannedStep on(FailedVolume volume, Action action, String does) {
-        return action.on(
-                List.of(volume.etcd()), List.of(volume.id()), does.formatted(volume.name()));
     }
 
     private Optional<PlannedStep> saving() {
@@ -174,13 +163,9 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
         if (targets.isEmpty()) {
             return Optional.empty();
         }
-        String volumes = targets.size() == 1 ? "volume of " : "volumes of ";
-        String names = String.join(" and ", targets.stream().map(FailedVolume::name).toList());
-        return Optional.of(
-                Action.SAVE_FAILED.on(
-                        targets.stream().map(FailedVolume::etcd).distinct().toList(),
-                        targets.stream().map(FailedVolume::id).toList(),
-                        "snapshot the failed " + volumes + names + ", and all others"));
+        String volumes = targets.size() == 1 ? "volume" : "volumes";
+        String does = "snapshot the failed " + volumes + " of %s, and all others";
+        return Optional.of(Action.SAVE_FAILED.onFailed(targets, does));
     }
 
     /** Why the members cannot be stopped as they are. */
@@ -220,45 +205,5 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
                         ProblemCode.VOLUME_UNUSABLE,
                         "%s, so etcd on %s cannot be killed. EC2 must stop the node."
                                 .formatted(why, node.get().id())));
-    }
-
-    List<Problem> risks() {
-        List<Problem> risks = new ArrayList<>(ofUnsaved());
-        failed.forEach(each -> each.lead().ifPresent(lead -> risks.add(leftBehind(each, lead))));
-        return risks;
-    }
-
-    private static Problem leftBehind(FailedVolume volume, Lead lead) {
-        String hint =
-                volume.savedIn()
-                        .map(snapshot -> "To restore its data instead, add --to " + snapshot.id())
-                        .orElse(
-                                "If its snapshot is pending, wait for that, and run recover again.");
-        return Problem.warning(
-                ProblemCode.WRITES_NOT_SAVED,
-                volume.id(),
-                volume.name() + " may have writes that the plan does not keep. " + lead.evidence(),
-                hint);
-    }
-
-    /** The next node mounts a volume before anybody can look at it. */
-    private List<Problem> ofUnsaved() {
-        return failed.stream()
-                .filter(
-                        each ->
-                                each.etcd().equals("main")
-                                        && each.isOnNodeToStop()
-                                        && (each.mayRecover() || each.mustNotBeMounted())
-                                        && each.isOnlyCopy())
-                .filter(each -> each.isRecorded() && each.savedIn().isEmpty())
-                .map(
-                        each ->
-                                Problem.warning(
-                                        ProblemCode.VOLUME_NOT_SAVED,
-                                        each.id(),
-                                        "The volume of %s has no new snapshot, and no other member has the data. After the stop, etcd-manager formats it if its superblock is damaged."
-                                                .formatted(each.name()),
-                                        "See runbooks/volume-failed.md, A volume has no snapshot"))
-                .toList();
     }
 }

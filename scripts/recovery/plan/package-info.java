@@ -2,20 +2,22 @@
 //SOURCES ApiSteps.java
 //SOURCES BegunRebuilds.java
 //SOURCES Choice.java
-//SOURCES ConfirmedData.java
 //SOURCES Consent.java
+//SOURCES CopyList.java
 //SOURCES CopySearch.java
 //SOURCES DataDoubts.java
 //SOURCES Decision.java
 //SOURCES Doubt.java
 //SOURCES EtcdGuard.java
+//SOURCES Expectations.java
 //SOURCES Forecast.java
 //SOURCES FormerCluster.java
-//SOURCES Gate.java
 //SOURCES GoBacks.java
 //SOURCES History.java
 //SOURCES Impact.java
+//SOURCES KeptData.java
 //SOURCES Lineage.java
+//SOURCES ListedCopy.java
 //SOURCES MemberSteps.java
 //SOURCES Methods.java
 //SOURCES Notes.java
@@ -36,13 +38,14 @@
 //SOURCES Salvages.java
 //SOURCES Selection.java
 //SOURCES SnapshotWait.java
+//SOURCES Standings.java
 //SOURCES StepOrder.java
 //SOURCES Strategy.java
 //SOURCES Survivors.java
 //SOURCES SwitchSteps.java
 //SOURCES Trashcans.java
 //SOURCES UndoSteps.java
-//SOURCES Verdict.java
+//SOURCES UnreadVolumes.java
 //SOURCES VolumeRepairs.java
 
 /**

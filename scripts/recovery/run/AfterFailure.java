@@ -2,7 +2,7 @@ package scripts.recovery.run;
 
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.ApiSteps;
-import scripts.recovery.plan.Gate;
+import scripts.recovery.plan.Expectations;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Halt;
@@ -48,7 +48,7 @@ record AfterFailure(
                     seen.restarts().stream()
                             .findFirst()
                             .filter(next -> RESTARTS.contains(next.action()));
-            if (step.isEmpty() || Gate.missed("main", seen.now()).isPresent()) {
+            if (step.isEmpty() || Expectations.missed("main", seen.now()).isPresent()) {
                 return;
             }
             take("Undo", step.get());

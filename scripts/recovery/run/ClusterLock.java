@@ -8,6 +8,7 @@ import report.TimeText;
 
 import scripts.recovery.nodes.NodeLocks;
 import scripts.recovery.state.Check;
+import scripts.recovery.state.Check.Remedy;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LockHolder;
@@ -32,7 +33,7 @@ import java.util.concurrent.ScheduledExecutorService;
 final class ClusterLock implements AutoCloseable {
     private static final Duration VALID_FOR = Duration.ofSeconds(100);
     private static final Duration RENEWED_AFTER = Duration.ofSeconds(20);
-    private static final String HINT = "See runbooks/interrupted-recovery.md, Another recovery";
+    private static final Remedy HINT = Remedy.see("interrupted-recovery.md", "Another recovery");
 
     private final MachineLock local;
     private final NodeLocks nodes;
@@ -59,7 +60,7 @@ final class ClusterLock implements AutoCloseable {
             String unprotected =
                     "No node can be reached, so nothing prevents a second recovery from another"
                             + " machine. Until a node runs, progress is recorded only on this one.";
-            String hint = "Make sure that nobody else runs recover.";
+            Remedy hint = Remedy.of("Make sure that nobody else runs recover.");
             return new Check("lock", List.of(unprotected), hint, false);
         }
         Optional<LockHolder> other = otherRun(now);

@@ -7,14 +7,11 @@ import cluster.Volume;
 
 import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.plan.Action;
-import scripts.recovery.plan.ConfirmedData;
-import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.EtcdGuard;
-import scripts.recovery.plan.Impact;
+import scripts.recovery.plan.ListedCopy;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.EtcdRecord;
-import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
@@ -34,12 +31,7 @@ import java.util.Set;
 
 /** Observes, plans, checks the plan, and takes its first step, until no step is left. */
 record ControlLoop(
-        Watch seen,
-        StepActions actions,
-        Journal journal,
-        ClusterLock lock,
-        Progress progress,
-        ConfirmedData confirmed) {
+        Watch seen, StepActions actions, Journal journal, ClusterLock lock, Progress progress) {
     /** Saving and reading recur in one recovery, but no step is needed more often than this. */
     private static final int MOST_REPEATS = 4;
 
@@ -57,11 +49,9 @@ record ControlLoop(
                 RecoveryPlan plan = seen.plan();
                 PlannedStep step = plan.steps().get(0);
                 Optional<String> volume =
-                        new Impact(step, plan)
-                                .failedVolumes().stream()
-                                        .map(FailedVolume::id)
-                                        .filter(step.nodes()::contains)
-                                        .findFirst();
+                        step.volumes().stream()
+                                .filter(any -> step.action() != Action.SAVE_FAILED)
+                                .findFirst();
                 if (volume.filter(stuck::containsKey).isPresent()) {
                     throw stuck.get(volume.get());
                 }
@@ -101,7 +91,7 @@ record ControlLoop(
     private void continueWithOtherMethod(Halt failed, Set<String> tried) throws Halt {
         if (failed.code() != ProblemCode.STEP_FAILED
                 || progress.isInterrupted()
-                || !confirmed.isReviewed()) {
+                || !seen.consent().kept().isReviewed()) {
             throw failed;
         }
         try {
@@ -113,9 +103,9 @@ record ControlLoop(
         } catch (Halt | AwsFailure alsoFailed) {
             throw failed;
         }
-        List<String> untried = new ArrayList<>(confirmed.covered(seen.plan()));
-        untried.removeAll(tried);
-        if (untried.isEmpty() || seen.plan().refusal().isPresent()) {
+        if (tried.containsAll(seen.plan().keys())
+                || seen.plan().refusal().isPresent()
+                || seen.consent().question().isPresent()) {
             throw failed;
         }
         progress.detail(failed.getMessage());
@@ -144,36 +134,11 @@ record ControlLoop(
     private void check(RecoveryPlan plan, RecoveryPlan previous) throws Halt {
         EtcdGuard.check(plan);
         Preflight.checkBeforeStep(plan.now());
-        List<String> covered = confirmed.covered(plan);
-        seen.record().confirm(seen.record().confirmation().withRebuilds(covered));
-        // A volume that works again can make a rebuild needless.
-        boolean hasChanged =
-                previous.rebuilds().stream()
-                        .filter(earlier -> earlier.isGoBack() || previous.failedVolumes().isEmpty())
-                        .anyMatch(earlier -> isDropped(earlier, plan, covered));
-        if (hasChanged || plan.isAbort() != previous.isAbort()) {
-            throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
+        Optional<Halt> objection = seen.consent().objection(previous);
+        if (objection.isPresent()) {
+            throw objection.get();
         }
-        Optional<String> missing = new Consent(plan).missing();
-        if (missing.isPresent() && !plan.onlyLacksApi() && !confirmed.awaitsLastWrites(plan)) {
-            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Review the plan.");
-        }
-
         checkProgress(plan.steps().get(0), previous);
-    }
-
-    /** Whether the plan no longer brings back the data of this rebuild. */
-    private boolean isDropped(Rebuild earlier, RecoveryPlan plan, List<String> covered) {
-        List<Rebuild> known = new ArrayList<>(plan.rebuilds());
-        known.addAll(seen.record().finishedRebuilds());
-        boolean isReplaced =
-                plan.strategy()
-                        .rebuild(earlier.etcd())
-                        .filter(other -> !other.keepsData() && covered.contains(other.key()))
-                        .isPresent();
-        return !earlier.keepsData()
-                && !isReplaced
-                && known.stream().noneMatch(other -> other.key().equals(earlier.key()));
     }
 
     private void checkProgress(PlannedStep step, RecoveryPlan previous) throws Halt {
@@ -208,7 +173,13 @@ record ControlLoop(
                     .filter(note -> note.is(ProblemCode.GO_BACK_CANCELLED))
                     .forEach(seen.record()::followUp);
         }
-        seen.record().confirm(new Consent(plan).carriedOver());
+        seen.record().confirm(seen.consent().carriedOver());
+        if (!step.action().has(Action.Effect.ONLY_PREPARES)) {
+            plan.copies().givenUp().stream()
+                    .map(ListedCopy::message)
+                    .filter(warning -> warning.is(ProblemCode.SNAPSHOT_NOT_COMPARED))
+                    .forEach(seen.record()::followUp);
+        }
         journal.save();
         seen.beginStep();
         progress.step(step, plan.steps().size() - 1, work);
@@ -299,13 +270,13 @@ record ControlLoop(
     private List<MemberDisk> absentMembers(String etcd) {
         List<String> up = new ArrayList<>(seen.now().voters(etcd));
         up.removeIf(node -> actions.isGivenUp(etcd, node));
-        return seen.now().disks(etcd).stream()
-                .filter(
+        return seen.now()
+                .disks(
+                        etcd,
                         disk ->
                                 disk.volume()
                                         .flatMap(Volume::attachedTo)
                                         .filter(up::contains)
-                                        .isEmpty())
-                .toList();
+                                        .isEmpty());
     }
 }

@@ -1,12 +1,9 @@
 package scripts.recovery.run;
 
-import cluster.Problem;
 import cluster.ProblemCode;
-import cluster.Snapshot;
 import cluster.VolumeHealth;
 
 import scripts.recovery.nodes.NodeActions;
-import scripts.recovery.plan.Action;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.EtcdRecord;
@@ -19,23 +16,14 @@ import scripts.recovery.state.VolumeRepair;
 import scripts.recovery.state.VolumeRepair.Stage;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Saves, remounts and retires failed volumes. Each method can be repeated. */
 record FailedVolumeActions(
         Watch seen, NodeActions nodes, VolumeActions volumes, Journal journal, Progress progress) {
-    /** AWS does not document whether the snapshot of a failed volume ever completes. */
-    private static final Duration LONGEST_SNAPSHOT = Duration.ofMinutes(3);
 
-    /** If only the file system has failed, it is a snapshot like any other. */
-    private static final Duration LONGEST_OF_WORKING_DEVICE = Duration.ofMinutes(15);
-
-    private static final Duration LONGEST_WHILE_SERVING = Duration.ofMinutes(30);
     private static final Duration LONGEST_START = Duration.ofSeconds(90);
     private static final Duration LONGEST_MOUNT = Duration.ofMinutes(3);
 
@@ -43,61 +31,19 @@ record FailedVolumeActions(
     void save(PlannedStep step) throws Halt {
         RecoveryPlan plan = seen.plan();
         Optional<String> set = startSet();
-        List<FailedVolume> compared = new ArrayList<>();
+
         for (FailedVolume failed : targets(step)) {
             if (failed.commits()) {
                 copyDatabase(failed);
             }
-            record(failed, set.map(failed.repair()::savedIn).orElse(failed.repair()));
-            boolean isAtStake =
-                    failed.isOnlyCopy() && (failed.commits() || failed.isOnNodeToStop());
-            if (isAtStake || failed.mayBeAheadOfQuorum()) {
-                compared.add(failed);
-            }
+            record(failed, failed.repair().savedIn(set.orElse(VolumeRepair.NO_SET)));
         }
-        if (set.isPresent() && plan.strategy().notCompared().isEmpty()) {
+        if (set.isPresent() && !plan.copies().isAnyBackupUncompared()) {
             Stream.concat(Stream.of(plan), plan.fallback().stream())
                     .flatMap(each -> each.rebuilds().stream())
                     .forEach(rebuild -> seen.record().copied(rebuild.key()));
         }
         journal.save();
-        List<String> ids = compared.stream().map(FailedVolume::id).toList();
-        if (set.isPresent() && !ids.isEmpty()) {
-            volumes.awaitSnapshots(
-                    set.get(),
-                    ids,
-                    compared.stream().allMatch(FailedVolume::commits)
-                            ? LONGEST_WHILE_SERVING
-                            : LONGEST_SNAPSHOT);
-        }
-    }
-
-    void awaitSnapshots(PlannedStep step) throws Halt {
-        Instant begun = progress.clock().instant();
-        for (String etcd : step.etcds()) {
-            for (VolumeRepair repair : seen.record().of(etcd).volumeRepairs()) {
-                if (step.nodes().contains(repair.volume())) {
-                    Instant limit =
-                            begun.plus(
-                                    hasWorkingDevice(repair)
-                                            ? LONGEST_OF_WORKING_DEVICE
-                                            : LONGEST_SNAPSHOT);
-                    String set = repair.sets().get(repair.sets().size() - 1);
-                    volumes.awaitSnapshots(
-                            set,
-                            List.of(repair.volume()),
-                            Duration.between(progress.clock().instant(), limit));
-                }
-            }
-        }
-    }
-
-    private boolean hasWorkingDevice(VolumeRepair repair) {
-        Set<VolumeHealth> signs = seen.now().facts().signsOf(repair.volume());
-        return Set.of(VolumeHealth.UNMOUNTABLE, VolumeHealth.READ_ONLY, VolumeHealth.RUINED)
-                        .contains(repair.health())
-                && !signs.contains(VolumeHealth.IMPAIRED)
-                && !signs.contains(VolumeHealth.IO_DISABLED);
     }
 
     /** The copy is in addition to the snapshot, so it may fail. */
@@ -120,57 +66,6 @@ record FailedVolumeActions(
         }
     }
 
-    /** Names the retired volumes whose snapshots a choice of data could not use. */
-    void warnOfUncompared() {
-        RecoveryPlan plan = seen.plan();
-        for (String etcd : plan.now().etcdNames()) {
-            if (plan.strategy().comparesCopies(etcd)
-                    && plan.failedVolumes().isEmpty()
-                    && !plan.has(Action.AWAIT_FAILED_SNAPSHOTS)) {
-                seen.record().of(etcd).volumeRepairs().stream()
-                        .filter(repair -> repair.stage() == Stage.RETIRING)
-                        .forEach(repair -> warnUnlessSaved(etcd, repair));
-            }
-        }
-    }
-
-    private void warnUnlessSaved(String etcd, VolumeRepair repair) {
-        Optional<Snapshot> own = repair.snapshot(seen.now().facts());
-        boolean isUnread =
-                seen.plan().strategy().selections().stream()
-                        .flatMap(each -> each.ranking().copies().stream())
-                        .anyMatch(
-                                copy ->
-                                        copy.position().isEmpty()
-                                                && own.map(Snapshot::id)
-                                                        .equals(Optional.of(copy.name())));
-        if (own.filter(Snapshot::isCompleted).isPresent() && !isUnread) {
-            return;
-        }
-        String why =
-                own.filter(each -> !each.isFailed())
-                        .map(
-                                each ->
-                                        "Its snapshot "
-                                                + each.id()
-                                                + (each.isCompleted()
-                                                        ? " cannot be read."
-                                                        : " has not completed in time."))
-                        .orElse(
-                                "EC2 could not snapshot it."
-                                        + own.map(failed -> " " + failed.whyFailed()).orElse(""));
-        seen.record()
-                .followUp(
-                        Problem.warning(
-                                ProblemCode.SNAPSHOT_NOT_COMPARED,
-                                repair.volume(),
-                                "It is unknown whether this failed volume of "
-                                        + etcd
-                                        + " has later writes. "
-                                        + why,
-                                "See runbooks/volume-failed.md, Follow-up"));
-    }
-
     /** etcd-manager runs fsck when it mounts a volume that is not mounted yet. */
     void remount(PlannedStep step) throws Halt {
         FailedVolume failed = targets(step).get(0);
@@ -182,8 +77,11 @@ record FailedVolumeActions(
                 LONGEST_MOUNT,
                 List.of(Duration.ofSeconds(2)),
                 () -> signOf(failed) != VolumeHealth.UNKNOWN);
-        if (failed.isOnNodeToStop() && signOf(failed) == VolumeHealth.WORKS) {
-            seen.record().spare(failed.holder().orElseThrow().id());
+        if (signOf(failed) == VolumeHealth.WORKS) {
+            record(failed, failed.repair().working());
+            if (failed.isOnNodeToStop()) {
+                seen.record().spare(failed.holder().orElseThrow().id());
+            }
         }
         awaitMembers(failed);
     }
@@ -207,10 +105,7 @@ record FailedVolumeActions(
     private static boolean isAnyStarting(FailedVolume failed, Observation now) {
         Node before = failed.holder().orElseThrow();
         for (String etcd : now.etcdNames()) {
-            List<MemberDisk> members =
-                    now.disks(etcd).stream()
-                            .filter(disk -> disk.is(MemberDisk.Kind.MEMBER))
-                            .toList();
+            List<MemberDisk> members = now.disks(etcd, disk -> disk.is(MemberDisk.Kind.MEMBER));
             boolean isAwaited = etcd.equals(failed.etcd()) || before.member(etcd).serves();
             boolean isSilent =
                     members.stream()
@@ -293,10 +188,9 @@ record FailedVolumeActions(
     private void haltIfInUse(FailedVolume failed, String node) throws Halt {
         List<String> users = nodes.usersOf(failed.id(), node);
         if (!users.isEmpty()) {
-            throw new Halt(
-                    ProblemCode.VOLUME_IN_USE,
-                    "%s is in use by %s on %s."
-                            .formatted(failed.id(), String.join(" and ", users), node));
+            String culprit = String.join(" and ", users) + " on " + node;
+            String message = failed.id() + " is in use by " + culprit + ".";
+            throw new Halt(ProblemCode.VOLUME_IN_USE, message, culprit);
         }
     }
 
@@ -322,7 +216,7 @@ record FailedVolumeActions(
 
     private List<FailedVolume> targets(PlannedStep step) {
         return seen.plan().failedVolumes().stream()
-                .filter(each -> step.nodes().contains(each.id()))
+                .filter(each -> step.volumes().contains(each.id()))
                 .toList();
     }
 

@@ -9,6 +9,7 @@ import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
 import scripts.recovery.state.Check;
+import scripts.recovery.state.Check.Remedy;
 import scripts.recovery.state.Commits;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
@@ -65,7 +66,7 @@ public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
         } catch (AwsFailure denied) {
             failure = failure.or(() -> Optional.of(denied.getMessage()));
         }
-        String hint = "See runbooks/restore-troubleshooting.md, A node cannot be reached";
+        Remedy hint = Remedy.troubleshooting("A node cannot be reached");
         return new Check("stop node", failure.stream().toList(), hint, true);
     }
 

@@ -20,9 +20,11 @@ import restore.RestoreRequest.Stage;
 import restore.VolumeSpec;
 
 import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.plan.Readings;
 import scripts.recovery.plan.RebuildVolumes;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Check;
+import scripts.recovery.state.Check.Remedy;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Machine;
@@ -57,8 +59,7 @@ import java.util.stream.Stream;
 public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, Ec2Writer writer) {
     public static final String SNAPSHOT_SET = "snapshot set";
 
-    private static final String UNREAD_HINT =
-            "See runbooks/restore-troubleshooting.md, A program fails on a node";
+    private static final Remedy UNREAD_HINT = Remedy.troubleshooting("A program fails on a node");
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
     private Observation now() {
@@ -107,7 +108,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
 
     private Check tools() {
         List<String> failures = nodes.checkTools().stream().toList();
-        return new Check("tools", failures, "Install the AWS CLI, jq and ssh.", true);
+        return new Check("tools", failures, Remedy.of("Install the AWS CLI, jq and ssh."), true);
     }
 
     /** A member that cannot be asked may have a quorum, which must not be stopped. */
@@ -122,11 +123,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                                 + failure);
             }
         }
-        return new Check(
-                "etcdctl",
-                failures,
-                "See runbooks/restore-troubleshooting.md, etcdctl fails",
-                true);
+        return new Check("etcdctl", failures, Remedy.troubleshooting("etcdctl fails"), true);
     }
 
     private static Optional<String> etcdctlFailure(Node node, EtcdCluster etcd) {
@@ -162,12 +159,13 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         return new Check(
                 "API servers",
                 failures,
-                "See runbooks/restore-troubleshooting.md, An API server is not ready",
+                Remedy.troubleshooting("An API server is not ready"),
                 true);
     }
 
     private static Check access(Observation now) {
-        String hint = "The node itself may be fine. See runbooks/node-access.md, If a login fails";
+        Remedy hint =
+                new Remedy("The node itself may be fine.", "node-access.md", "If a login fails");
         return new Check("ssh", onNodes(now, Preflight::loginFailure), hint, true);
     }
 
@@ -178,7 +176,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
     }
 
     private Check runtime() {
-        String hint = "See runbooks/restore-troubleshooting.md, A node does not stop";
+        Remedy hint = Remedy.troubleshooting("A node does not stop");
         return new Check("runtime", onNodes(now(), Preflight::runtimeFailure), hint, true);
     }
 
@@ -210,17 +208,18 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                         ProblemCode.STORE_UNREAD,
                         ProblemCode.MARKER_MISSING,
                         ProblemCode.COMMAND_WAITING);
-        String hint = "See runbooks/restore-troubleshooting.md, State store problems";
+        Remedy hint = Remedy.troubleshooting("State store problems");
         if (now.stateStore().isEmpty()) {
             failures.add("No state store is set, so etcd-manager's files were not checked.");
-            hint = "Add --state-store s3://BUCKET, or set KOPS_STATE_STORE.";
+            hint = Remedy.of("Add --state-store s3://BUCKET, or set KOPS_STATE_STORE.");
         }
         Optional<String> mismatch = storeMismatch(now);
         if (mismatch.isPresent()) {
             // What the wrong store contains says nothing about this cluster.
             failures = List.of(mismatch.get());
             hint =
-                    "Correct --state-store or KOPS_STATE_STORE. Without them, recover uses the nodes' store.";
+                    Remedy.of(
+                            "Correct --state-store or KOPS_STATE_STORE. Without them, recover uses the nodes' store.");
         }
         return new Check("state store", failures, hint, true);
     }
@@ -260,8 +259,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                 failures.add(problem.summary());
             }
         }
-        String hint = "Allow ebs:ListSnapshotBlocks, ebs:GetSnapshotBlock and kms:Decrypt.";
-        return new Check("snapshot reads", failures, hint, false);
+        return new Check("snapshot reads", failures, Remedy.of(Readings.PERMISSIONS), false);
     }
 
     private Check volumes() {
@@ -285,7 +283,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                 failures.add(volume.id() + " cannot be reattached: its KMS key is unusable.");
             }
         }
-        return new Check("volumes", failures, "Follow runbooks/manual-restore.md, Procedure", true);
+        return new Check("volumes", failures, Remedy.see("manual-restore.md", "Procedure"), true);
     }
 
     private Check snapshotSet() {
@@ -295,7 +293,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                 failures.add(etcd.etcd() + " has no restorable snapshot set.");
             }
         }
-        return new Check(SNAPSHOT_SET, failures, "Create one with snapshot-all.", true);
+        return new Check(SNAPSHOT_SET, failures, Remedy.of("Create one with snapshot-all."), true);
     }
 
     /** What a restore of the newest snapshot set would send. It is never carried out. */
@@ -345,7 +343,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         return new Check(
                 "EC2 dry runs",
                 failures,
-                isPermanent ? "" : remedy(String.join(" ", failures)),
+                Remedy.of(isPermanent ? "" : remedy(String.join(" ", failures))),
                 true);
     }
 

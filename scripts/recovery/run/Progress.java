@@ -74,7 +74,8 @@ public final class Progress {
             work.run();
             isDone = true;
         } catch (Halt failed) {
-            throw new Halt(failed.code(), label + " failed (" + does + "): " + failed.getMessage());
+            String message = label + " failed (" + does + "): " + failed.getMessage();
+            throw new Halt(failed.code(), message, failed.culprit());
         } finally {
             taken.add(new Taken(step, Duration.between(start, stop.clock().instant()), isDone));
         }

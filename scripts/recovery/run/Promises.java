@@ -7,9 +7,10 @@ import image.Inspected;
 
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.Doubt;
+import scripts.recovery.plan.Expectations;
 import scripts.recovery.plan.Forecast;
-import scripts.recovery.plan.Gate;
 import scripts.recovery.plan.Impact;
+import scripts.recovery.plan.ListedCopy;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Strategy;
@@ -19,7 +20,6 @@ import scripts.recovery.state.ExpectedData;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
-import scripts.recovery.state.Node;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.UnusableCopy;
 
@@ -80,7 +80,7 @@ record Promises(Watch seen, Programs programs, Progress progress) {
      */
     private void beforeGivingUp(Impact impact) throws Halt {
         for (FailedVolume failed : impact.failedVolumes()) {
-            if (failed.commits() && failed.isOnlyCopy() && !isRestorable(failed)) {
+            if (failed.commits() && failed.needsSnapshotFirst() && !isRestorable(failed)) {
                 throw new Halt(
                         ProblemCode.QUORUM_ANSWERS,
                         "%s still serves from %s, which has no readable new snapshot. It was not stopped."
@@ -107,16 +107,15 @@ record Promises(Watch seen, Programs programs, Progress progress) {
     /** No API server reads from a new quorum before its data was compared. */
     void beforeStart(PlannedStep step) throws Halt {
         RecoveryPlan plan = seen.plan();
-        if (plan.isAbort()) {
+        if (plan.isAbort() || step.action().has(Action.Effect.ONLY_SAVES)) {
             return;
         }
         plan.now().etcdNames().forEach(etcd -> recordExpected(etcd, plan));
         programs.journal().save();
         Impact impact = new Impact(step, plan);
-        boolean mayBeStale = impact.startsVoters(MAIN) && Gate.mayElectStaleData(MAIN, plan);
-        boolean isApiHeld =
-                seen.record().hasStoppedApi()
-                        && plan.now().allNodes().stream().noneMatch(Node::runsApiServer);
+        boolean mayBeStale =
+                impact.startsVoters(MAIN) && Expectations.mayElectStaleData(MAIN, plan);
+        boolean isApiHeld = plan.now().isApiHeld();
         if (impact.startsDataBeforeItsBump() || mayBeStale && !isApiHeld) {
             progress.detail("The API servers stay off until the data is checked");
             programs.stopApiServers();
@@ -150,7 +149,8 @@ record Promises(Watch seen, Programs programs, Progress progress) {
         Strategy strategy = plan.strategy();
 
         boolean isMissed =
-                Gate.missed(etcd, plan.now()).isPresent() && !strategy.mayLeaveWrites(etcd);
+                Expectations.missed(etcd, plan.now()).isPresent()
+                        && !strategy.copies().has(etcd, ListedCopy.Standing.AHEAD);
         if (plan.now().serves(etcd) && plan.now().revision(etcd).isPresent() && !isMissed) {
             record.expect(Optional.empty());
         } else if (strategy.comparesCopies(etcd)) {
@@ -167,7 +167,7 @@ record Promises(Watch seen, Programs programs, Progress progress) {
                     Stream.concat(strategy.expected(etcd).stream(), earlier.stream())
                             .max(Comparator.comparing(ExpectedData::revision)));
         }
-        if (strategy.leavesBackupBehind(etcd)
+        if (strategy.copies().isBackupAhead(etcd)
                 && plan.bumps().contains(etcd)
                 && plan.failedVolumes().isEmpty()) {
             record.bump(EtcdRecord.Bump.OWED);

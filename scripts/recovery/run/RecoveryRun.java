@@ -16,7 +16,6 @@ import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.observe.RecordSearch;
 import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.observe.Workers;
-import scripts.recovery.plan.ConfirmedData;
 import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.EtcdGuard;
 import scripts.recovery.plan.Planner;
@@ -25,6 +24,7 @@ import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Request;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Check;
+import scripts.recovery.state.Check.Remedy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecoveryRecord;
@@ -149,7 +149,7 @@ public final class RecoveryRun {
         if (!record().isOpen()
                 || !plan().onlyCloses()
                 || !isUp
-                || new Consent(plan()).unacceptedRisk().isPresent()
+                || new Consent(plan()).unconfirmedCopy().isPresent()
                 || stored.formatCheck().isPresent()) {
             return false;
         }
@@ -192,7 +192,7 @@ public final class RecoveryRun {
                         new Check(
                                 "same data",
                                 differences(),
-                                "See runbooks/restore-troubleshooting.md, Damaged data",
+                                Remedy.troubleshooting("Damaged data"),
                                 true));
             }
             throw new Halt(ProblemCode.CHECK_FAILED, failed.get().failures().get(0));
@@ -229,10 +229,9 @@ public final class RecoveryRun {
             return Result.PLANNED;
         }
         boolean hasSeenPlan = !answer.isYes() || answer.planId().equals(Optional.of(plan().id()));
-        Optional<String> missing =
-                hasSeenPlan ? Optional.empty() : consent.missingAtStart(request.target());
-        if (missing.isPresent()) {
-            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, missing.get() + " Review the plan.");
+        Optional<Halt> objection = consent.objectionAtStart(request.target());
+        if (!hasSeenPlan && objection.isPresent()) {
+            throw objection.get();
         }
         lock.acquire(now());
         evidence.create();
@@ -244,9 +243,11 @@ public final class RecoveryRun {
         isApplying = true;
         now().access().ifPresent(how -> tools.stderr().accept("Access: " + how));
         tools.stderr().accept("Evidence: " + evidence.folder());
-        ConfirmedData confirmed = hasSeenPlan ? ConfirmedData.of(plan()) : ConfirmedData.none();
+        if (hasSeenPlan) {
+            seen.reviewed();
+        }
         try {
-            new ControlLoop(seen, actions, journal, lock, progress, confirmed).run();
+            new ControlLoop(seen, actions, journal, lock, progress).run();
         } catch (Halt | AwsFailure failed) {
             evidence.log("Error: " + failed.getMessage());
             throw failed;

@@ -88,7 +88,7 @@ record Rejoin(Watch seen, NodeActions nodes, MemberWaits waits, Rebuild rebuild)
     }
 
     private List<MemberDisk> ofKind(Kind kind) {
-        return seen.disks(rebuild).stream().filter(disk -> disk.is(kind)).toList();
+        return seen.now().disks(rebuild.etcd(), disk -> disk.is(kind));
     }
 
     private MemberDisk survivor() throws Halt {

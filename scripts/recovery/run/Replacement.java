@@ -24,13 +24,9 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
         Observation now = seen.now();
         List<MemberDisk> unfit = toSetAside();
         List<MemberDisk> joining =
-                now.disks(etcd).stream()
-                        .filter(disk -> unfit.contains(disk) || disk.is(Kind.EMPTY))
-                        .toList();
+                now.disks(etcd, disk -> unfit.contains(disk) || disk.is(Kind.EMPTY));
         List<MemberDisk> serving =
-                now.disks(etcd).stream()
-                        .filter(disk -> disk.serves(etcd) && !joining.contains(disk))
-                        .toList();
+                now.disks(etcd, disk -> disk.serves(etcd) && !joining.contains(disk));
         if (serving.size() < now.commits(etcd).votesNeeded()) {
             throw new Halt(
                     ProblemCode.STEP_FAILED,

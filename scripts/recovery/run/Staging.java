@@ -302,7 +302,7 @@ record Staging(
     }
 
     private List<MemberDisk> mounted() {
-        return seen.disks(rebuild).stream().filter(disk -> disk.node().isPresent()).toList();
+        return seen.now().disks(rebuild.etcd(), disk -> disk.node().isPresent());
     }
 
     private Packed database(Target target) throws Halt, UnusableCopy {

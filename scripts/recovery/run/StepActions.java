@@ -73,7 +73,7 @@ final class StepActions {
         promises.check(step);
         return () -> {
             closing.announceIfDisarmed();
-            failedVolumes().warnOfUncompared();
+
             promises.beforeStart(step);
             if (step.action().has(Action.Effect.MAY_ADD_MEMBERS)) {
                 compareUnlessKnown();
@@ -138,8 +138,9 @@ final class StepActions {
             case ACCEPT_DATA -> () -> nodes.acceptData(seen.now().nodeIds());
             case ON_VOLUMES -> () -> onVolumes(step.onVolumes().orElseThrow());
             case DECIDE -> throw new IllegalStateException("The guard halts before a decision.");
-            case AWAIT_SNAPSHOTS -> volumes::awaitEarlierSnapshots;
-            case AWAIT_FAILED_SNAPSHOTS -> () -> failedVolumes().awaitSnapshots(step);
+            case AWAIT_SNAPSHOTS ->
+                    () -> volumes.waits().awaitSurvivors(seen.now().facts().snapshots().values());
+            case AWAIT_FAILED_SNAPSHOTS -> volumes.waits()::awaitListed;
             case AWAIT_LEADER -> () -> forEach(step, this::awaitLeader);
             case AWAIT_UPGRADE -> closing::awaitUpgrade;
             case START_SERVING -> closing::startServing;
@@ -265,7 +266,7 @@ final class StepActions {
     private void saveVolumes() throws Halt {
         String set = volumes.startSet(List.of()).runId();
         seen.plan().rebuilds().forEach(rebuild -> seen.record().copied(rebuild.key()));
-        if (!seen.plan().strategy().notCompared().isEmpty()) {
+        if (seen.plan().copies().isAnyBackupUncompared()) {
             journal.save();
             volumes.awaitReads(set);
         }

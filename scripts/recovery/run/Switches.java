@@ -39,8 +39,7 @@ record Switches(
     void saveReplacedData(List<String> etcds) throws Halt {
         Report report = volumes.startSet(etcds);
         for (String etcd : etcds) {
-            List<MemberDisk> intact =
-                    seen.now().disks(etcd).stream().filter(disk -> disk.is(Kind.MEMBER)).toList();
+            List<MemberDisk> intact = seen.now().disks(etcd, disk -> disk.is(Kind.MEMBER));
             for (MemberDisk disk : intact) {
                 if (report.sets().all().stream().noneMatch(set -> hasSnapshot(set, disk))) {
                     throw new Halt(

@@ -6,7 +6,6 @@ import cluster.Clusters;
 import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
-import cluster.Snapshot;
 
 import report.ChangeSection.Change;
 import report.Outcome;
@@ -29,22 +28,17 @@ import steps.CommandStep.Command;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Carries out the steps that are commands of etcd-ops, and keeps their reports as evidence. */
 public final class VolumeActions {
-    private static final Duration LONGEST_SNAPSHOT = Duration.ofHours(1);
 
     /** An unhealthy cluster is expected, and has other outcomes than these. */
     private static final Set<Outcome> FAILURES =
@@ -145,55 +139,14 @@ public final class VolumeActions {
         return report;
     }
 
-    /**
-     * A snapshot's contents are fixed when it starts, so only those that are read must complete.
-     */
+    SnapshotWaits waits() {
+        return new SnapshotWaits(tools, seen, progress);
+    }
+
     void awaitReads(String set) throws Halt {
         String cluster = seen.now().cluster();
         Set<String> volumes = new Clusters(seen.now().facts()).everHad(cluster);
-        await(tools.ec2().snapshotsOfSet(set, cluster, volumes));
-    }
-
-    /** An interrupted run may have started them. */
-    void awaitEarlierSnapshots() throws Halt {
-        await(seen.now().facts().snapshots().values());
-    }
-
-    /** Waits for the set's snapshots of these volumes, for at most this time. */
-    void awaitSnapshots(String set, List<String> volumes, Duration longest) throws Halt {
-        List<Snapshot> taken = tools.ec2().snapshotsOfSet(set, seen.now().cluster(), volumes);
-        await(taken, VolumeActions::pending, longest);
-    }
-
-    private static List<String> pending(Collection<Snapshot> snapshots) {
-        return snapshots.stream()
-                .filter(each -> !each.isCompleted() && !each.isFailed())
-                .map(Snapshot::id)
-                .toList();
-    }
-
-    private void await(Collection<Snapshot> snapshots) throws Halt {
-        await(
-                snapshots,
-                all -> seen.plan().strategy().pendingReads(all, seen.now()),
-                LONGEST_SNAPSHOT);
-    }
-
-    /** After the time limit, the planner treats the snapshots as unread. */
-    private void await(
-            Collection<Snapshot> snapshots,
-            Function<Collection<Snapshot>, List<String>> awaited,
-            Duration longest)
-            throws Halt {
-        List<String> pending = awaited.apply(snapshots);
-        if (pending.isEmpty()) {
-            return;
-        }
-        progress.detail("Waiting to read " + String.join(", ", pending));
-        List<Duration> pauses = new ArrayList<>(Collections.nCopies(15, Duration.ofSeconds(1)));
-        pauses.add(Duration.ofSeconds(4));
-        progress.poll(
-                longest, pauses, () -> awaited.apply(tools.ec2().snapshots(pending)).isEmpty());
+        waits().awaitSurvivors(tools.ec2().snapshotsOfSet(set, cluster, volumes));
     }
 
     /** Returns the name of the new snapshot set, if it is restorable. */

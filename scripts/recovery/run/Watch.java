@@ -5,7 +5,9 @@ import cluster.PlannedChange;
 
 import scripts.recovery.observe.CachedReadings;
 import scripts.recovery.observe.Observer;
+import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.History;
+import scripts.recovery.plan.KeptData;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.Planner;
 import scripts.recovery.plan.RebuildSources;
@@ -27,6 +29,7 @@ public final class Watch {
     private History history = History.NONE;
     private List<PlannedChange> changes = List.of();
     private RecoveryPlan plan;
+    private KeptData kept = KeptData.UNREVIEWED;
 
     public Watch(Observer observer, Planner planner, Observation first) {
         this.observer = observer;
@@ -58,6 +61,15 @@ public final class Watch {
 
     RebuildSources sources() {
         return new RebuildSources(planner.readings());
+    }
+
+    /** The operator has seen the present plan, and has confirmed it. */
+    void reviewed() {
+        kept = KeptData.of(plan);
+    }
+
+    Consent consent() {
+        return new Consent(plan, kept);
     }
 
     History history() {
@@ -97,6 +109,7 @@ public final class Watch {
     void refresh() {
         Observation now = observer.observe(record(), now().damagedRecords());
         stopped.observe(now);
+        kept = kept.after(now);
         plan = planner.plan(now, history);
     }
 

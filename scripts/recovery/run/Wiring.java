@@ -1,5 +1,7 @@
 package scripts.recovery.run;
 
+import command.CommandLines;
+
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
@@ -33,6 +35,7 @@ public record Wiring(
         Ec2Queries ec2,
         Ec2Writer writer,
         VolumeActions.Commands commands,
+        CommandLines commandLines,
         Optional<Integer> initRate,
         EvidenceFolders folders,
         Consumer<String> stderr,

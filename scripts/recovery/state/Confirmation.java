@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /**
  * What the operator has accepted. Maps are by etcd cluster, and times are in milliseconds.
@@ -19,10 +18,11 @@ import java.util.function.Predicate;
  * @param plans the ids of the confirmed plans
  * @param rebuilds the keys of the accepted rebuilds
  * @param stops the keys of the nodes that EC2 may stop
- * @param risks the keys of the accepted signs of newer data
+ * @param risks the keys of the copies that are given up
  * @param points the accepted restores of volumes
  * @param backups the time of the newest S3 backup that the plan knew
  * @param volumes the usable volumes since then. The confirmation holds only while they exist
+ * @param listsUnread whether the risks include the unread copies. False in older records
  */
 public record Confirmation(
         long at,
@@ -32,10 +32,11 @@ public record Confirmation(
         Set<String> risks,
         Map<String, RestorePoint> points,
         Map<String, Long> backups,
-        Set<String> volumes) {
+        Set<String> volumes,
+        boolean listsUnread) {
     public static final Confirmation NONE =
             new Confirmation(
-                    0, Set.of(), Set.of(), Set.of(), Set.of(), Map.of(), Map.of(), Set.of());
+                    0, Set.of(), Set.of(), Set.of(), Set.of(), Map.of(), Map.of(), Set.of(), true);
 
     private static final Duration VALID_FOR = Duration.ofDays(1);
 
@@ -53,22 +54,16 @@ public record Confirmation(
         return rebuilds.stream().anyMatch(key -> key.startsWith(prefix));
     }
 
-    public Confirmation keepingRebuilds(Predicate<String> isKept) {
-        Set<String> kept = new TreeSet<>(rebuilds);
-        kept.removeIf(isKept.negate());
-        return new Confirmation(at, plans, kept, stops, risks, points, backups, volumes);
-    }
-
-    public Confirmation withRebuilds(Collection<String> more) {
-        Set<String> all = new TreeSet<>(rebuilds);
-        all.addAll(more);
-        return new Confirmation(at, plans, all, stops, risks, points, backups, volumes);
+    public Confirmation withRebuilds(Set<String> keys) {
+        return new Confirmation(
+                at, plans, keys, stops, risks, points, backups, volumes, listsUnread);
     }
 
     public Confirmation withVolumes(Collection<String> more) {
         Set<String> all = new TreeSet<>(volumes);
         all.addAll(more);
-        return new Confirmation(at, plans, rebuilds, stops, risks, points, backups, all);
+        return new Confirmation(
+                at, plans, rebuilds, stops, risks, points, backups, all, listsUnread);
     }
 
     public Optional<String> deletedVolume(Facts facts) {
@@ -77,10 +72,13 @@ public record Confirmation(
 
     /** Whether a later S3 backup or a higher revision shows that the etcd cluster has been up. */
     public boolean hasServedSince(String etcd, Observation now) {
-        Instant known = Instant.ofEpochMilli(backups.getOrDefault(etcd, 0L));
-        Optional<Instant> backup = now.store(etcd).flatMap(BackupStore::newestAt);
+
         long revision = now.record().of(etcd).revisionBefore().orElse(0L);
-        return backup.filter(known::isBefore).isPresent()
-                || now.revision(etcd).orElse(0) > revision;
+        return hasLaterBackup(etcd, now) || now.revision(etcd).orElse(0) > revision;
+    }
+
+    public boolean hasLaterBackup(String etcd, Observation now) {
+        Instant known = Instant.ofEpochMilli(backups.getOrDefault(etcd, 0L));
+        return now.store(etcd).flatMap(BackupStore::newestAt).filter(known::isBefore).isPresent();
     }
 }

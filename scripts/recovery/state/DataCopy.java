@@ -141,4 +141,9 @@ public record DataCopy(
             case DAMAGED_MEMBER -> "damaged member " + member;
         };
     }
+
+    /** Whether it was saved from a WAL that could not be read to its end. */
+    public boolean hasDamagedWal() {
+        return data.salvage() != null && !data.salvage().isWhole();
+    }
 }

@@ -10,6 +10,9 @@ import cluster.VolumeHealth;
 import restore.Proposal;
 import restore.Proposals;
 
+import store.BackupStore;
+
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +124,9 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
                 now.nodes().stream().filter(node -> node.member(etcd).serves()).toList();
         boolean hasNewMember =
                 serving.stream().anyMatch(node -> Comparison.hasJoinedLately(etcd, node, serving));
-        return etcd.equals("main") && !commits() && (hasNewMember || isLeftBehindByRemount());
+        return !Observation.isExpendable(etcd)
+                && !commits()
+                && (hasNewMember || isLeftBehindByRemount());
     }
 
     /** The fsck of another volume can have cut the WAL with which the quorum was formed. */
@@ -129,8 +134,8 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         return !mayRecover() && hasSnapshot() && now.servesAfterRemount(etcd);
     }
 
-    private boolean hasSnapshot() {
-        return repair().snapshot(now.facts()).filter(each -> !each.isFailed()).isPresent();
+    public boolean hasSnapshot() {
+        return snapshot().filter(each -> !each.isFailed()).isPresent();
     }
 
     /** Whether its member still serves, because etcd does not use what has failed. */
@@ -139,14 +144,19 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
     }
 
     /** Whether no member on a working volume can stand in for it. */
-    public boolean isOnlyCopy() {
+    private boolean isOnlyCopy() {
         return now.disks(etcd).stream()
                 .noneMatch(disk -> commits() ? disk.serves(etcd) : disk.is(MemberDisk.Kind.MEMBER));
     }
 
-    /** The latest snapshot that this recovery has taken of it, if that has completed. */
+    /** The latest snapshot that this recovery has taken of it. */
+    public Optional<Snapshot> snapshot() {
+        return repair().snapshot(now.facts());
+    }
+
+    /** The same, if it has completed. */
     public Optional<Snapshot> savedIn() {
-        return repair().snapshot(now.facts()).filter(Snapshot::isCompleted);
+        return snapshot().filter(Snapshot::isCompleted);
     }
 
     /**
@@ -207,5 +217,25 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
                 member,
                 volume.attachedTo().orElse(""),
                 id() + ": " + now.facts().health(volume).sentence() + "." + error);
+    }
+
+    /** Whether its stop could destroy the only copy. Events count only while the API uses them. */
+    public boolean needsSnapshotFirst() {
+        if (Observation.isExpendable(etcd)) {
+            return commits() && now.isApiUp() && isOnlyCopy();
+        }
+        boolean isMountedAgain = isOnNodeToStop() && (mayRecover() || mustNotBeMounted());
+        return (commits() || isMountedAgain) && isOnlyCopy();
+    }
+
+    /** Whether an earlier run's snapshot has every write. etcd-manager backs up what serves. */
+    public boolean isUnchangedSinceSnapshot() {
+        if (!hasSnapshot() || repair().hasServed()) {
+            return false;
+        }
+        Instant taken = snapshot().orElseThrow().startAt();
+        Optional<Instant> backup = now.store(etcd).flatMap(BackupStore::newestAt);
+        return backup.filter(taken::isBefore).isEmpty()
+                && (repair().stage() == VolumeRepair.Stage.FOUND || isUnchangedByRemount());
     }
 }

@@ -11,8 +11,8 @@ public record Lead(Kind kind, String evidence) {
         COMMITTED,
         /** The entry may have been acknowledged, or the comparison has failed. */
         POSSIBLE,
-        /** Its WAL cannot be read to its end. */
-        WAL_DAMAGED,
+        /** Its WAL was not read to its end. */
+        UNREAD,
         /** The WALs of the quorum do not reach back to the member's last entry. */
         TOO_OLD
     }

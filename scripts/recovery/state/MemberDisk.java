@@ -7,6 +7,7 @@ import cluster.Volume;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -261,5 +262,16 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
 
     public static List<String> nodeIds(List<MemberDisk> disks) {
         return disks.stream().map(MemberDisk::nodeId).toList();
+    }
+
+    /** Empty if its member has not answered. */
+    public OptionalLong revision(String etcd) {
+        return status(etcd).stream().mapToLong(EtcdStatus::revision).findFirst();
+    }
+
+    /** Whether the operator has accepted the data under this token, or has had it restored. */
+    public boolean hasChosen(String token) {
+        return RecoveryRecord.timeOfToken(token).isPresent()
+                || directories().filter(all -> all.accepted().contains(token)).isPresent();
     }
 }

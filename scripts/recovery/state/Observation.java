@@ -21,11 +21,13 @@ import store.BackupStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -479,5 +481,26 @@ public record Observation(
                                     || node.member(etcd).difference().isPresent());
         }
         return working;
+    }
+
+    /** Events expire within the hour, so their loss is worth no wait and no question. */
+    public static boolean isExpendable(String etcd) {
+        return etcd.equals("events");
+    }
+
+    /** When it was created, among the members that run. Empty if none reports that. */
+    public Optional<Instant> oldestDataDirectory(String etcd) {
+        return nodes.stream()
+                .flatMap(node -> node.member(etcd).joinedAt().stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Whether the recovery has stopped the API servers, and none runs. */
+    public boolean isApiHeld() {
+        return record.hasStoppedApi() && allNodes().stream().noneMatch(Node::runsApiServer);
+    }
+
+    public List<MemberDisk> disks(String etcd, Predicate<MemberDisk> wanted) {
+        return disks(etcd).stream().filter(wanted).toList();
     }
 }

@@ -1,6 +1,7 @@
 package scripts.recovery.state;
 
 import cluster.Problem;
+import cluster.Snapshot;
 
 import sets.RecoveryPoint.DataLoss;
 
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -57,6 +59,7 @@ public final class RecoveryRecord {
     private final List<Retag> retags = new ArrayList<>();
     private final List<Problem> followUps = new ArrayList<>();
     private final List<FailedLaunch> failedLaunches = new ArrayList<>();
+    private final Map<String, Integer> stalledSnapshots = new TreeMap<>();
     private String safetySet = "";
     private Downtime downtime;
     private boolean hasStoppedApi;
@@ -181,7 +184,9 @@ public final class RecoveryRecord {
 
     public void abandon(Rebuild rebuild) {
         of(rebuild.etcd()).forgetRebuild();
-        confirmation = confirmation.keepingRebuilds(key -> !key.equals(rebuild.key()));
+        Set<String> others = new TreeSet<>(confirmation.rebuilds());
+        others.remove(rebuild.key());
+        confirmation = confirmation.withRebuilds(others);
         copies.remove(rebuild.key());
     }
 
@@ -310,5 +315,14 @@ public final class RecoveryRecord {
         if (!followUps.contains(problem)) {
             followUps.add(problem);
         }
+    }
+
+    /** Whether a run has waited for it in vain, and it has made no progress since. */
+    public boolean isStalled(Snapshot snapshot) {
+        return snapshot.progress() <= stalledSnapshots.getOrDefault(snapshot.id(), -1);
+    }
+
+    public void stalled(Snapshot snapshot) {
+        stalledSnapshots.put(snapshot.id(), snapshot.progress());
     }
 }

@@ -15,10 +15,13 @@ import java.util.Optional;
  *
  * @param health how it failed last
  * @param sets the snapshot sets that this recovery has taken of it
- * @param hasServed whether its member was seen to commit while the volume had failed
+ * @param hasServed whether its member may have committed since the volume first failed
  */
 public record VolumeRepair(
         String volume, VolumeHealth health, Stage stage, List<String> sets, boolean hasServed) {
+    /** Stands for a snapshot set that could not be started. No set can have this name. */
+    public static final String NO_SET = "(failed)";
+
     /** A stage is stored before its first change. */
     public enum Stage {
         FOUND,
@@ -50,12 +53,18 @@ public record VolumeRepair(
                 .findFirst();
     }
 
-    public boolean isBeingSaved(Facts facts) {
-        return snapshot(facts).filter(each -> !each.isCompleted() && !each.isFailed()).isPresent();
+    /** A plan can look ahead to the state after a remount, before any snapshot is taken. */
+    public boolean wasSnapshotTried() {
+        return !sets.isEmpty();
     }
 
     /** Whether its member may have been stopped for it. It was saved before that. */
     public boolean isUnderWay() {
         return stage == Stage.REMOUNTING || stage == Stage.RETIRING;
+    }
+
+    /** Its member can write again, so its snapshots may lack writes. */
+    public VolumeRepair working() {
+        return new VolumeRepair(volume, health, stage, sets, true);
     }
 }

@@ -21,7 +21,7 @@ import report.Report;
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.Doubt;
-import scripts.recovery.plan.Gate;
+import scripts.recovery.plan.Expectations;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Selection;
 import scripts.recovery.plan.Strategy;
@@ -45,8 +45,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -65,8 +63,6 @@ public record Advice(
 
     /** A restore that began this long before its recovery's record may still belong to it. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
-
-    private static final Pattern RUNBOOK = Pattern.compile("runbooks/(\\S+), (.+)");
 
     public Outcome after(RecoveryRun.Result result) {
         return switch (result) {
@@ -95,7 +91,7 @@ public record Advice(
         report.next(confirmation());
         suggestBestCopies();
         if (hasDoubt(ProblemCode.CLUSTER_RESET) && !run.now().serves("main")
-                || Gate.missed("main", run.now()).isPresent()
+                || Expectations.missed("main", run.now()).isPresent()
                         && run.plan().strategy().hasRebuilds()) {
             suggestSurvivors();
         }
@@ -134,6 +130,11 @@ public record Advice(
         List<String> words = new ArrayList<>(List.of("recover", "--cluster", cluster()));
         words.addAll(List.of(options));
         return commands.withStore(words);
+    }
+
+    private void offer(String comment, String copy) {
+        report.next("# " + comment);
+        report.next(recover("--to", copy));
     }
 
     private void suggestFollowUp() {
@@ -252,8 +253,7 @@ public record Advice(
                 }
             }
             case VOLUME_IN_USE -> {
-                report.next(
-                        "# End this first: " + halt.getMessage().replaceFirst(".* in use by ", ""));
+                report.next("# End this first: " + halt.culprit());
                 report.next(commands.same(List.of()));
             }
             case STEP_FAILED -> {
@@ -331,6 +331,12 @@ public record Advice(
         } else {
             report.next(listing());
             report.next(read(DoubtView.RESET_RUNBOOK, "Without a trashcan"));
+            for (String copy :
+                    doubts.stream().flatMap(each -> each.olderCopies().stream()).toList()) {
+                offer(
+                        "To plan with the earlier cluster, unless you have recreated it on purpose",
+                        copy);
+            }
         }
     }
 
@@ -340,10 +346,10 @@ public record Advice(
             String etcd = selection.ranking().etcd();
             if (isUnexplained(etcd) && selection.used().isPresent()) {
                 DataCopy best = selection.used().get();
-                report.next(
-                        "# If you find no cause, plan a switch of %s to the %s"
-                                .formatted(etcd, best.description()));
-                report.next(recover("--to", best.name()));
+                offer(
+                        "If you find no cause, plan a switch of %s to the %s"
+                                .formatted(etcd, best.description()),
+                        best.name());
             }
         }
     }
@@ -365,11 +371,11 @@ public record Advice(
     private void suggestSurvivors() {
         for (MemberDisk disk : run.now().disks("main")) {
             if (disk.is(MemberDisk.Kind.MEMBER) && run.request().target().isEmpty()) {
-                report.next(
-                        "# To plan with the data of main/"
+                offer(
+                        "To plan with the data of main/"
                                 + disk.member()
-                                + " alone, which may be older");
-                report.next(recover("--to", disk.volumeId()));
+                                + " alone, which may be older",
+                        disk.volumeId());
             }
         }
     }
@@ -378,12 +384,12 @@ public record Advice(
         report.next(read("restore-troubleshooting.md", "Copies of several etcd clusters"));
         for (Selection selection : run.plan().strategy().selections()) {
             for (DataCopy copy : selection.ranking().choices()) {
-                report.next(
-                        "# To plan with the "
+                offer(
+                        "To plan with the "
                                 + copy.description()
                                 + " of "
-                                + selection.ranking().etcd());
-                report.next(recover("--to", copy.name()));
+                                + selection.ranking().etcd(),
+                        copy.name());
             }
         }
     }
@@ -396,8 +402,9 @@ public record Advice(
                 boolean isCandidate =
                         disk.serves(etcd) || run.now().lead(disk, Lead.Kind.COMMITTED).isPresent();
                 if (run.now().dispute(etcd).isPresent() && isCandidate) {
-                    report.next("# To plan with the data of " + etcd + "/" + disk.member());
-                    report.next(recover("--to", disk.volumeId()));
+                    offer(
+                            "To plan with the data of " + etcd + "/" + disk.member(),
+                            disk.volumeId());
                 }
             }
         }
@@ -506,14 +513,12 @@ public record Advice(
         if (failed.name().equals(Preflight.SNAPSHOT_SET)) {
             return commands.of(List.of("snapshot-all", "--cluster", cluster()), store);
         }
-        Matcher runbook = RUNBOOK.matcher(failed.hint());
-        if (runbook.find()) {
-            return read(runbook.group(1), runbook.group(2));
+        Check.Remedy remedy = failed.remedy();
+        if (!remedy.runbook().isEmpty()) {
+            return read(remedy.runbook(), remedy.heading());
         }
-        return "# "
-                + (failed.hint().isEmpty()
-                        ? "Remove the cause, then run recover again."
-                        : failed.hint());
+        String fallback = "Remove the cause, then run recover again.";
+        return "# " + (remedy.sentence().isEmpty() ? fallback : remedy.sentence());
     }
 
     private String listing() {

@@ -8,6 +8,7 @@ import report.Rows;
 import report.TimeText;
 import report.Tone;
 
+import scripts.recovery.plan.ListedCopy;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Selection;
 import scripts.recovery.state.DataCopy;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Shows the best copies of each etcd cluster's data, and which one the plan uses. */
 record CopiesView(RecoveryPlan plan) {
@@ -38,6 +40,20 @@ record CopiesView(RecoveryPlan plan) {
                                 "Copies of " + selection.ranking().etcd() + ", best first",
                                 rows.values().stream().limit(MOST_ROWS).toList()));
             }
+        }
+        List<Row> others =
+                excluded()
+                        .map(
+                                copy ->
+                                        Row.of(
+                                                copy.etcd(),
+                                                copy.name(),
+                                                RecoverReport.word(copy.standing())
+                                                        .replace('_', ' ')))
+                        .distinct()
+                        .toList();
+        if (!others.isEmpty()) {
+            blocks.add(new Rows("Copies that may have other writes", others));
         }
         return blocks;
     }
@@ -96,6 +112,19 @@ record CopiesView(RecoveryPlan plan) {
                         .put("standing", RecoverReport.word(selection.ranking().standing(copy)))
                         .put("used", selection.used().equals(Optional.of(copy)));
             }
+        }
+    }
+
+    private Stream<ListedCopy> excluded() {
+        return plan.copies().all().stream().filter(copy -> !copy.is(ListedCopy.Standing.INCLUDED));
+    }
+
+    void fillExcluded(ArrayNode json) {
+        for (ListedCopy copy : excluded().toList()) {
+            json.addObject()
+                    .put("etcd", copy.etcd())
+                    .put("name", copy.name())
+                    .put("standing", RecoverReport.word(copy.standing()));
         }
     }
 }

@@ -1,12 +1,16 @@
 package scripts.recovery.view;
 
+import cluster.Problem;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import report.Row;
 import report.TimeText;
 
+import scripts.recovery.plan.ListedCopy;
 import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.state.Observation;
 
 import sets.RecoveryPoint;
 
@@ -42,7 +46,11 @@ record FallbackView(RecoveryPlan plan) {
                             "No write is lost if " + members + " was up to date.";
                     case POSSIBLE, ALL_SINCE_SNAPSHOT -> "Later writes are then LOST.";
                 };
-        return "%s gets %s, unless a new snapshot has more. %s".formatted(point.etcd(), data, loss);
+        String unless =
+                Observation.isExpendable(point.etcd())
+                        ? ". "
+                        : ", unless a new snapshot has more. ";
+        return point.etcd() + " gets " + data + unless + loss;
     }
 
     void fill(ArrayNode json) {
@@ -56,5 +64,21 @@ record FallbackView(RecoveryPlan plan) {
                             .put("data_loss", RecoverReport.word(point.loss()));
             point.survivors().forEach(entry.putArray("survivors")::add);
         }
+    }
+
+    /** What only the fallback gives up. */
+    List<Problem> problems() {
+        List<String> shown = plan.copies().all().stream().map(ListedCopy::key).toList();
+        return plan.namedCopies().all().stream()
+                .filter(copy -> !shown.contains(copy.key()))
+                .map(ListedCopy::message)
+                .map(FallbackView::conditional)
+                .toList();
+    }
+
+    private static Problem conditional(Problem problem) {
+        String summary = "If no remount works: " + problem.summary();
+        return new Problem(
+                problem.code(), problem.severity(), problem.resource(), summary, problem.hint());
     }
 }

@@ -11,6 +11,7 @@ import report.Report;
 import report.Row;
 import report.Rows;
 
+import scripts.recovery.plan.ListedCopy;
 import scripts.recovery.run.RecoveryRun;
 
 import java.util.ArrayList;
@@ -44,8 +45,13 @@ public record LastLines(RecoveryRun run) {
             blocks.addAll(points);
         }
         new FallbackView(run.plan()).rows().forEach(rows::add);
+        Stream<Problem> givenUp =
+                run.plan().namedCopies().givenUp().stream().map(ListedCopy::message);
         List<String> risks =
-                run.plan().strategy().risks().stream().map(Problem::code).distinct().toList();
+                Stream.concat(givenUp, run.plan().unknownRecords().stream())
+                        .map(Problem::code)
+                        .distinct()
+                        .toList();
         if (!risks.isEmpty()) {
             rows.add(
                     Row.labelled(

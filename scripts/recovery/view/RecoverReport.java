@@ -99,9 +99,10 @@ public record RecoverReport(RecoveryRun run) {
             }
         }
         run.checks().forEach(check -> check.problems().forEach(report::add));
-        strategy.risks().forEach(report::add);
+        plan.copies().all().forEach(copy -> report.add(copy.message()));
+        new FallbackView(plan).problems().forEach(report::add);
         strategy.notes().forEach(report::add);
-        plan.warnings().forEach(report::add);
+        plan.revisions().warnings().forEach(report::add);
         strategy.changes().stream()
                 .flatMap(change -> change.proposal().restore().stream())
                 .forEach(restore -> restore.differingSettings().forEach(report::add));
@@ -175,6 +176,7 @@ public record RecoverReport(RecoveryRun run) {
         new CauseView(run.plan().causes()).fill(json.putArray("causes"));
         new Unfinished(now).fill(json);
         new CopiesView(run.plan()).fill(json.putArray("data_copies"));
+        new CopiesView(run.plan()).fillExcluded(json.putArray("excluded_copies"));
         boolean isBegunHere =
                 now.record().status() != Status.NEW && Files.isDirectory(run.evidence());
         json.put("evidence", isBegunHere || run.hasSavedLogs() ? run.evidence().toString() : null);

@@ -199,7 +199,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         if (rebuilds.stream().anyMatch(Rebuild::replacesDatabase)) {
             return "Unknown. The staged data replaces the old data, and its origin is not recorded.";
         }
-        if (run.plan().mayLeaveWrites()) {
+        if (!run.plan().copies().givenUp().isEmpty()) {
             return "Possible. Another copy may have writes that the quorum lacks.";
         }
         if (run.plan().fallback().isPresent()) {
@@ -217,7 +217,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
     private List<Rows> etcds(Causes causes) {
         List<Rows> blocks = new ArrayList<>();
         for (EtcdCluster etcd : run.now().etcds()) {
-            List<Row> nodes = run.now().nodes().stream().map(node -> row(node, etcd)).toList();
+            List<Row> nodes = run.now().asked().stream().map(node -> row(node, etcd)).toList();
             String volumes =
                     etcd.members().isEmpty()
                             ? "no usable volume"

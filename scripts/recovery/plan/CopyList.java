@@ -1,0 +1,48 @@
+package scripts.recovery.plan;
+
+import cluster.ProblemCode;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Every copy that a plan must mention. The kept data includes all others. The screen, the waits,
+ * {@link Consent} and the start of the API servers read only this list.
+ */
+public record CopyList(List<ListedCopy> all) {
+    static final CopyList NONE = new CopyList(List.of());
+
+    CopyList plus(List<ListedCopy> more) {
+        return new CopyList(Stream.concat(all.stream(), more.stream()).distinct().toList());
+    }
+
+    public List<ListedCopy> givenUp() {
+        return all.stream().filter(ListedCopy::isGivenUp).toList();
+    }
+
+    public List<ListedCopy> awaited() {
+        return all.stream().filter(copy -> copy.awaited().isPresent()).toList();
+    }
+
+    public boolean has(String etcd, ListedCopy.Standing standing) {
+        return of(etcd).anyMatch(copy -> copy.is(standing));
+    }
+
+    /** If so, the revision goes back. */
+    public boolean isBackupAhead(String etcd) {
+        return of(etcd).anyMatch(
+                        copy -> copy.isGivenUp() && copy.message().is(ProblemCode.BACKUP_NEWER));
+    }
+
+    boolean isBackupUncompared(String etcd) {
+        return of(etcd).anyMatch(copy -> copy.message().is(ProblemCode.BACKUP_NOT_COMPARED));
+    }
+
+    public boolean isAnyBackupUncompared() {
+        return all.stream().map(ListedCopy::etcd).anyMatch(this::isBackupUncompared);
+    }
+
+    private Stream<ListedCopy> of(String etcd) {
+        return all.stream().filter(copy -> copy.etcd().equals(etcd));
+    }
+}

@@ -1,0 +1,117 @@
+package scripts.recovery.plan;
+
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.ExpectedData;
+import scripts.recovery.state.Identity;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Compares a new quorum with the copies that could not be compared before its members started. */
+public final class Expectations {
+    private Expectations() {}
+
+    /** The copy with the highest revision in the history that was seen last. */
+    static Optional<ExpectedData> of(Selection selection) {
+        Ranking ranking = selection.ranking();
+        List<DataCopy> copies = new ArrayList<>(ranking.copies());
+        copies.removeIf(copy -> ranking.standing(copy) != Ranking.Standing.NOT_COMPARED);
+        copies.removeIf(copy -> selection.ahead().contains(copy) || isRestoredOver(copy, ranking));
+        copies.stream()
+                .max(Comparator.comparing(DataCopy::seenAt))
+                .map(DataCopy::identity)
+                .filter(Identity::isKnown)
+                .ifPresent(latest -> copies.removeIf(copy -> !copy.identity().matches(latest)));
+        return Stream.concat(selection.used().stream(), copies.stream())
+                .max(Comparator.comparing(DataCopy::revision))
+                .map(ExpectedData::of);
+    }
+
+    /** The copy that the record expects, if a quorum serves and may lack its writes. */
+    public static Optional<ExpectedData> missed(String etcd, Observation now) {
+        long revision = now.serves(etcd) ? now.revision(etcd).orElse(0) : 0;
+        Optional<ExpectedData> expected = now.record().of(etcd).expected();
+        if (revision == 0 || expected.isEmpty()) {
+            return Optional.empty();
+        }
+        if (isComparable(expected.get(), etcd, now)) {
+            return expected.filter(data -> data.revision() > revision);
+        }
+        // A restore or an upgrade since the copy was taken has replaced it on purpose.
+        Instant taken = Instant.ofEpochMilli(expected.get().at());
+        return expected.filter(
+                any -> now.oldestDataDirectory(etcd).filter(taken::isBefore).isEmpty());
+    }
+
+    /** Revisions count within one history, which a switch by this recovery continues. */
+    private static boolean isComparable(ExpectedData data, String etcd, Observation now) {
+        EtcdRecord record = now.record().of(etcd);
+        return data.identity() == null
+                || record.hasNewIds()
+                || record.staged().isPresent()
+                || now.disks(etcd).stream()
+                        .anyMatch(
+                                disk ->
+                                        disk.serves(etcd)
+                                                && disk.identity(etcd).matches(data.identity()));
+    }
+
+    static Optional<ListedCopy> listed(String etcd, Observation now, boolean isQuorumReplaced) {
+        Optional<ExpectedData> missed = missed(etcd, now);
+        if (missed.isEmpty()) {
+            return Optional.empty();
+        }
+        ExpectedData data = missed.get();
+        String finding =
+                isComparable(data, etcd, now)
+                        ? " is at revision %d, and the quorum is only at %d."
+                                .formatted(data.revision(), now.revision(etcd).orElseThrow())
+                        : " is from another etcd cluster than the quorum, and may be newer.";
+        Problem warning =
+                Problem.warning(
+                        data.isBackup() ? ProblemCode.BACKUP_NEWER : ProblemCode.WRITES_NOT_SAVED,
+                        data.isBackup() ? etcd : data.name(),
+                        "The " + data.description() + finding,
+                        isQuorumReplaced
+                                ? "This plan replaces the quorum's data."
+                                : "To restore it instead, add --to " + data.name());
+        ListedCopy.Standing standing =
+                isQuorumReplaced ? ListedCopy.Standing.INCLUDED : ListedCopy.Standing.AHEAD;
+        return Optional.of(ListedCopy.of(etcd, data.name(), standing, warning));
+    }
+
+    /** Whoever restored all volumes after this copy was made has chosen to give it up. */
+    private static boolean isRestoredOver(DataCopy copy, Ranking ranking) {
+        return ranking.survivors().stream()
+                .flatMap(survivor -> survivor.volume().stream())
+                .allMatch(volume -> volume.createdAt().isAfter(copy.seenAt()));
+    }
+
+    /**
+     * Whether members that start now could elect a leader without the best copy's writes. Raft
+     * prevents that only while no member has lost its data.
+     */
+    public static boolean mayElectStaleData(String etcd, RecoveryPlan plan) {
+        boolean hasDamagedMember =
+                plan.now().disks(etcd).stream().anyMatch(disk -> disk.is(MemberDisk.Kind.DAMAGED));
+        boolean mayBeBehind =
+                plan.strategy()
+                        .selection(etcd)
+                        .map(Selection::maySurvivorsBeBehind)
+                        .orElse(!plan.failedVolumes().isEmpty());
+        return !plan.now().serves(etcd)
+                && (hasDamagedMember
+                        || mayBeBehind
+                        || plan.has(Action.AWAIT_FAILED_SNAPSHOTS, etcd));
+    }
+}

@@ -1,0 +1,88 @@
+package scripts.recovery.run;
+
+import cluster.Snapshot;
+
+import scripts.recovery.plan.ListedCopy;
+import scripts.recovery.state.Halt;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** Waits for snapshots while they make progress. AWS does not say that each one completes. */
+record SnapshotWaits(Wiring tools, Watch seen, Progress progress) {
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration PATIENCE_WHILE_API_IS_UP = Duration.ofMinutes(30);
+
+    /** A plain --yes has nobody to ask. */
+    private static final Duration PATIENCE_FOR_SURVIVORS = Duration.ofHours(1);
+
+    private static final Duration BETWEEN_LINES = Duration.ofSeconds(30);
+
+    void awaitListed() throws Halt {
+        List<ListedCopy> copies = seen.plan().copies().awaited();
+        copies.forEach(copy -> progress.detail(copy.message().summary()));
+        boolean isApiUp = seen.now().isApiUp();
+        if (!isApiUp) {
+            seen.plan().copyAtHand(copies.get(0).etcd()).ifPresent(this::offer);
+        }
+        await(
+                copies.stream().map(copy -> copy.awaited().orElseThrow()).distinct().toList(),
+                isApiUp ? PATIENCE_WHILE_API_IS_UP : PATIENCE);
+    }
+
+    private void offer(String copy) {
+        List<String> words =
+                new ArrayList<>(
+                        List.of("recover", "--cluster", seen.now().cluster(), "--to", copy));
+        seen.now().toStop().forEach(node -> words.addAll(List.of("--stop-node", node.id())));
+        progress.detail("To go on now and LOSE any later writes, press Ctrl-C and plan this:");
+        progress.detail(tools.commandLines().withStore(words));
+    }
+
+    /**
+     * A snapshot's contents are fixed when it starts, so only those that are read must complete.
+     */
+    void awaitSurvivors(Collection<Snapshot> snapshots) throws Halt {
+        List<Snapshot> pending = seen.plan().strategy().pendingReads(snapshots, seen.now());
+        if (!pending.isEmpty()) {
+            progress.detail("The next steps depend on the data of the surviving volumes");
+        }
+        await(pending, PATIENCE_FOR_SURVIVORS);
+    }
+
+    /**
+     * @param patience after this time without any progress, the snapshots count as unread
+     */
+    private void await(List<Snapshot> snapshots, Duration patience) throws Halt {
+        List<String> ids = snapshots.stream().map(Snapshot::id).toList();
+        List<Snapshot> pending = snapshots;
+        Duration pause = Duration.ofSeconds(1);
+        Instant movedAt = progress.clock().instant();
+        while (!pending.isEmpty() && progress.clock().instant().isBefore(movedAt.plus(patience))) {
+            List<String> states =
+                    pending.stream()
+                            .map(each -> each.id() + " (" + each.progress() + "%)")
+                            .toList();
+            progress.detail("Waiting to read " + String.join(", ", states));
+            progress.poll(BETWEEN_LINES, List.of(pause), () -> pendingOf(ids).isEmpty());
+            pause = Duration.ofSeconds(5);
+            List<Snapshot> before = pending;
+            pending = pendingOf(ids);
+            if (workLeft(pending) < workLeft(before)) {
+                movedAt = progress.clock().instant();
+            }
+        }
+        pending.forEach(seen.record()::stalled);
+    }
+
+    private List<Snapshot> pendingOf(List<String> ids) {
+        return tools.ec2().snapshots(ids).stream().filter(Snapshot::isPending).toList();
+    }
+
+    private static int workLeft(List<Snapshot> pending) {
+        return pending.stream().mapToInt(each -> 100 - each.progress()).sum();
+    }
+}
