@@ -192,11 +192,16 @@ public final class ClusterWatcher {
     private void timeOutage() {
         Optional<Instant> now = cluster.timeWithoutApi().filter(any -> hadQuorum);
         List<Copy> present = now.isPresent() ? cluster.copies() : List.of();
-        if (now.isPresent() && unconfirmed(present).isEmpty()) {
+        if (now.isPresent() && present.stream().noneMatch(this::isAhead)) {
             outage.goesOn(now.get(), present);
         } else {
             outage.pause();
         }
+    }
+
+    private boolean isAhead(Copy copy) {
+        Set<String> served = cluster.servedKeys().orElse(Set.of());
+        return !served.containsAll(copy.keys()) && cluster.concerns(copy, served);
     }
 
     public synchronized void afterRun(Harness.Ran ran) {
