@@ -213,8 +213,7 @@ class FailedVolumesTest extends ModelFixture {
     }
 
     @Test
-    void it_asks_again_if_the_survivor_is_lost_during_the_remount() {
-        fail(TWO, "ruined");
+    void it_asks_again_if_the_survivor_is_lost_during_the_remount() { fail(TWO, "io_errors,permanent,snapshot=fails");
         outage.nodes.on("release_failed").nth(2).after(call -> disk("a").setAside());
 
         Harness.Ran ran = confirm().mustEnd("partial", 21);
@@ -259,29 +258,18 @@ class FailedVolumesTest extends ModelFixture {
                         RestoreFixture.quick().snapshotTakes(Duration.ofMinutes(minutes)));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, 20})
-    void older_data_is_not_used_unasked_while_a_snapshot_is_pending(int minutes) {
-        failWithSlowSnapshots("FAILED", minutes);
-        disk("a").hasBadInode = true;
-        assertEquals(
-                List.of("all_since_snapshot"),
-                outage.recover().texts("if_remount_fails", "data_loss"));
-
-        Harness.Ran ran = confirm();
-
-        assertEquals(minutes > 15, ran.errors().contains("LOSS_NOT_CONFIRMED"), ran.shown());
-        if (minutes < 15) {
-            assertAllKeys();
-        }
-    }
+    @Test
+void a_snapshot_is_awaited_for_as_long_as_it_makes_progress() {
+failWithSlowSnapshots("FAILED", 20); disk("a").hasBadInode = true;
+assertEquals(List.of("all_since_snapshot"), outage.recover().texts("if_remount_fails", "data_loss"));
+assertRecovers(Combination.ALL); }
 
     @Test
-    void it_asks_if_a_remount_works_and_the_data_is_gone() {
+    void a_remount_that_finds_no_data_gives_up_no_more_than_a_failed_one() {
         fail("FAILED", "read_only,snapshot=fails");
         outage.nodes.on("release_failed").after(call -> disk("a").setAside());
 
-        assertTrue(confirm().errors().contains("LOSS_NOT_CONFIRMED"));
+        assertRecovers(2);
     }
 
     @Test

@@ -44,7 +44,7 @@ class GateTest extends ModelFixture {
         Session session = follow();
 
         assertEquals(Combination.keys(IN_BACKUP), outage.keys(), session.toString());
-        assertTrue(session.confirmations <= 2, session.toString());
+        assertTrue(session.confirmations == 1, session.toString());
     }
 
     @Test
@@ -58,7 +58,7 @@ class GateTest extends ModelFixture {
     }
 
     @Test
-    void a_quorum_that_lacks_the_writes_of_the_backup_keeps_the_API_off() {
+    void a_plain_yes_keeps_the_API_off_next_to_a_quorum_that_lacks_the_writes_of_the_backup() {
         start("CURRENT CURRENT CURRENT", "MISSING", "NEWER");
         stopEtcd();
         outage.mayStopApi = true;
@@ -69,7 +69,7 @@ class GateTest extends ModelFixture {
                         .nth(1)
                         .before(call -> List.of("a", "b", "c").forEach(this::loseLateKeys));
 
-        Harness.Ran stopped = confirm().mustEnd("partial", 21);
+        Harness.Ran stopped = outage.recover("--yes").mustEnd("partial", 21);
 
         assertTrue(rollback.hasApplied());
         assertTrue(stopped.warnings().contains("BACKUP_NEWER"), stopped.shown());
@@ -151,7 +151,7 @@ class GateTest extends ModelFixture {
     }
 
     @Test
-    void a_rebuild_of_events_asks_before_it_stops_the_API_for_a_bump() {
+    void an_unreadable_backup_of_events_neither_asks_nor_stops_the_API() {
         start("CURRENT CURRENT CURRENT", "MISSING", "OLDER");
         List.of("b", "c").forEach(name -> outage.nodes.member("events", name).disk().setAside());
         outage.nodes.hosts().forEach(host -> host.reported.add("api_ready=yes"));
@@ -160,9 +160,7 @@ class GateTest extends ModelFixture {
                 .forEach(outage.account.cloud()::put);
         assertTrue(screen().contains("Up, and it stays up."), screen());
 
-        Harness.Ran ran = confirm().mustEnd("partial", 21);
-
-        assertTrue(ran.err().contains("stop the Kubernetes API"), ran.shown());
+        Harness.Ran ran = confirm().mustEnd("done", 0);
         assertFalse(outage.nodes.changes.contains("stop_api_servers"), ran.shown());
     }
 

@@ -107,9 +107,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                         .plans(
                                 earlier.etcd(),
                                 other ->
-                                        !earlier.isGoBack()
-                                                && !other.keepsData()
-                                                && kept.covers(other, plan));
+                                        earlier.isGoBack() == other.isGoBack() && !other.keepsData() && kept.covers(other, plan));
         return !earlier.keepsData()
                 && !isReplaced
                 && known.stream().noneMatch(other -> other.key().equals(earlier.key()));

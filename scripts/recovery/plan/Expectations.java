@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.state.Rebuild;
 import cluster.Problem;
 import cluster.ProblemCode;
 
@@ -53,7 +54,11 @@ public final class Expectations {
                 any -> now.oldestDataDirectory(etcd).filter(taken::isBefore).isEmpty());
     }
 
-    /** Revisions count within one history, which a switch by this recovery continues. */
+    /** Whether it replaces a quorum with a later copy of its history, and no member has more. */
+static boolean isMetBy(Rebuild rebuild, Observation now) {
+return now.leads().isEmpty() && missed(rebuild.etcd(), now).filter(data -> data.name().equals(rebuild.data().name())).filter(data -> isComparable(data, rebuild.etcd(), now)).isPresent(); }
+
+/** Revisions count within one history, which a switch by this recovery continues. */
     private static boolean isComparable(ExpectedData data, String etcd, Observation now) {
         EtcdRecord record = now.record().of(etcd);
         return data.identity() == null

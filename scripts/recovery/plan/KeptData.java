@@ -19,9 +19,10 @@ import java.util.Set;
  * or those of the quorum that has served since. Any method may follow that accounts for them.
  *
  * @param isReviewed false for a plain --yes, and for a run that only continues a confirmation
+ * @param hasServedApi whether an API server may have used a quorum of main in this run
  */
-public record KeptData(boolean isReviewed, Map<String, List<DataCopy>> byEtcd) {
-    public static final KeptData UNREVIEWED = new KeptData(false, Map.of());
+public record KeptData(boolean isReviewed, boolean hasServedApi, Map<String, List<DataCopy>> byEtcd) {
+    public static final KeptData UNREVIEWED = new KeptData(false, false, Map.of());
 
     public static KeptData of(RecoveryPlan reviewed) {
         Map<String, List<DataCopy>> byEtcd = new HashMap<>();
@@ -30,7 +31,7 @@ public record KeptData(boolean isReviewed, Map<String, List<DataCopy>> byEtcd) {
             selection.used().ifPresent(copies::add);
             byEtcd.put(selection.ranking().etcd(), copies);
         }
-        return new KeptData(!reviewed.isAbort(), byEtcd).after(reviewed.now());
+        return new KeptData(!reviewed.isAbort(), false, byEtcd).after(reviewed.now());
     }
 
     /** The writes that a quorum accepts are a new copy. */
@@ -53,7 +54,8 @@ public record KeptData(boolean isReviewed, Map<String, List<DataCopy>> byEtcd) {
                                 .toList());
             }
         }
-        return new KeptData(isReviewed, all);
+        boolean servesApi = now.serves("main") && !now.isApiHeld();
+return new KeptData(isReviewed, hasServedApi || servesApi, all);
     }
 
     /** Whether a loss in this etcd cluster needs no question. */
@@ -61,13 +63,16 @@ public record KeptData(boolean isReviewed, Map<String, List<DataCopy>> byEtcd) {
         return isReviewed && Observation.isExpendable(etcd);
     }
 
-    boolean covers(Rebuild rebuild, RecoveryPlan plan) {
-        String etcd = rebuild.etcd();
-        boolean keepsAll =
-                !byEtcd.getOrDefault(etcd, List.of()).isEmpty() && lost(etcd, plan).isEmpty();
-        return isReviewed
-                && (rebuild.keepsData() || !rebuild.isGoBack() && (mayLose(etcd) || keepsAll));
-    }
+boolean covers(Rebuild rebuild, RecoveryPlan plan) {
+ String etcd = rebuild.etcd();
+ if (!isReviewed || rebuild.keepsData()) { return isReviewed; }
+ if (rebuild.isGoBack()) {
+  // A remount changes which members it replaces, and not the data that it restores.
+  return plan.now().record().of(etcd).hasFailedVolume();
+ }
+ boolean keepsAll = !byEtcd.getOrDefault(etcd, List.of()).isEmpty() && lost(etcd, plan).isEmpty();
+ return mayLose(etcd) || keepsAll || !hasServedApi && Expectations.isMetBy(rebuild, plan.now());
+}
 
     /** A copy that the plan neither includes, nor compares for its {@link CopyList}. */
     Optional<DataCopy> lost(String etcd, RecoveryPlan plan) {

@@ -93,12 +93,14 @@ public final class Ranking {
         return ordered;
     }
 
-    Optional<DataCopy> best() {
-        return newestFirst(
-                        current.stream().filter(copy -> standing(copy) == Standing.USABLE).toList())
-                .stream()
-                .findFirst();
-    }
+/** A copy that a survivor includes never wins, whatever is known about the other survivors. */
+Optional<DataCopy> best() {
+List<DataCopy> usable = new ArrayList<>(current);
+usable.removeIf(copy -> standing(copy) != Standing.USABLE);
+usable.removeIf(copy -> !copy.is(Kind.MEMBER) && isInSurvivor(copy));
+return newestFirst(usable).stream().findFirst(); }
+
+boolean isInSurvivor(DataCopy copy) { return survivors().stream().anyMatch(each -> each.includes(copy)); }
 
     /** The intact members of the current history. */
     List<DataCopy> survivors() {
@@ -112,7 +114,7 @@ public final class Ranking {
     /** The copies of the current history that may have writes which this one lacks. */
     List<DataCopy> notIncludedIn(DataCopy used) {
         return current.stream()
-                .filter(copy -> !copy.is(Kind.MEMBER) && !copy.equals(used) && !used.includes(copy))
+                .filter(copy -> !copy.is(Kind.MEMBER) || !used.is(Kind.MEMBER)).filter(copy -> !copy.equals(used) && !used.includes(copy))
                 .toList();
     }
 
@@ -142,7 +144,7 @@ public final class Ranking {
         if (!copy.isRead()) {
             return Standing.UNUSABLE;
         }
-        if (survivors().stream().anyMatch(survivor -> survivor.includes(copy))) {
+        if (isInSurvivor(copy)) {
             return Standing.USABLE;
         }
         if (!survivors().stream().allMatch(DataCopy::isRead)) {

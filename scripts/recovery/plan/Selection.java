@@ -42,8 +42,7 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
                 .filter(copy -> copy.isRead() && ranking.standing(copy) != Standing.OTHER_CLUSTER)
                 .anyMatch(
                         copy ->
-                                ranking.survivors().stream()
-                                        .noneMatch(survivor -> survivor.includes(copy)));
+                                !ranking.isInSurvivor(copy));
     }
 
     /** Whether an absent member could return with writes that the used copy lacks. */

@@ -25,7 +25,7 @@ record SnapshotWaits(Wiring tools, Watch seen, Progress progress) {
         List<ListedCopy> copies = seen.plan().copies().awaited();
         copies.forEach(copy -> progress.detail(copy.message().summary()));
         boolean isApiUp = seen.now().isApiUp();
-        if (!isApiUp) {
+        if (isApiUp) { progress.detail("The Kubernetes API stays up meanwhile"); } else {
             seen.plan().copyAtHand(copies.get(0).etcd()).ifPresent(this::offer);
         }
         await(

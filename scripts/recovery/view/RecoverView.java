@@ -203,10 +203,10 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
             return "Possible. Another copy may have writes that the quorum lacks.";
         }
         if (run.plan().fallback().isPresent()) {
-            return "None if the remount works. If it shows older data, you are asked first.";
+            return "None if the remount works. Otherwise the newest copy is used.";
         }
         if (run.plan().has(Action.REMOUNT_FAILED) && !run.plan().strategy().endsWithQuestion()) {
-            return "None. If a remount fails or shows older data, you are asked before any loss.";
+            return "None. If a remount fails, you are asked before a copy is given up.";
         }
         return run.plan().strategy().endsWithQuestion()
                 ? "Unknown. It depends on your decision."
