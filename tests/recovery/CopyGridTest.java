@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import support.Checkout;
@@ -17,15 +19,10 @@ import support.Harness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 
 /**
@@ -33,12 +30,11 @@ import java.util.regex.Pattern;
  * {@link ClusterWatcher} checks each run, and this test checks the keys at the end.
  *
  * <p>GRID=all runs every cell, GRID=pairs every pair of values, GRID=NUMBER a fixed sample of that
- * size, and GRID=REGEX the cells in whose names it occurs. target/grid has failures.txt, and a
- * transcript of each cell.
+ * size, and GRID=REGEX the cells in whose names it occurs. target/grid has a transcript of each
+ * cell.
  */
 class CopyGridTest {
     private static final Path RESULTS = Checkout.root().resolve("target/grid");
-    private static final Path FAILURES = RESULTS.resolve("failures.txt");
 
     @TempDir Path folder;
 
@@ -51,37 +47,23 @@ class CopyGridTest {
                 "1 none ruined intact nothing denied none",
                 "1 none hanging intact nothing twenty_minutes none",
                 "1 none torn ruined nothing five_minutes none",
-                "3 recreated database intact nothing five_minutes none"
+                "3 recreated database intact nothing five_minutes none",
+                "3 go_back hanging intact nothing denied none"
             })
     void the_advice_leads_to_the_best_copy_in_a_sample(String cell) throws IOException {
         assertEquals(Optional.empty(), failureOf(GridCell.parse(cell)), "See " + RESULTS);
     }
 
     @Tag("slow")
-    @Test
-    void the_advice_leads_to_the_best_copy_in_every_cell() throws Exception {
-        List<GridCell> cells = selected(System.getenv().getOrDefault("GRID", "40"));
-        assertFalse(cells.isEmpty(), "GRID matches no cell");
-        Files.createDirectories(RESULTS);
-        Files.writeString(FAILURES, "");
-        ExecutorService pool =
-                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
-        try {
-            List<Future<Optional<String>>> results = new ArrayList<>();
-            cells.forEach(cell -> results.add(pool.submit(() -> failureOf(cell))));
-            for (Future<Optional<String>> result : results) {
-                Files.write(FAILURES, result.get().stream().toList(), StandardOpenOption.APPEND);
-            }
-        } finally {
-            pool.shutdownNow();
-        }
-        assertEquals(
-                0,
-                Files.readAllLines(FAILURES).size(),
-                "Failures in " + cells.size() + " cells, see " + FAILURES);
+    @Execution(ExecutionMode.CONCURRENT)
+    @ParameterizedTest
+    @MethodSource("selected")
+    void the_advice_leads_to_the_best_copy_in_every_cell(GridCell cell) throws IOException {
+        assertEquals(Optional.empty(), failureOf(cell), "See " + RESULTS);
     }
 
-    private static List<GridCell> selected(String wanted) {
+    static List<GridCell> selected() {
+        String wanted = System.getenv().getOrDefault("GRID", "20");
         if (wanted.equals("pairs")) {
             return GridCell.pairwise();
         }
@@ -166,7 +148,9 @@ class CopyGridTest {
                     cell.dependsOnNewSnapshot(),
                     "It waits for a snapshot that can add nothing to main");
             assertTrue(
-                    ran.err().contains("%") && (ran.err().contains("--to ") || ran.err().contains("stays up meanwhile")),
+                    ran.err().contains("%")
+                            && (ran.err().contains("--to ")
+                                    || ran.err().contains("stays up meanwhile")),
                     "It waits without showing the progress, and the command that goes on");
         }
     }

@@ -10,6 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import practice.NewSnapshots;
+import practice.VolumeFailure;
 import practice.World;
 import practice.Worlds;
 
@@ -213,7 +215,11 @@ class FailedVolumesTest extends ModelFixture {
     }
 
     @Test
-    void it_asks_again_if_the_survivor_is_lost_during_the_remount() { fail(TWO, "io_errors,permanent,snapshot=fails");
+    void it_asks_again_if_the_survivor_is_lost_during_the_remount() {
+        fail(TWO, "ruined");
+        outage.account
+                .cloud()
+                .newSnapshots(new NewSnapshots(Duration.ZERO, VolumeFailure.Snapshot.FAILS, false));
         outage.nodes.on("release_failed").nth(2).after(call -> disk("a").setAside());
 
         Harness.Ran ran = confirm().mustEnd("partial", 21);
@@ -259,10 +265,14 @@ class FailedVolumesTest extends ModelFixture {
     }
 
     @Test
-void a_snapshot_is_awaited_for_as_long_as_it_makes_progress() {
-failWithSlowSnapshots("FAILED", 20); disk("a").hasBadInode = true;
-assertEquals(List.of("all_since_snapshot"), outage.recover().texts("if_remount_fails", "data_loss"));
-assertRecovers(Combination.ALL); }
+    void a_snapshot_is_awaited_for_as_long_as_it_makes_progress() {
+        failWithSlowSnapshots("FAILED", 20);
+        disk("a").hasBadInode = true;
+        assertEquals(
+                List.of("all_since_snapshot"),
+                outage.recover().texts("if_remount_fails", "data_loss"));
+        assertRecovers(Combination.ALL);
+    }
 
     @Test
     void a_remount_that_finds_no_data_gives_up_no_more_than_a_failed_one() {

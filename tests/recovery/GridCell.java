@@ -120,8 +120,11 @@ record GridCell(
     /** Whether only a snapshot can show what a failed volume of main has. */
     boolean dependsOnNewSnapshot() {
         // A member that has joined lately can have given a stale one its quorum.
-boolean isQuorumInDoubt = members > 1 && past == Past.REPLACED_MEMBER && (fault == Fault.READ_ONLY || fault == Fault.TORN);
-return fault == Fault.RUINED || fault == Fault.HANGING || isQuorumInDoubt;
+        boolean isQuorumInDoubt =
+                members > 1
+                        && past == Past.REPLACED_MEMBER
+                        && (fault == Fault.READ_ONLY || fault == Fault.TORN);
+        return fault == Fault.RUINED || fault == Fault.HANGING || isQuorumInDoubt;
     }
 
     boolean isWiped() {

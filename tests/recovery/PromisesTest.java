@@ -227,7 +227,8 @@ class PromisesTest extends ModelFixture {
         begin("CURRENT CURRENT CURRENT", "read_only");
         add(Complication.STALE_READ_ONLY, "c");
         add(Complication.WIPED, "a", "b");
-        outage.nodes.on("stage_database").fail(); confirm().mustEnd("partial", 21);
+        outage.nodes.on("stage_database").fail();
+        confirm().mustEnd("partial", 21);
 
         outage.recover("--abort", "--yes").mustEnd("refused", 20);
         confirm("--to", ModelOutage.timeOf(5) + "-000001").mustEnd("partial", 21);

@@ -468,7 +468,7 @@ class RecoverTest extends RecoverFixture {
         String progress = recover("--yes").mustEnd("done", 0).err();
         assertTrue(
                 progress.matches(
-                        "(?s).*\\(main a\\) as (snap-\\w+).*Waiting to read \\1\nStep 3.*"),
+                        "(?s).*\\(main a\\) as (snap-\\w+).*Waiting to read \\1 \\(\\d+%\\)\nStep 3.*"),
                 progress);
     }
 

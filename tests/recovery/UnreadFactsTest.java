@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Worlds;
 
@@ -40,10 +41,11 @@ class UnreadFactsTest extends RecoverFixture {
         assertNothingChanged();
     }
 
-    @Test
-    void a_gap_that_a_second_look_closes_stops_nothing() {
+    @ParameterizedTest
+    @ValueSource(strings = {"VOLUME.unread=stat failed", "main.kube_system="})
+    void a_gap_that_a_second_look_closes_stops_nothing(String line) {
         start(HEALTHY);
-        nodes.host(NODE).reported.add(main("c") + ".unread=stat failed");
+        nodes.host(NODE).reported.add(line.replace("VOLUME", main("c")));
         nodes.on(call -> call.nodes().contains(NODE)).after(call -> forgetReported());
 
         recover().mustEnd("healthy", 0);

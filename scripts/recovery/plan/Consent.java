@@ -85,7 +85,11 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                                                 || previous.failedVolumes().isEmpty()
                                                         && !kept.mayLose(earlier.etcd()))
                         .anyMatch(this::isDropped);
-        if (hasChanged || plan.isAbort() != previous.isAbort()) {
+        // A plan that waits for a copy is provisional.
+        boolean wasFinal =
+                previous.copies().awaited().isEmpty()
+                        || previous.rebuilds().stream().anyMatch(Rebuild::isGoBack);
+        if (hasChanged && wasFinal || plan.isAbort() != previous.isAbort()) {
             return Optional.of(
                     new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again."));
         }
@@ -107,7 +111,9 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                         .plans(
                                 earlier.etcd(),
                                 other ->
-                                        earlier.isGoBack() == other.isGoBack() && !other.keepsData() && kept.covers(other, plan));
+                                        earlier.isGoBack() == other.isGoBack()
+                                                && !other.keepsData()
+                                                && kept.covers(other, plan));
         return !earlier.keepsData()
                 && !isReplaced
                 && known.stream().noneMatch(other -> other.key().equals(earlier.key()));
@@ -239,7 +245,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
         return new Confirmation(
                 time.toEpochMilli(),
                 plans,
-                rebuildKeys(),
+                new TreeSet<>(plan.keys()),
                 stops,
                 risks,
                 points,
@@ -256,10 +262,6 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                 .forEach(rebuild -> keys.remove(rebuild.key()));
         plan.keys().stream().filter(given().rebuilds()::contains).forEach(keys::add);
         return given().withRebuilds(keys).withVolumes(volumes());
-    }
-
-    private Set<String> rebuildKeys() {
-        return new TreeSet<>(plan.keys());
     }
 
     private Set<String> volumes() {

@@ -48,7 +48,9 @@ record DataDoubts(RebuildSources sources, Observation now) {
     /** If no member, snapshot or backup of the present etcd cluster can be read. */
     Optional<Choice> lastResort(String etcd) throws Halt {
         Optional<FormerCluster> own =
-                etcd.equals(Reset.ETCD) ? Trashcans.of(sources, now).own() : Optional.empty();
+                etcd.equals(Reset.ETCD)
+                        ? Trashcans.of(sources, now).withSuccessors().own()
+                        : Optional.empty();
         if (own.isEmpty()) {
             return Optional.empty();
         }

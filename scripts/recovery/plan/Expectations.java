@@ -1,6 +1,5 @@
 package scripts.recovery.plan;
 
-import scripts.recovery.state.Rebuild;
 import cluster.Problem;
 import cluster.ProblemCode;
 
@@ -10,6 +9,7 @@ import scripts.recovery.state.ExpectedData;
 import scripts.recovery.state.Identity;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,15 +50,23 @@ public final class Expectations {
         }
         // A restore or an upgrade since the copy was taken has replaced it on purpose.
         Instant taken = Instant.ofEpochMilli(expected.get().at());
-        return expected.filter(
-                any -> now.oldestDataDirectory(etcd).filter(taken::isBefore).isEmpty());
+        Optional<Instant> replacedAt =
+                now.oldestDataDirectory(etcd)
+                        .filter(taken::isBefore)
+                        .filter(now.record().startedAt()::isAfter);
+        return replacedAt.isPresent() ? Optional.empty() : expected;
     }
 
     /** Whether it replaces a quorum with a later copy of its history, and no member has more. */
-static boolean isMetBy(Rebuild rebuild, Observation now) {
-return now.leads().isEmpty() && missed(rebuild.etcd(), now).filter(data -> data.name().equals(rebuild.data().name())).filter(data -> isComparable(data, rebuild.etcd(), now)).isPresent(); }
+    static boolean isMetBy(Rebuild rebuild, Observation now) {
+        return now.leads().isEmpty()
+                && missed(rebuild.etcd(), now)
+                        .filter(data -> data.name().equals(rebuild.data().name()))
+                        .filter(data -> isComparable(data, rebuild.etcd(), now))
+                        .isPresent();
+    }
 
-/** Revisions count within one history, which a switch by this recovery continues. */
+    /** Revisions count within one history, which a switch by this recovery continues. */
     private static boolean isComparable(ExpectedData data, String etcd, Observation now) {
         EtcdRecord record = now.record().of(etcd);
         return data.identity() == null

@@ -21,7 +21,8 @@ import java.util.Set;
  * @param isReviewed false for a plain --yes, and for a run that only continues a confirmation
  * @param hasServedApi whether an API server may have used a quorum of main in this run
  */
-public record KeptData(boolean isReviewed, boolean hasServedApi, Map<String, List<DataCopy>> byEtcd) {
+public record KeptData(
+        boolean isReviewed, boolean hasServedApi, Map<String, List<DataCopy>> byEtcd) {
     public static final KeptData UNREVIEWED = new KeptData(false, false, Map.of());
 
     public static KeptData of(RecoveryPlan reviewed) {
@@ -55,7 +56,7 @@ public record KeptData(boolean isReviewed, boolean hasServedApi, Map<String, Lis
             }
         }
         boolean servesApi = now.serves("main") && !now.isApiHeld();
-return new KeptData(isReviewed, hasServedApi || servesApi, all);
+        return new KeptData(isReviewed, hasServedApi || servesApi, all);
     }
 
     /** Whether a loss in this etcd cluster needs no question. */
@@ -63,16 +64,21 @@ return new KeptData(isReviewed, hasServedApi || servesApi, all);
         return isReviewed && Observation.isExpendable(etcd);
     }
 
-boolean covers(Rebuild rebuild, RecoveryPlan plan) {
- String etcd = rebuild.etcd();
- if (!isReviewed || rebuild.keepsData()) { return isReviewed; }
- if (rebuild.isGoBack()) {
-  // A remount changes which members it replaces, and not the data that it restores.
-  return plan.now().record().of(etcd).hasFailedVolume();
- }
- boolean keepsAll = !byEtcd.getOrDefault(etcd, List.of()).isEmpty() && lost(etcd, plan).isEmpty();
- return mayLose(etcd) || keepsAll || !hasServedApi && Expectations.isMetBy(rebuild, plan.now());
-}
+    boolean covers(Rebuild rebuild, RecoveryPlan plan) {
+        String etcd = rebuild.etcd();
+        if (!isReviewed || rebuild.keepsData()) {
+            return isReviewed;
+        }
+        if (rebuild.isGoBack()) {
+            // A remount changes which members it replaces, and not the data that it restores.
+            return plan.now().record().of(etcd).hasFailedVolume();
+        }
+        boolean keepsAll =
+                !byEtcd.getOrDefault(etcd, List.of()).isEmpty() && lost(etcd, plan).isEmpty();
+        return mayLose(etcd)
+                || keepsAll
+                || !hasServedApi && Expectations.isMetBy(rebuild, plan.now());
+    }
 
     /** A copy that the plan neither includes, nor compares for its {@link CopyList}. */
     Optional<DataCopy> lost(String etcd, RecoveryPlan plan) {
@@ -103,7 +109,11 @@ boolean covers(Rebuild rebuild, RecoveryPlan plan) {
                 || selection
                         .get()
                         .ranking()
-                        .named(kept.name())
-                        .anyMatch(copy -> kept.position().isEmpty() || copy.includes(kept));
+                        .readingsOf(kept.name())
+                        .anyMatch(
+                                copy ->
+                                        kept.position().isEmpty()
+                                                || copy.includes(kept)
+                                                || copy.is(DataCopy.Kind.ABSENT_MEMBER));
     }
 }

@@ -55,7 +55,7 @@ final class Methods {
 
     Choice fromBestCopy() throws Halt {
         // A restore of volumes would keep the same data, and need a confirmation of its own.
-        boolean mayRestoreVolumes = keepsIds() && !now.record().confirmation().hasRejoinOf(name);
+        boolean mayRestoreVolumes = keepsIds() && !now.record().confirmation().hasRebuildOf(name);
         return fromBestCopy(mayRestoreVolumes ? setOfVolumeRestore() : Optional.empty());
     }
 

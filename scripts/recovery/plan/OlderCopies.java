@@ -12,6 +12,7 @@ import image.KubeSystem;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Identity;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -43,7 +44,12 @@ record OlderCopies(RebuildSources sources, Observation now) {
         if (isOld || selection.used().isEmpty()) {
             return List.of();
         }
-        List<String> older = before(identityOf(choice));
+        List<String> older = new ArrayList<>(before(identityOf(choice)));
+        // A database looks blank if all its writes are still in the WAL.
+        Identity kept = selection.used().get().identity();
+        selection.ranking().copies().stream()
+                .filter(copy -> copy.identity().matches(kept))
+                .forEach(copy -> older.remove(copy.data().name()));
         String summary =
                 "The plan keeps a cluster that is younger than "
                         + String.join(" and ", older)
@@ -90,8 +96,8 @@ record OlderCopies(RebuildSources sources, Observation now) {
         } catch (UnusableCopy damaged) {
             // The quorum shows it later.
         }
-        return backup.filter(copy -> copy.revision() == 1).isPresent()
-                ? ClusterIdentity.BLANK
+        return backup.isPresent() && used.is(DataCopy.Kind.SNAPSHOT)
+                ? sources.identity(used.data(), now)
                 : ClusterIdentity.UNKNOWN;
     }
 
@@ -122,7 +128,7 @@ record OlderCopies(RebuildSources sources, Observation now) {
                 namespace.isPresent()
                         && directory.equals(Optional.of(born))
                         && Trashed.of(ETCD, now).isEmpty();
-        List<String> names = new ArrayList<>();
+        List<Rebuild.Data> found = new ArrayList<>();
         for (List<Rebuild.Data> listing : List.of(backupsBefore(born), snapshotsBefore(born))) {
             for (Rebuild.Data copy : listing) {
                 ClusterIdentity older =
@@ -131,12 +137,13 @@ record OlderCopies(RebuildSources sources, Observation now) {
                     return List.of();
                 }
                 if (!older.isBlank()) {
-                    names.add(copy.name());
+                    found.add(copy);
                     break;
                 }
             }
         }
-        return names;
+        found.sort(Comparator.comparing(Rebuild.Data::at).reversed());
+        return found.stream().map(Rebuild.Data::name).toList();
     }
 
     private boolean isLongAgo(Instant time) {

@@ -93,14 +93,17 @@ public final class Ranking {
         return ordered;
     }
 
-/** A copy that a survivor includes never wins, whatever is known about the other survivors. */
-Optional<DataCopy> best() {
-List<DataCopy> usable = new ArrayList<>(current);
-usable.removeIf(copy -> standing(copy) != Standing.USABLE);
-usable.removeIf(copy -> !copy.is(Kind.MEMBER) && isInSurvivor(copy));
-return newestFirst(usable).stream().findFirst(); }
+    /** A copy that a survivor includes never wins, whatever is known about the other survivors. */
+    Optional<DataCopy> best() {
+        List<DataCopy> usable = new ArrayList<>(current);
+        usable.removeIf(copy -> standing(copy) != Standing.USABLE);
+        usable.removeIf(copy -> !copy.is(Kind.MEMBER) && isInSurvivor(copy));
+        return newestFirst(usable).stream().findFirst();
+    }
 
-boolean isInSurvivor(DataCopy copy) { return survivors().stream().anyMatch(each -> each.includes(copy)); }
+    boolean isInSurvivor(DataCopy copy) {
+        return survivors().stream().anyMatch(each -> each.includes(copy));
+    }
 
     /** The intact members of the current history. */
     List<DataCopy> survivors() {
@@ -114,7 +117,8 @@ boolean isInSurvivor(DataCopy copy) { return survivors().stream().anyMatch(each 
     /** The copies of the current history that may have writes which this one lacks. */
     List<DataCopy> notIncludedIn(DataCopy used) {
         return current.stream()
-                .filter(copy -> !copy.is(Kind.MEMBER) || !used.is(Kind.MEMBER)).filter(copy -> !copy.equals(used) && !used.includes(copy))
+                .filter(copy -> !copy.is(Kind.MEMBER) || !used.is(Kind.MEMBER))
+                .filter(copy -> !copy.equals(used) && !used.includes(copy))
                 .toList();
     }
 
@@ -199,5 +203,14 @@ boolean isInSurvivor(DataCopy copy) { return survivors().stream().anyMatch(each 
     /** A member's WAL, and what was saved from it, share their name. */
     Stream<DataCopy> named(String name) {
         return current.stream().filter(copy -> copy.name().equals(name));
+    }
+
+    /** The same, and the snapshot that stands for the volume of an absent member. */
+    Stream<DataCopy> readingsOf(String name) {
+        Stream<DataCopy> absent =
+                current.stream()
+                        .filter(copy -> copy.is(Kind.ABSENT_MEMBER))
+                        .filter(copy -> copy.volume().map(Volume::id).equals(Optional.of(name)));
+        return Stream.concat(named(name), absent);
     }
 }

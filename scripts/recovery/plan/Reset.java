@@ -5,6 +5,7 @@ import cluster.ProblemCode;
 
 import image.ClusterIdentity;
 import image.KeyCopy;
+import image.KubeSystem;
 import image.Revisions.Revision;
 
 import scripts.recovery.state.EtcdRecord;
@@ -59,6 +60,11 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
             throws Halt {
         Optional<ClusterIdentity> served = answering(now).map(node -> identity(node, now));
         if (served.isEmpty() || OlderCopies.areGivenUp(now)) {
+            return Optional.empty();
+        }
+        // After a restore, only the namespace can show how old the cluster is.
+        boolean isUndated = served.get().namespace().flatMap(KubeSystem::createdAt).isEmpty();
+        if (isUndated && Trashcans.of(sources, now).own().isPresent()) {
             return Optional.empty();
         }
         List<String> older = new OlderCopies(sources, now).before(served.get());
@@ -123,7 +129,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
         }
         Trashcans trashcans = Trashcans.of(sources, now);
         if (restored.isPresent() && trashcans.isPartial(restored.get())) {
-            return Optional.of(new Reset(trashcans, restored, List.of()));
+            return Optional.of(new Reset(trashcans.withSuccessors(), restored, List.of()));
         }
         if (replacing.isPresent() && !trashcans.areContinuedBy(replacing.get(), now.time())) {
             return Optional.of(new Reset(trashcans.withSuccessors(), Optional.empty(), List.of()));

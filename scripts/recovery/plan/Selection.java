@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.Content;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.RaftPosition;
@@ -40,9 +41,7 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
     boolean maySurvivorsBeBehind() {
         return ranking.copies().stream()
                 .filter(copy -> copy.isRead() && ranking.standing(copy) != Standing.OTHER_CLUSTER)
-                .anyMatch(
-                        copy ->
-                                !ranking.isInSurvivor(copy));
+                .anyMatch(copy -> !ranking.isInSurvivor(copy));
     }
 
     /** Whether an absent member could return with writes that the used copy lacks. */
@@ -101,12 +100,14 @@ public record Selection(Ranking ranking, Optional<DataCopy> used) {
                 other.kind() == unread.kind()
                         && other.member().equals(unread.member())
                         && other.volume().equals(unread.volume());
-        boolean isOfSameSet = other.data().name().equals(unread.data().name());
-        return isUsed && isOfSameSet && !other.isRead()
-                || other.seenAt().isAfter(unread.seenAt())
-                        && (isUsed && !isOfSameSet
-                                || isOfQuorum
-                                || isOfSameSource && other.isRead());
+        if (isOfQuorum || isOfSameSource && other.isRead()) {
+            return other.seenAt().isAfter(unread.seenAt());
+        }
+        boolean isRestoredTogether =
+                !other.isRead() && other.data().name().equals(unread.data().name());
+        return isUsed
+                && (isRestoredTogether
+                        || other.seenAt().minus(Content.ONE_SET).isAfter(unread.seenAt()));
     }
 
     /** If so, no snapshot of this volume has later writes. */

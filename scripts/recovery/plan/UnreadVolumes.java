@@ -9,6 +9,7 @@ import cluster.Volume;
 import scripts.recovery.plan.ListedCopy.Obstacle;
 import scripts.recovery.plan.ListedCopy.Standing;
 import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Lead;
 import scripts.recovery.state.MemberDisk;
@@ -75,7 +76,14 @@ record UnreadVolumes(RebuildSources sources, Observation now, Choice choice) {
                         && copy.volume().isPresent()
                         && now.record().isOpen()
                         && !snapshot.startAt().isBefore(begun);
-        if (isSafetyCopy || wasRead(volume) || now.record().of(etcd()).isOfFailedVolume(snapshot)) {
+        EtcdRecord record = now.record().of(etcd());
+        boolean wasWiped = record.walEnds().containsKey(copy.member()) && isEmpty(volume);
+        boolean isListed =
+                record.volumeRepair(volume)
+                        .flatMap(each -> each.snapshot(now.facts()))
+                        .equals(Optional.of(snapshot));
+        boolean addsNothing = isSafetyCopy && !wasWiped && !record.isOfFailedVolume(snapshot);
+        if (addsNothing || isListed || wasRead(volume)) {
             return Optional.empty();
         }
         return Optional.of(
@@ -98,6 +106,12 @@ record UnreadVolumes(RebuildSources sources, Observation now, Choice choice) {
                                         disk.is(MemberDisk.Kind.EMPTY)
                                                 && emptied.contains(disk.member()))
                         .isPresent();
+    }
+
+    private boolean isEmpty(String volume) {
+        return now.mounted(etcd(), volume)
+                .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
+                .isPresent();
     }
 
     private boolean isRanked(Snapshot snapshot) {

@@ -1,6 +1,7 @@
 package scripts.recovery.run;
 
 import cluster.Snapshot;
+import cluster.VolumeHealth;
 
 import scripts.recovery.plan.ListedCopy;
 import scripts.recovery.state.Halt;
@@ -9,11 +10,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /** Waits for snapshots while they make progress. AWS does not say that each one completes. */
 record SnapshotWaits(Wiring tools, Watch seen, Progress progress) {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final Duration PATIENCE_FOR_FAILED_DEVICE = Duration.ofMinutes(3);
     private static final Duration PATIENCE_WHILE_API_IS_UP = Duration.ofMinutes(30);
 
     /** A plain --yes has nobody to ask. */
@@ -25,12 +29,31 @@ record SnapshotWaits(Wiring tools, Watch seen, Progress progress) {
         List<ListedCopy> copies = seen.plan().copies().awaited();
         copies.forEach(copy -> progress.detail(copy.message().summary()));
         boolean isApiUp = seen.now().isApiUp();
-        if (isApiUp) { progress.detail("The Kubernetes API stays up meanwhile"); } else {
+        if (isApiUp) {
+            progress.detail("The Kubernetes API stays up meanwhile");
+        } else {
             seen.plan().copyAtHand(copies.get(0).etcd()).ifPresent(this::offer);
         }
+        Duration patience =
+                copies.stream().allMatch(this::hasFailedDevice)
+                        ? PATIENCE_FOR_FAILED_DEVICE
+                        : PATIENCE;
         await(
                 copies.stream().map(copy -> copy.awaited().orElseThrow()).distinct().toList(),
-                isApiUp ? PATIENCE_WHILE_API_IS_UP : PATIENCE);
+                isApiUp ? PATIENCE_WHILE_API_IS_UP : patience);
+    }
+
+    /** If only the file system has failed, it is a snapshot like any other. */
+    private boolean hasFailedDevice(ListedCopy copy) {
+        Set<VolumeHealth> ofFileSystem =
+                Set.of(VolumeHealth.UNMOUNTABLE, VolumeHealth.READ_ONLY, VolumeHealth.RUINED);
+        Set<VolumeHealth> ofEc2 = Set.of(VolumeHealth.IMPAIRED, VolumeHealth.IO_DISABLED);
+        return !Collections.disjoint(ofEc2, seen.now().facts().signsOf(copy.name()))
+                || seen.record()
+                        .of(copy.etcd())
+                        .volumeRepair(copy.name())
+                        .filter(repair -> !ofFileSystem.contains(repair.health()))
+                        .isPresent();
     }
 
     private void offer(String copy) {

@@ -7,6 +7,7 @@ import store.BackupStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,10 +49,17 @@ public record Confirmation(
         return Instant.ofEpochMilli(at).plus(VALID_FOR).isBefore(now);
     }
 
-    /** Whether the operator has accepted a rejoin of this etcd cluster. */
-    public boolean hasRejoinOf(String etcd) {
-        String prefix = etcd + " " + Rebuild.Origin.SURVIVORS + " ";
-        return rebuilds.stream().anyMatch(key -> key.startsWith(prefix));
+    /** Whether the operator has accepted a rejoin or a switch of this etcd cluster. */
+    public boolean hasRebuildOf(String etcd) {
+        Set<Rebuild.Origin> origins =
+                EnumSet.of(
+                        Rebuild.Origin.SURVIVORS,
+                        Rebuild.Origin.LONE_SNAPSHOT,
+                        Rebuild.Origin.SNAPSHOT_SET,
+                        Rebuild.Origin.S3_BACKUP);
+        return rebuilds.stream()
+                .flatMap(key -> Rebuild.originIn(key, etcd).stream())
+                .anyMatch(origins::contains);
     }
 
     public Confirmation withRebuilds(Set<String> keys) {

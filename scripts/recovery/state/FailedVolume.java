@@ -235,7 +235,10 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         }
         Instant taken = snapshot().orElseThrow().startAt();
         Optional<Instant> backup = now.store(etcd).flatMap(BackupStore::newestAt);
-        return backup.filter(taken::isBefore).isEmpty()
-                && (repair().stage() == VolumeRepair.Stage.FOUND || isUnchangedByRemount());
+        VolumeRepair recorded = now.record().of(etcd).volumeRepair(id()).orElseThrow();
+        boolean isAsFound =
+                recorded.stage() == VolumeRepair.Stage.FOUND
+                        && recorded.health() == repair().health();
+        return backup.filter(taken::isBefore).isEmpty() && (isAsFound || isUnchangedByRemount());
     }
 }

@@ -9,6 +9,7 @@ import sets.RecoveryPoint.Source;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How one etcd cluster is rebuilt or repaired on the nodes, without restoring a quorum of volumes.
@@ -168,6 +169,14 @@ public record Rebuild(
                 survivors.toString(),
                 discarded.toString(),
                 token);
+    }
+
+    /** Empty unless this is the key of a rebuild of this etcd cluster. */
+    static Optional<Origin> originIn(String key, String etcd) {
+        List<String> fields = List.of(key.split(" ")).subList(0, 2);
+        return Stream.of(Origin.values())
+                .filter(origin -> fields.equals(List.of(etcd, origin.name())))
+                .findFirst();
     }
 
     Optional<Source> source() {
