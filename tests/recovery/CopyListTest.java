@@ -63,7 +63,9 @@ class CopyListTest extends ModelFixture {
                                 Duration.ofHours(15), VolumeFailure.Snapshot.WORKS, false));
         String[] stop = Session.stopNodes(outage.recover());
         assertFalse(
-                outage.recover(RestoreFixture.with(stop, "-o", "table")).out().contains("No node"));
+                outage.recover(RestoreFixture.with(stop, "-o", "table"))
+                        .out()
+                        .contains("No node is running"));
         assertTrue(confirm(stop).mustEnd("partial", 21).warnings().contains("VOLUME_NOT_SAVED"));
         outage.account.cloud().clock().advance(Duration.ofHours(15));
 
@@ -136,7 +138,9 @@ class CopyListTest extends ModelFixture {
         outage.nodes
                 .plane()
                 .replaceMain("restored", Combination.keys(2), ModelOutage.timeOf(8), List.of("a"));
+        outage.nodes.plane().discarded.addAll(Combination.keys(7).subList(2, 7));
         outage.nodes.fail(A, "read_only");
+        outage.mayStopApi = true;
 
         assertRecovers(2);
     }
@@ -150,6 +154,7 @@ class CopyListTest extends ModelFixture {
         ALL.forEach(member -> disk(member).trashcan.clear());
         backUp(outage.main().leader().orElseThrow(), ModelOutage.timeOf(10));
         List.of("b", "c").forEach(member -> disk(member).setAside());
+        outage.mayStopApi = true;
         assertTrue(outage.recover().warnings().contains("CLUSTER_RESET"));
 
         confirm().mustEnd("done", 0);

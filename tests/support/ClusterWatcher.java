@@ -107,6 +107,7 @@ public final class ClusterWatcher {
     private boolean hasMetFault;
     private boolean hasChosenData;
     private boolean keepsApiUp;
+    private boolean discardsServed;
     private boolean hadQuorum;
     private boolean wasApiOnData;
 
@@ -134,6 +135,7 @@ public final class ClusterWatcher {
                         .map(shown::get);
         confirmed.ifPresent(this::confirm);
         keepsApiUp = confirmed.filter(ShownReport::keepsApiUp).isPresent();
+        discardsServed = confirmed.filter(ShownReport::undoesReset).isPresent();
         hasChosenData |= given.containsAll(List.of("--to", "--yes"));
         ranBefore.clear();
         if (given.contains("--yes")) {
@@ -169,6 +171,10 @@ public final class ClusterWatcher {
             return;
         }
         boolean hasQuorum = cluster.hasQuorumOfMain();
+        discardsServed &= hasQuorum;
+        if (discardsServed) {
+            cluster.servedKeys().ifPresent(confirmations::giveUp);
+        }
         if (keepsApiUp && hadQuorum && !hasQuorum) {
             broken.add("Promise 1: the API was to stay up, and main lost its quorum at " + step);
         }

@@ -35,6 +35,11 @@ final class Confirmations {
         forgetQuestion();
     }
 
+    void giveUp(Set<String> keys) {
+        givenUp.addAll(keys);
+        givenUpIfUnread.addAll(keys);
+    }
+
     boolean cover(Copy copy, Set<String> served) {
         Set<String> accepted = copy.access() == Access.UNREAD ? givenUpIfUnread : givenUp;
         return copy.keys().stream().allMatch(key -> served.contains(key) || accepted.contains(key));

@@ -88,6 +88,11 @@ record ShownReport(boolean keepsApiUp, List<String> restored, List<Problem> prob
                 .collect(Collectors.joining("\n"));
     }
 
+    /** Such a plan says that it discards what the new cluster accepts until its stop. */
+    boolean undoesReset() {
+        return hasError("CLUSTER_RESET");
+    }
+
     boolean hasError(String codes) {
         return problems.stream()
                 .anyMatch(each -> each.severity().equals("error") && each.code().matches(codes));

@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Shows the best copies of each etcd cluster's data, and which one the plan uses. */
 record CopiesView(RecoveryPlan plan) {
@@ -41,17 +40,7 @@ record CopiesView(RecoveryPlan plan) {
                                 rows.values().stream().limit(MOST_ROWS).toList()));
             }
         }
-        List<Row> others =
-                excluded()
-                        .map(
-                                copy ->
-                                        Row.of(
-                                                copy.etcd(),
-                                                copy.name(),
-                                                RecoverReport.word(copy.standing())
-                                                        .replace('_', ' ')))
-                        .distinct()
-                        .toList();
+        List<Row> others = excluded().stream().map(Excluded::row).toList();
         if (!others.isEmpty()) {
             blocks.add(new Rows("Copies that may have other writes", others));
         }
@@ -115,16 +104,32 @@ record CopiesView(RecoveryPlan plan) {
         }
     }
 
-    private Stream<ListedCopy> excluded() {
-        return plan.copies().all().stream().filter(copy -> !copy.is(ListedCopy.Standing.INCLUDED));
+    /** A volume and its snapshots take one row. */
+    private record Excluded(String etcd, String name, String standing) {
+        Row row() {
+            return Row.of(etcd, name, standing.replace('_', ' '));
+        }
+    }
+
+    private List<Excluded> excluded() {
+        return plan.copies().all().stream()
+                .filter(copy -> !copy.is(ListedCopy.Standing.INCLUDED))
+                .map(
+                        each ->
+                                new Excluded(
+                                        each.etcd(),
+                                        each.name(),
+                                        RecoverReport.word(each.standing())))
+                .distinct()
+                .toList();
     }
 
     void fillExcluded(ArrayNode json) {
-        for (ListedCopy copy : excluded().toList()) {
+        for (Excluded copy : excluded()) {
             json.addObject()
-                    .put("etcd", copy.etcd())
-                    .put("name", copy.name())
-                    .put("standing", RecoverReport.word(copy.standing()));
+                    .put("etcd", copy.etcd)
+                    .put("name", copy.name)
+                    .put("standing", copy.standing);
         }
     }
 }
