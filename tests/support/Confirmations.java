@@ -3,6 +3,7 @@ package support;
 import support.ClusterWatcher.Access;
 import support.ClusterWatcher.Copy;
 
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -64,19 +65,21 @@ final class Confirmations {
                 .isPresent();
     }
 
-    /** It has later writes, or neither it nor its volume could be read yet. */
+    /** It has later writes, or its standing depends on a copy that could not be read yet. */
     private boolean isNews(Copy copy) {
         boolean isNew = atLastConfirmation.stream().noneMatch(old -> old.id().equals(copy.id()));
-        return atLastConfirmation.stream().noneMatch(old -> old.keys().containsAll(copy.keys()))
-                || atLastConfirmation.stream()
-                        .filter(
-                                old ->
-                                        old.access() == Access.AFTER_REMOUNT
-                                                || old.access() == Access.UNREAD)
-                        .anyMatch(
-                                old ->
-                                        isNew
-                                                ? copy.names().contains(old.id())
-                                                : old.id().equals(copy.id()));
+        for (Copy old : atLastConfirmation) {
+            boolean wasUnread =
+                    old.access() == Access.AFTER_REMOUNT || old.access() == Access.UNREAD;
+            boolean isSame = isNew ? copy.names().contains(old.id()) : old.id().equals(copy.id());
+            boolean isRival =
+                    !old.keys().isEmpty()
+                            && !copy.keys().isEmpty()
+                            && Collections.disjoint(old.keys(), copy.keys());
+            if (wasUnread && (isSame || isRival)) {
+                return true;
+            }
+        }
+        return atLastConfirmation.stream().noneMatch(old -> old.keys().containsAll(copy.keys()));
     }
 }

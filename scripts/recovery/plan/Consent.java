@@ -90,8 +90,9 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                 previous.copies().awaited().isEmpty()
                         || previous.rebuilds().stream().anyMatch(Rebuild::isGoBack);
         if (hasChanged && wasFinal || plan.isAbort() != previous.isAbort()) {
-            return Optional.of(
-                    new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again."));
+            String why = question().map(sentence -> sentence + " ").orElse("");
+            String message = "The plan has changed. " + why + "Review it again.";
+            return Optional.of(new Halt(ProblemCode.PLAN_DIFFERS, message));
         }
         boolean isHarmless =
                 plan.steps().get(0).action().has(Action.Effect.ONLY_SAVES) || plan.onlyLacksApi();
