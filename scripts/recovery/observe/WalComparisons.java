@@ -71,7 +71,15 @@ final class WalComparisons {
 
     /** No node can read a failed volume, so its snapshot answers. */
     private Optional<Lead> leadInSnapshot(FailedVolume failed) {
-        if (!failed.mayBeAheadOfQuorum() || !failed.isRecorded()) {
+        boolean isAwaited =
+                !readings.areSnapshotsRefused()
+                        && failed.snapshot()
+                                .filter(
+                                        each ->
+                                                each.isPending()
+                                                        && !failed.now().record().isStalled(each))
+                                .isPresent();
+        if (!failed.mayBeAheadOfQuorum() || !failed.isRecorded() || isAwaited) {
             return Optional.empty();
         }
         String etcd = failed.etcd();

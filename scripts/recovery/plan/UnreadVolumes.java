@@ -129,7 +129,7 @@ record UnreadVolumes(RebuildSources sources, Observation now, Choice choice) {
             return Optional.of(
                     Standings.ofLead(etcd(), volume.member(), volume.id(), lead.get(), snapshot));
         }
-        if (lead.isEmpty() && volume.isRecorded()) {
+        if (lead.isEmpty() && volume.savedIn().isPresent()) {
             return Optional.empty();
         }
         ListedCopy copy =
