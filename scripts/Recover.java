@@ -213,7 +213,7 @@ public final class Recover extends OpsCommand {
                 session().queries(),
                 new Ec2Writer(session().connection()),
                 this::runCommand,
-                commands(),
+                commands()::withStore,
                 initRate,
                 new EvidenceFolders(console().env()),
                 this::say,

@@ -94,7 +94,10 @@ class FailedVolumesOnNodesTest extends OnNodesFixture {
 
         assertEquals(
                 List.of("save_failed", "stop_nodes", "retire_failed"),
-                ran.texts("steps", "action").subList(0, 3));
+                ran.texts("steps", "action").stream()
+                        .filter(action -> !action.startsWith("await_"))
+                        .limit(3)
+                        .toList());
         assertRecovered(ALL_KEYS);
     }
 

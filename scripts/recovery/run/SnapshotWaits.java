@@ -62,7 +62,7 @@ record SnapshotWaits(Wiring tools, Watch seen, Progress progress) {
                         List.of("recover", "--cluster", seen.now().cluster(), "--to", copy));
         seen.now().toStop().forEach(node -> words.addAll(List.of("--stop-node", node.id())));
         progress.detail("To go on now and LOSE any later writes, press Ctrl-C and plan this:");
-        progress.detail(tools.commandLines().withStore(words));
+        progress.detail(tools.commandLine().apply(words));
     }
 
     /**

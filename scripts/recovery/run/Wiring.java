@@ -1,7 +1,5 @@
 package scripts.recovery.run;
 
-import command.CommandLines;
-
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
@@ -15,14 +13,17 @@ import scripts.recovery.observe.Observer;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * What a run needs from the command.
  *
  * @param subject the account, the region and the cluster
  * @param lockName the subject, and whatever else tells two such clusters apart on this machine
+ * @param commandLine turns a command and its options into a line that can be pasted
  * @param initRate in MiB/s, for the volumes that are restored from snapshots
  */
 public record Wiring(
@@ -35,7 +36,7 @@ public record Wiring(
         Ec2Queries ec2,
         Ec2Writer writer,
         VolumeActions.Commands commands,
-        CommandLines commandLines,
+        Function<List<String>, String> commandLine,
         Optional<Integer> initRate,
         EvidenceFolders folders,
         Consumer<String> stderr,
