@@ -12,6 +12,7 @@ KEPT_FOR_REPLAY=etcd-ops/replay-programs
 RECORD=/var/lib/etcd-ops/recovery
 LOCK=/run/etcd-ops/lock
 PROBES=/run/etcd-ops/probes
+UNMOUNTED=/run/etcd-ops/unmounted
 ETCD=${ETCD:-main}
 INSTANCE=${INSTANCE:-$(uname -n)}
 
@@ -27,7 +28,7 @@ strictly() { # command...
         failed_programs=$(
             exec 7>&1 >&6 6>&-
             unalias -a && export LC_ALL=C && reads_strictly=yes
-            for each in awk base64 cat cut date dd df du find getconf grep head ls mktemp od paste sed sha256sum sort stat tail tr xargs; do
+            for each in awk base64 cat cut date dd df du find getconf grep head ls mktemp od paste sed sha256sum sort stat tail tee tr wc xargs; do
                 eval "$each() { command $each \"\$@\" || report_failure $each \$?; }"
             done
             "$@"
@@ -71,18 +72,22 @@ framed() { # command...
     set -- $? && echo '--- end' && return "$1"
 }
 
-# Copies its input, and says every five seconds how far it is. Every dd reports its bytes, so this works on a workstation too.
+# Copies its input, and says every five seconds how far it is. It also runs on a workstation. Only tee handles the data, because the
+# dd of uutils 0.0.30 can drop bytes in a pipe and still succeed.
 metered() ( # label, bytes
-    begun=$(date +%s) && shown=$begun copied=0
-    while said=$(LC_ALL=C dd bs=65536 count=256 2>&1 >&3) || { printf '%s\n' "$said" >&2 && exit 1; }; do
-        bytes=${said%% byte*} && bytes=${bytes##*[!0-9]}
-        [ "$bytes" != 0 ] || exit 0
-        copied=$((copied + bytes)) now=$(date +%s)
-        if [ $((now - shown)) -ge 5 ] && [ $copied -lt "$2" ]; then
-            shown=$now
-            echo "$1: $((copied >> 20)) of $(($2 >> 20)) MiB, $((($2 - copied) * (now - begun) / copied)) s left" >&2
-        fi
-    done 3>&1
+    show_progress() {
+        begun=$(date +%s) && shown=$begun copied=0
+        while bytes=$(head -c 16777216 | wc -c) && [ $((bytes)) != 0 ]; do
+            copied=$((copied + bytes)) now=$(date +%s)
+            if [ $((now - shown)) -ge 5 ] && [ $copied -lt "$2" ]; then
+                shown=$now
+                echo "$1: $((copied >> 20)) of $(($2 >> 20)) MiB, $((($2 - copied) * (now - begun) / copied)) s left" >&2
+            fi
+        done
+    }
+    exec 3>&1
+    outcome=$({ { tee /dev/fd/4 4>&1 >&3 && echo complete >&5; } | show_progress "$@"; } 5>&1)
+    [ "$outcome" = complete ]
 )
 
 # Prints a file through a filter, which gets it at the pace of the link.
@@ -332,13 +337,21 @@ probe_volume() ( # volume
     esac
 )
 
+# A script that copies the start of device $1 to file $2, past the page cache. The dd of uutils before 0.10.0 does not align its buffer,
+# which most devices refuse (uutils issue 12085).
+READ_DIRECTLY='dd if="$1" of="$2" bs=65536 count=1 iflag=direct || python3 -I -c "import mmap, os, sys
+aligned = mmap.mmap(-1, 65536)
+os.readv(os.open(sys.argv[1], os.O_RDONLY | os.O_DIRECT), [aligned])
+sys.stdout.buffer.write(aligned)" "$1" >"$2"'
+
 # Reads past the page cache, and commits a new time of the top folder, which needs no free space. Neither mount options nor logs
 # show every failure: from Linux 6.12 on, a file system that has become read-only is still listed as rw.
 start_probe() { # device or '', mount point or ''
-    LC_ALL=C setsid sh -c '[ -z "$1" ] || dd if="$1" of=/dev/null bs=4096 count=1 iflag=direct || exit
+    LC_ALL=C setsid sh -c 'outcome=succeeded
+        [ -z "$1" ] || sh -c "$3" sh "$1" /dev/null || outcome=unread
         [ -z "$2" ] || { cd "$2" && touch -c . && sync -d .; } || exit
         [ -z "$2" ] || { ls -lR data pki; cat state; } >/dev/null
-        echo succeeded' sh "$1" "$2" </dev/null 2>&1 7>&- &
+        echo $outcome' sh "$1" "$2" "$READ_DIRECTLY" </dev/null 2>&1 7>&- &
 }
 
 # Succeeds once a probe has had its time. A volume that still completes requests is only slow, or is loading from its snapshot.
@@ -371,8 +384,13 @@ completed_io() ( # device
 lacks_file_system() ( # volume
     device=$(device_of "$1") && [ -n "$device" ] && start=$(mktemp "$PROBES/start.XXXXXX") || exit
     trap 'rm "$start"' EXIT
-    if ! said=$(LC_ALL=C command dd if="$device" of="$start" bs=65536 count=1 iflag=direct 2>&1); then
-        case $said in *'Input/output error'*) exit 0 ;; *) exit 1 ;; esac
+    if ! said=$(LC_ALL=C sh -c "$READ_DIRECTLY" sh "$device" "$start" 2>&1); then
+        case $said in
+            *'Input/output error'*) exit 0 ;;
+            *'No such device'*) exit 1 ;; # it was detached meanwhile
+        esac
+        [ ! -b "$device" ] || report_failure dd 1
+        exit 1
     fi
     blkid -p "$start" >/dev/null 2>&1
     code=$?
@@ -582,15 +600,28 @@ check_manifest() { # name
         fail "no $1 manifest in $MANIFESTS or $ASIDE. If the node was just launched, try again in a minute"
 }
 
+# Prints the files from which a kubelet would run this pod. It reads every file whose name does not begin with a dot, including a
+# copy such as etcd-main.manifest.bak (kubernetes issue 129364).
+manifests_in() ( # folder, name
+    case $2 in etcd-*) pod=etcd-manager-${2#etcd-} ;; *) pod=$2 ;; esac
+    for file in "$1"/*; do
+        [ -f "$file" ] || continue
+        case $file in "$1/$2"*.manifest) echo "$file" && continue ;; esac
+        grep -lE "(^|[{,]) *\"?name\"?: *[\"']?$pod" "$file" || [ $? = 1 ] || exit
+    done
+)
+
 has_manifest() { # folder, name
-    exists "$1/$2"*.manifest
+    [ -n "$(manifests_in "$1" "$2")" ]
 }
 
-move_manifests() { # name, from, to
-    for manifest in "$2/$1"*.manifest; do
-        [ ! -e "$manifest" ] || mv "$manifest" "$3/" || return
+move_manifests() ( # name, from, to
+    manifests=$(manifests_in "$2" "$1") || exit
+    [ -z "$manifests" ] || printf '%s\n' "$manifests" | while IFS= read -r manifest; do
+        mv "$manifest" "$3/" || exit
+        case $manifest in *.manifest) ;; *) echo "$INSTANCE: moved $manifest too, because the kubelet runs such copies" >&2 ;; esac
     done
-}
+)
 
 # Runs a command while the kubelet is stopped; containers keep running. Until a kubelet has seen an API server, it ends no pod whose
 # manifest was removed, and starts none whose manifest was replaced. The restart also clears its back-off for crashed containers.
@@ -655,17 +686,35 @@ remove_pods() {
 }
 
 # A container that was started after the mount keeps a copy of the mount, and EC2 then never detaches the volume. The etcd-manager
-# of another etcd cluster is such a container, so it is restarted.
+# of another etcd cluster is such a container, so it is restarted. Other containers keep running.
 release_volume() { # volume
+    note_volume "$1"
     within 30 unmount_volume "$1" 2>/dev/null || unmount_volume "$1" ||
-        fail "$1 is in use and cannot be unmounted" || return
+        report_users "$1" 'is in use and cannot be unmounted' || return
     for other in main events cilium leases; do
         for pid in $(pod_processes "etcd-manager-$other"); do
             ! grep -qs "/master-$1 " "/proc/$pid/mounts" || restart_other_etcd $other || return
         done
     done
-    within 10 is_released "$1" || fail "$1 is still mounted by process $(mount_holders "$1" | xargs)"
+    within 10 unmount_copies "$1" || report_users "$1" "is still mounted by process $(mount_holders "$1" | xargs)"
 }
+
+# Succeeds if no copy of the mount is left. The kernel refuses to unmount one that is in use. A container need not have umount, so
+# that of the node enters its namespace.
+unmount_copies() ( # volume
+    for pid in $(mount_holders "$1"); do
+        sed -n "s|^[^ ]* \([^ ]*/master-$1\) .*|\1|p" "/proc/$pid/mounts" |
+            xargs -r timeout 30 umount --namespace "$pid" --no-canonicalize --no-mtab --internal-only
+    done 2>/dev/null
+    [ -z "$(mount_holders "$1")" ]
+)
+
+# Fails with the commands that release a volume. They do not need the Kubernetes API.
+report_users() ( # volume, what is wrong with it
+    fail "$1 $2"
+    volume_users "$1" | sed -n "s/^process=/It is used by process /p; s/^pod=/To restart its pod, run: on_node $INSTANCE end_pods /p" >&2
+    exit 1
+)
 
 # If main was serving, it must serve again before it is restarted on the next node. Otherwise it would lose its quorum.
 restart_other_etcd() ( # etcd cluster
@@ -686,24 +735,45 @@ mount_holders() { # volume
     grep -ls "/master-$1 " /proc/[0-9]*/mounts | cut -d / -f 3
 }
 
-# Prints the first processes that keep a volume mounted, other than those of etcd.
+# Prints the first processes that keep a volume mounted, other than those of etcd, and their pods.
 volume_users() ( # volume
     ours=" $(pod_processes etcd | xargs) "
     users=$(find /proc/[0-9]*/cwd /proc/[0-9]*/fd -maxdepth 1 -lname "*/master-$1*" 2>/dev/null | cut -d / -f 3 | sort -un)
     [ -n "$(mount_points "$1")" ] || users=$(mount_holders "$1")
     for pid in $users; do
-        case $ours in *" $pid "*) ;; *) echo "process=$pid ($(tr -cd '[:alnum:]._-' <"/proc/$pid/comm"))" ;; esac
-    done 2>/dev/null | head -n 3
+        case $ours in *" $pid "*) continue ;; esac
+        echo "process=$pid ($(tr -cd '[:alnum:]._-' <"/proc/$pid/comm"))"
+        pod_of "$pid" | sed '/^etcd-manager-/d; s/^/pod=/'
+    done 2>/dev/null | awk '/^process=/ { count++ } count <= 3 && !seen[$0]++'
 )
 
-is_released() { # volume
-    [ -z "$(mount_holders "$1")" ]
+# The cgroup of a process has the id of its container. With every runtime, the kubelet links POD_NAMESPACE_CONTAINER-ID.log.
+pod_of() ( # process
+    container=$(grep -oE '[0-9a-f]{64}' "/proc/$1/cgroup" | tail -n 1)
+    [ -z "$container" ] || find /var/log/containers -name "*-$container.log" | sed 's|.*/||; s/_.*//'
+)
+
+# Notes when etcd-manager last changed the data on a volume, because cancel_restore asks after the volume was detached. A restore
+# rewrites the state file, and moves the data to data-trashcan (v3.0.20260707, pkg/etcd/etcdserver.go, StopEtcd).
+note_volume() ( # volume
+    folder=$(mount_points "$1") && [ -n "$folder" ] && mkdir -p "$UNMOUNTED/$ETCD" || exit
+    note=$UNMOUNTED/$ETCD/$1
+    {
+        cd "$folder" && briefly find . -maxdepth 2 '(' -path ./state -o -path './data-trashcan/*' ')' \
+            -printf "$1 %P %Cs %CY-%Cm-%Cd %CH:%CM %CZ\n" && echo "$1 read"
+    } >"$note" 2>/dev/null
+)
+
+# Prints those notes, for the volumes of $ETCD that were unmounted since its last start.
+noted_volumes() {
+    on_existing cat "$UNMOUNTED/$ETCD"/*
 }
 
 # Starts a pod and waits for its process. For etcd this is etcd-manager, which may then wait for a volume. etcd-manager looks for its
 # volume only until it has one, so it is restarted if etcd is not running.
 start_here() ( # etcd or kube-apiserver, [--no-wait]
     select_pod "$1" && check_manifest "$MANIFEST" && server=$($FIND_SERVER) || exit
+    case $1 in etcd*) rm -rf "${UNMOUNTED:?}/$ETCD" ;; esac
     if [ -n "$server" ]; then
         move_manifests "$MANIFEST" $ASIDE $MANIFESTS && start_kubelet || exit
     else
@@ -866,7 +936,7 @@ describe_lines() { # name
 # so for an etcd that is only seconds old, the start before it is included.
 latest_start() (
     age=$(for pid in $(etcd_process); do ps -o etimes= -p "$pid"; done | head -n 1)
-    on_existing 'tail -c 4000000' "$(log_file)" | tr -d '\000' | awk -v age="${age:-0}" '
+    end_of_log -c 4000000 | tr -d '\000' | awk -v age="${age:-0}" '
         /^etcd-manager$/ { first = previous = count; has_ended = 0; next }
         /] starting etcd with state / { previous = has_ended ? first : count; first = count; has_ended = 0; next }
         /] etcd process exited .datadir|error running etcd: / { has_ended = 1; lines[++count] = $0; next }
@@ -890,7 +960,7 @@ memory_kills() {
 
 # Prints why the leading etcd-manager could not store its latest backup (v3.0.20260707, pkg/etcd/backup.go).
 failed_upload() {
-    on_existing 'tail -c 200000' "$(log_file)" | tr -d '\000' | awk '
+    end_of_log -c 200000 | tr -d '\000' | awk '
         /^etcd-manager$|] took backup: |] backup response: / { failure = "" }
         /error copying backup to storage/ { failure = substr($0, index($0, "error copying")) }
         END { if (failure != "") print failure }'
@@ -1045,12 +1115,17 @@ report_loading() (
 # server/etcdserver: applySnapshot, publishV3, processInternalRaftRequestOnce). With the API servers off, no other entry ends that.
 report_blocked() (
     pid=$(etcd_process) && [ -n "$pid" ] || exit 0
-    log=$(log_here 200)
+    log=$(is_logging && log_here 200)
     case $(variable_of "$pid" ETCD_LOG_LEVEL):${log:-unread} in
         *'etcdserver: too many requests'*) echo "$INSTANCE: etcd $ETCD is blocked" ;;
         error:* | panic:* | fatal:* | *:unread) echo "$INSTANCE: the log does not show whether etcd $ETCD is blocked" ;;
     esac
 )
+
+# A log stands still if the root volume is full, or if its file was replaced.
+is_logging() {
+    [ -n "$(find "$(log_file)" -mmin -1 -size +0)" ]
+}
 
 mib_read() { # process
     awk '$1 == "read_bytes:" { print int($2 / 1048576) }' "/proc/$1/io"
@@ -1061,13 +1136,15 @@ log_file() {
 }
 
 log_here() { # lines
-    tail -n "${1:-20}" "$(log_file)"
+    head -c 1 "$(log_file)" >/dev/null && end_of_log -n "${1:-20}"
 }
 
-# Prints the log lines in which etcd-manager moved the member's data to data-trashcan (v3.0.20260707, pkg/etcd/etcdserver.go).
-moved_data() {
-    log_here 1 >/dev/null && log_here +1 | sed -n '/archiving etcd data/p'
-}
+# kops copies the log to FILE.1 or FILE-DATE and empties it, daily and above 100 MB. The latest copy is not compressed (v1.36.2,
+# nodeup/pkg/model/logrotate.go).
+end_of_log() ( # -n or -c, count
+    file=$(log_file)
+    on_existing "tail -q $1 $2" "$file"-*[0-9] "$file.1" "$file" | tail "$1" "$2"
+)
 
 # Prints the seconds for which the lock of `recover` is still held, then its run, machine, start time and operator. The lock expires
 # by the node's uptime, so no two clocks are compared.
@@ -1315,7 +1392,7 @@ check_database() ( # file
     [ -n "$newest" ] || { echo 'the database has no valid meta page' && exit 65; }
     page=$(number_at $((newest + 24)) 4) root=$(number_at $((newest + 32)) 4) pages=$(number_at $((newest + 56)) 4)
     [ "$size" -ge $((pages * page)) ] || { echo "the database is truncated to $size bytes" && exit 65; }
-    for key in $(dd if="$file" bs="$page" skip="$root" count=1 status=none | grep -aboE 'consistent_index|term' |
+    for key in $(dd if="$file" skip=$((root * page / 512)) count=$((page / 512)) status=none | grep -aboE 'consistent_index|term' |
         sed -n '/index/,/term/p'); do
         name=${key#*:} && value=$(number_at $((root * page + ${key%:*} + ${#name})) 8 big)
         case $name in term) echo "term=$value" ;; *) echo "applied=$value" ;; esac
@@ -1354,8 +1431,12 @@ try_copy() ( # folder member, [locked]
     trap 'end_copy; rm -rf "$trial"; rmdir "${trial%/*}" 2>/dev/null' EXIT
     trap 'exit 130' INT TERM HUP PIPE
     mkdir -p "$trial/data" && copy_member "$1" "$trial/data" "${2:-}" && cd "$trial" || exit
+    # etcd takes zeros for the end of its newest WAL file, and erases what follows them.
+    scan_wal "$(printf '%s\n' data/member/wal/*.wal | tail -n 1)" holes >/dev/null
+    scanned=$?
     start_copy 600 confined $memory "$server" 9>&-
     code=$?
+    [ $code:$scanned != 0:65 ] || fail "the WAL has a hole, so etcd would drop its later entries" || exit 65
     [ $code = 65 ] || exit $code
     # The files are to blame only if etcd starts without them.
     rm -r data && start_copy 60 confined $memory "$server" 2>/dev/null 9>&- || fail "etcd does not start here even without data" || exit
@@ -1567,10 +1648,11 @@ with_checksums() ( # WAL file
 # Prints "commit INDEX" and "entry INDEX TERM OFFSET SIZE IS_REQUEST" for the records of a WAL file, up to the first damage. A record
 # has a length of 8 bytes, and a padded protobuf message (etcd 3.5.35, server/wal/encoder.go and walpb/record.proto). The CRC
 # would take minutes, so it checks the form of each record, the order of the entries, and that only zeros follow the last one. etcd
-# allocates its newest file in advance, so that one must end in zeros. Exits 65 after damage.
-scan_wal() ( # file, [newest]
+# allocates its newest file in advance, so that one must end in zeros unless it is full: on a full volume, etcd dies before it gets
+# the next file (3.6.12, wal.go, cut). Exits 65 after damage. With `holes`, it does so only if further data follows the damage.
+scan_wal() ( # file, [newest or holes]
     is_strict || { strictly scan_wal "$@"; exit; }
-    od -Ad -w8 -t x8 --endian=little "$1" | command awk -v is_newest="${2:-}" '
+    od -Ad -w8 -t x8 --endian=little "$1" | command awk -v mode="${2:-}" '
         function byte(at, word) {
             word = head[int(at / 8) + 1]; at = 15 - at % 8 * 2
             return digit[substr(word, at, 1)] * 16 + digit[substr(word, at + 1, 1)]
@@ -1590,15 +1672,17 @@ scan_wal() ( # file, [newest]
             if (type == 3) { held = sprintf("commit %.0f", number > 0 ? number : 0); return cursor == bytes }
             is_request = field(34) > 0
             if (type != 2 || number < 1 || first > 2 || !is_request && cursor != bytes) return 0
-            if (last_term && number != last + 1 && (number > last || term == last_term)) return 0
+            is_out_of_order = last_term && number != last + 1 && (number > last || term == last_term)
+            if (is_out_of_order) return 0
             last = number; last_term = term; may_be_torn = word == zero
             held = sprintf("entry %.0f %.0f %d %d %d", number, term, begin + start, size, first <= 0 && is_request)
             return 1
         }
         function begin_record() {
+            begin = at + 8
             if (word !~ /^[08][0-7]000000/ || word == zero && may_be_torn) { is_damaged = 1; return }
             if (held != "") print held
-            held = ""; head[1] = word; words = may_be_torn = 0; begin = at + 8
+            held = ""; head[1] = word; words = may_be_torn = 0
             bytes = byte(0) + 256 * (byte(1) + 256 * (byte(2) + 256 * byte(3)))
             end = begin + int((bytes + 7) / 8) * 8
             has_ended = bytes == 0
@@ -1614,11 +1698,17 @@ scan_wal() ( # file, [newest]
             # od leaves out repeated words, so a word lasts until the offset of the next line.
             for (; at < $1 + 0 && !has_ended && !is_damaged; at += 8) if (at < end) continue_record(); else begin_record()
             word = $2 ""
-            if (has_ended && word ~ /[1-9a-f]/) is_damaged = 1
+            file_size = $1
+            if (word != zero && word != "") { last_data = $1; if (has_ended) is_damaged = 1 }
         }
         END {
             if (held != "" && !is_damaged) print held
-            if (is_damaged || at < end || records < 3 || is_newest && !has_ended) exit 65
+            is_unfinished = !is_damaged && at < end
+            if (is_unfinished && words == 6) is_damaged = !decode()
+            has_hole = is_damaged && !is_out_of_order && last_data + 0 >= begin + 6 * 8
+            if (mode == "holes") exit has_hole ? 65 : 0
+            is_cut = mode == "newest" ? !has_ended && file_size + 0 < 64000000 : is_unfinished
+            if (is_damaged || is_cut || records < 3) exit 65
         }' || { code=$? && [ $code = 65 ] && exit 65; } || report_failure awk $code
 )
 
