@@ -1,5 +1,7 @@
 package recovery;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -54,7 +56,7 @@ class CopyListTest extends ModelFixture {
 
     @Tag("slow")
     @Test
-    void a_rerun_uses_the_snapshot_that_had_stalled() {
+    void a_rerun_waits_for_no_second_snapshot_before_it_stops_the_node() {
         begin("FAILED", "hangs");
         outage.account
                 .cloud()
@@ -72,7 +74,7 @@ class CopyListTest extends ModelFixture {
         confirm(stop).mustEnd("done", 0);
 
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
-        assertEquals(2, snapshotsOfA(), "the first one, and that of the closing set");
+        assertEquals(3, snapshotsOfA(), "one of each run, and that of the closing set");
     }
 
     @Tag("slow")
@@ -162,4 +164,20 @@ class CopyListTest extends ModelFixture {
         assertEquals(keys, outage.keys());
         assertFalse(outage.recover().errors().contains("CLUSTER_RESET"));
     }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(strings = {"io_errors,permanent", "read_only,permanent"})
+    void writes_between_two_runs_are_not_left_on_a_retired_volume(String failure) {
+        begin("FAILED", failure);
+        outage.nodes.on("release_failed").times(2).fail();
+        confirm().mustEnd("partial", 21);
+        outage.nodes.endFailure(A);
+        outage.nodes.rebootAll();
+        outage.main().put("/k/8");
+        outage.nodes.fail(A, failure); outage.nodes.forgetRuns(); outage.mayStopApi = true;
+
+        assertRecovers(8);
+    }
+
 }

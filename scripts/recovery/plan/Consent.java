@@ -57,14 +57,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
      * @param target the recovery point after --to in this run
      */
     public Optional<Halt> objectionAtStart(Optional<String> target) {
-        boolean needsReview =
-                !plan.keys().isEmpty()
-                        || !now().toStop().isEmpty()
-                        || !plan.unknownRecords().isEmpty()
-                        || plan.copies().givenUp().stream()
-                                .anyMatch(copy -> !copy.is(ListedCopy.Standing.UNREAD));
-        if (!given().isGiven()) {
-            return question().filter(any -> needsReview).or(this::lateBump).map(Consent::asking);
+        if (!given().isGiven()) { return question().filter(any -> needsReview()).or(this::lateBump).map(Consent::asking);
         }
         Optional<String> served =
                 plan.rebuilds().stream()
@@ -74,7 +67,13 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
         return question().or(() -> served).map(Consent::asking);
     }
 
-    /** Empty to proceed with the next step. LOSS_NOT_CONFIRMED asks, and PLAN_DIFFERS refuses. */
+    private boolean needsReview() {
+boolean changesNodes = !plan.keys().isEmpty() || !now().toStop().isEmpty();
+boolean givesUpKnownData = plan.copies().givenUp().stream().anyMatch(copy -> !copy.is(ListedCopy.Standing.UNREAD));
+return changesNodes || givesUpKnownData || !plan.unknownRecords().isEmpty();
+}
+
+/** Empty to proceed with the next step. LOSS_NOT_CONFIRMED asks, and PLAN_DIFFERS refuses. */
     public Optional<Halt> objection(RecoveryPlan previous) {
         // A volume that works again can make a rebuild needless.
         boolean hasChanged =

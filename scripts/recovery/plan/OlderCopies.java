@@ -120,7 +120,8 @@ record OlderCopies(RebuildSources sources, Observation now) {
                 Stream.concat(namespace.stream(), directory.stream())
                         .min(Comparator.naturalOrder())
                         .orElse(kept.isBlank() ? now.time() : Instant.EPOCH);
-        if (isLongAgo(born) || kept.namespace().isEmpty() && !kept.isBlank() || isChosen(kept)) {
+        boolean isUnidentified = kept.namespace().isEmpty() && !kept.isBlank();
+if (isLongAgo(born) || isUnidentified || isChosen(kept)) {
             return List.of();
         }
         // A data directory can hold restored data, and a namespace can follow an empty etcd.

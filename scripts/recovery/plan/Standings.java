@@ -217,9 +217,9 @@ record Standings(RebuildSources sources, Observation now, Strategy usual, Choice
     private Optional<Problem> newerBackup(RecoveryPoint point) {
         Instant limit = point.source().orElseThrow().at().plus(BACKUP_INTERVAL);
         Optional<BackupStore> store = now.store(etcd());
-        if (Observation.isExpendable(etcd())
-                || !point.survivors().isEmpty()
-                || store.flatMap(BackupStore::newestAt).filter(limit::isBefore).isEmpty()) {
+        boolean isNewer = store.flatMap(BackupStore::newestAt).filter(limit::isBefore).isPresent();
+boolean hasSurvivor = !point.survivors().isEmpty();
+if (!isNewer || hasSurvivor || Observation.isExpendable(etcd())) {
             return Optional.empty();
         }
         String backup = store.get().newest().orElseThrow();

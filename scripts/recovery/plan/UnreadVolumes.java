@@ -60,7 +60,7 @@ record UnreadVolumes(RebuildSources sources, Observation now, Choice choice) {
                 Problem warning =
                         Problem.warning(ProblemCode.SNAPSHOT_NOT_COMPARED, id, summary, HINT);
                 list.add(ListedCopy.of(etcd(), id, Standing.INCLUDED, warning));
-            } else if (isCompared && !wasRead(id) && snapshot.filter(this::isRanked).isEmpty()) {
+            } else if (isCompared && isUnread(id, snapshot)) {
                 list.add(standing(id, snapshot, ProblemCode.SNAPSHOT_NOT_COMPARED, id));
             }
         }
@@ -90,7 +90,11 @@ record UnreadVolumes(RebuildSources sources, Observation now, Choice choice) {
                 standing(volume, Optional.of(snapshot), ProblemCode.SNAPSHOT_NOT_COMPARED, etcd()));
     }
 
-    /** A rejoin empties a volume only after the comparison. */
+    private boolean isUnread(String volume, Optional<Snapshot> snapshot) {
+return !wasRead(volume) && snapshot.filter(this::isRanked).isEmpty();
+}
+
+/** A rejoin empties a volume only after the comparison. */
     private boolean wasRead(String volume) {
         List<String> emptied =
                 now.record()
@@ -135,21 +139,21 @@ record UnreadVolumes(RebuildSources sources, Observation now, Choice choice) {
         ListedCopy copy =
                 standing(volume.id(), volume.snapshot(), ProblemCode.WRITES_NOT_SAVED, volume.id());
         boolean isKept = copy.is(Standing.PENDING) && volume.mayRecover();
-        return Optional.of(isKept ? savedFirst(volume, "the quorum may lack its writes") : copy);
+        return Optional.of(isKept ? savedFirst(volume, volume.snapshot(), "the quorum may lack its writes") : copy);
     }
 
     /** The next node mounts a volume before anybody can look at it. */
     private Optional<ListedCopy> beforeStop(FailedVolume volume, boolean isGoBack) {
-        Optional<Snapshot> snapshot = volume.snapshot();
+        Optional<Snapshot> snapshot = volume.furthestSnapshot();
+boolean isSaved = snapshot.filter(Snapshot::isCompleted).isPresent();
         boolean isPending = snapshot.filter(Snapshot::isPending).isPresent();
         boolean isUntried = !volume.isRecorded() && !volume.volume().isInError();
-        if (volume.savedIn().isPresent()
-                || isUntried
-                || isPending && isGoBack && !volume.commits()) {
+        boolean isGivenUp = isPending && isGoBack && !volume.commits();
+if (isSaved || isUntried || isGivenUp) {
             return Optional.empty();
         }
         if (isPending && !now.record().isStalled(snapshot.get())) {
-            return Optional.of(savedFirst(volume, "no other member has the data"));
+            return Optional.of(savedFirst(volume, snapshot, "no other member has the data"));
         }
         String summary =
                 "The volume of %s has no new snapshot, and no other member has the data. After the stop, etcd-manager formats it if its superblock is damaged.";
@@ -165,13 +169,13 @@ record UnreadVolumes(RebuildSources sources, Observation now, Choice choice) {
     }
 
     /** A plan that only remounts a volume does not give it up, whatever becomes of its snapshot. */
-    private ListedCopy savedFirst(FailedVolume volume, String why) {
+    private ListedCopy savedFirst(FailedVolume volume, Optional<Snapshot> snapshot, String why) {
         String summary =
                 "The snapshot of " + volume.name() + " must complete first, because " + why + ".";
         Problem note = Problem.note(ProblemCode.SNAPSHOT_NOT_COMPARED, volume.id(), summary, "");
         return ListedCopy.unread(etcd(), volume.id(), note)
                 .because(Obstacle.NOT_YET)
-                .pending(volume.snapshot());
+                .pending(snapshot);
     }
 
     /** The standing of a volume whose snapshot was not read, with the reason. */

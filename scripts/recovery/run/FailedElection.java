@@ -1,5 +1,6 @@
 package scripts.recovery.run;
 
+import scripts.recovery.state.NodeMember;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.Cause;
@@ -32,7 +33,8 @@ record FailedElection(String etcd, List<String> survivors, List<String> voters, 
 
     private boolean isOfData(MemberHealth.Finding found, Observation now) {
         if (found.cause() == Cause.UNKNOWN) {
-            return !now.node(found.node()).orElseThrow().member(etcd).hasExited();
+            NodeMember member = now.node(found.node()).orElseThrow().member(etcd);
+return member.runs() && !member.hasExited();
         }
         return !survivors.contains(found.member())
                 && (found.cause() == Cause.DAMAGED || found.cause() == Cause.REMOVED);

@@ -1,5 +1,6 @@
 package scripts.recovery.state;
 
+import java.util.Comparator;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Reason;
@@ -228,17 +229,32 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         return (commits() || isMountedAgain) && isOnlyCopy();
     }
 
-    /** Whether an earlier run's snapshot has every write. etcd-manager backs up what serves. */
+    /** Whether an earlier run's snapshot has every write. Most failures can come and go. */
     public boolean isUnchangedSinceSnapshot() {
-        if (!hasSnapshot() || repair().hasServed()) {
+        if (!hasSnapshot()) {
             return false;
         }
-        Instant taken = snapshot().orElseThrow().startAt();
-        Optional<Instant> backup = now.store(etcd).flatMap(BackupStore::newestAt);
+        boolean isStopped = holder().flatMap(node -> node.member(etcd).manager()).isEmpty();
         VolumeRepair recorded = now.record().of(etcd).volumeRepair(id()).orElseThrow();
-        boolean isAsFound =
-                recorded.stage() == VolumeRepair.Stage.FOUND
-                        && recorded.health() == repair().health();
-        return backup.filter(taken::isBefore).isEmpty() && (isAsFound || isUnchangedByRemount());
+        boolean hasStayedUnusable = recorded.isLasting() && repair().isLasting() && !hasServedSince(snapshot().orElseThrow());
+        boolean hasStayedStopped = recorded.isUnderWay() && isStopped;
+// Any write that it has got since came from the serving quorum.
+boolean wasComparedWithQuorum = lead().isPresent();
+return hasStayedStopped || hasStayedUnusable || wasComparedWithQuorum;
     }
+
+    /** The snapshot that a stop waits for. A rerun takes a new one, but does not wait all over again. */
+    public Optional<Snapshot> furthestSnapshot() {
+        return repair().snapshots(now.facts()).stream()
+                .filter(each -> !each.isFailed() && !hasServedSince(each))
+                .max(Comparator.comparing(Snapshot::isCompleted).thenComparing(Snapshot::progress))
+                .or(this::snapshot);
+    }
+
+    /** etcd-manager backs up what serves. */
+    private boolean hasServedSince(Snapshot snapshot) {
+        Optional<Instant> backup = now.store(etcd).flatMap(BackupStore::newestAt);
+        return repair().hasServed() || backup.filter(snapshot.startAt()::isBefore).isPresent();
+    }
+
 }

@@ -1,5 +1,6 @@
 package scripts.recovery.state;
 
+import java.util.Set;
 import cluster.Facts;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
@@ -46,12 +47,26 @@ public record VolumeRepair(
 
     /** The latest snapshot that this recovery has taken of it, in any state. */
     public Optional<Snapshot> snapshot(Facts facts) {
-        Optional<String> latest = sets.stream().reduce((earlier, later) -> later);
+        return sets.stream().reduce((earlier, later) -> later).flatMap(set -> snapshotIn(set, facts));
+    }
+
+    /** All of them, the oldest first. */
+    List<Snapshot> snapshots(Facts facts) {
+        return sets.stream().flatMap(set -> snapshotIn(set, facts).stream()).toList();
+    }
+
+    private Optional<Snapshot> snapshotIn(String set, Facts facts) {
         return facts.snapshots().values().stream()
-                .filter(each -> latest.isPresent() && each.volume().equals(volume))
-                .filter(each -> SnapshotRecord.of(each).set().equals(latest))
+                .filter(each -> each.volume().equals(volume))
+                .filter(each -> SnapshotRecord.of(each).set().equals(Optional.of(set)))
                 .findFirst();
     }
+
+    /** Whether neither time nor a reboot ends its failure. */
+    boolean isLasting() {
+        return Set.of(VolumeHealth.IN_ERROR, VolumeHealth.UNMOUNTABLE, VolumeHealth.RUINED).contains(health);
+    }
+
 
     /** A plan can look ahead to the state after a remount, before any snapshot is taken. */
     public boolean wasSnapshotTried() {
