@@ -2,6 +2,8 @@ name: test
 
 on:
   pull_request:
+  push:
+    branches: [main]
   schedule:
     - cron: '17 2 * * *'
 
@@ -11,7 +13,7 @@ permissions:
 # The tests need root on Debian. Simulated nodes also need namespaces and loop devices.
 jobs:
   check:
-    if: github.event_name == 'pull_request'
+    if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     container:
