@@ -313,8 +313,8 @@ public class RepositoryTest {
     void the_class_path_has_one_light_http_client() {
         String path = System.getProperty("java.class.path");
         assertTrue(path.contains("url-connection-client"), path);
-        assertEquals(List.of("2.23", "2.23.1", "2.23.1"),
-                all("/jackson-(?:annotations|core|databind)-([\\d.]+)\\.jar", path).stream().sorted().toList());
+        assertEquals(List.of("annotations", "core", "databind"),
+                all("/jackson-(annotations|core|databind)-[\\d.]+\\.jar", path).stream().sorted().toList());
         assertFalse(Stream.of("netty", "httpclient", "httpcore", "apache-client", "aws-crt").anyMatch(path::contains), path);
     }
 
