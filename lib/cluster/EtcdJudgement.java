@@ -19,8 +19,20 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Judges one etcd cluster: which volume claims which member, what speaks against each, which
- * members run, and whether those that count are a quorum.
+ * Checks whether the volumes of one etcd cluster can form a quorum. It assigns the volumes to
+ * members, collects the problems of each volume, and derives the status.
+ *
+ * <p>The terms are those of the JSON report:
+ *
+ * <ul>
+ *   <li>A <i>claim</i> is a volume that is tagged as a member, with its problems ({@link Reason}).
+ *   <li>A <i>near miss</i> is a volume that may belong here, but is mis-tagged, untagged or
+ *       retired.
+ *   <li>A member is <i>counted</i> if it has exactly one volume, and that volume is usable.
+ * </ul>
+ *
+ * <p>A member can be running without being counted, because etcd-manager reads the tags only when
+ * it starts. A quorum that depends on such a member is at risk.
  */
 final class EtcdJudgement {
     private final Facts facts;
@@ -30,10 +42,10 @@ final class EtcdJudgement {
     private final int quorum;
     private final VolumeReasons reasons;
 
-    /** By member, in the order of their names. */
+    /** The volumes that are tagged as each member, sorted by member name. */
     private final Map<String, List<Volume>> claiming = new TreeMap<>();
 
-    private final List<Volume> near = new ArrayList<>();
+    private final List<Volume> nearMissVolumes = new ArrayList<>();
 
     EtcdJudgement(Ledger ledger, MemberZones zones, String etcd) {
         this.facts = ledger.facts();
@@ -45,16 +57,17 @@ final class EtcdJudgement {
     }
 
     EtcdCluster judge() {
-        sortVolumes();
+        assignVolumes();
         Origins origins = origins();
+        // Recreated volumes may be blank, unless an S3 backup shows that etcd has served from them.
         Optional<Instant> served = Optional.ofNullable(facts.served().get(etcd));
         boolean haveServed =
                 served.isPresent() && origins.haveServed(served.get(), known.names().size());
-        Map<String, List<Reason>> ofOrigin = origins.reasons(quorum, haveServed);
+        Map<String, List<Reason>> originReasons = origins.reasons(quorum, haveServed);
 
         Map<String, List<Claim>> claims = new LinkedHashMap<>();
-        claiming.forEach((member, volumes) -> claims.put(member, claims(volumes, ofOrigin)));
-        List<Claim> nearMisses = new ArrayList<>(claims(near, ofOrigin));
+        claiming.forEach((member, volumes) -> claims.put(member, claims(volumes, originReasons)));
+        List<Claim> nearMisses = new ArrayList<>(claims(nearMissVolumes, originReasons));
         nearMisses.sort(Comparator.comparing(claim -> claim.volume().id()));
 
         Map<String, Volume> running = running(claims, nearMisses);
@@ -69,12 +82,14 @@ final class EtcdJudgement {
         }
         int counted = (int) members.stream().filter(Member::counted).count();
         Verdict verdict = verdict(members, counted, atRisk.size());
-        if (counted >= quorum && counted - displaced(members, nearMisses) < quorum) {
-            verdict = verdict == Verdict.AMBIGUOUS ? verdict : Verdict.AT_RISK;
+        boolean restartMayLoseQuorum =
+                counted >= quorum && counted - displaced(members, nearMisses) < quorum;
+        if (restartMayLoseQuorum && verdict != Verdict.AMBIGUOUS) {
+            verdict = Verdict.AT_RISK;
         }
         Anew anew = Anew.NO;
         if (without(running, suspects).size() < quorum) {
-            anew = anew(haveServed, verdict, running, origins.suspectByAge());
+            anew = recreatedState(haveServed, verdict, running, origins.suspectByAge());
         }
         return new EtcdCluster(
                 ledger.cluster(),
@@ -88,25 +103,25 @@ final class EtcdJudgement {
                 cannotProve(members));
     }
 
-    /** Each volume claims a member, or nearly belongs here. */
-    private void sortVolumes() {
+    /** Assigns each of the etcd cluster's volumes to a member, or to the near misses. */
+    private void assignVolumes() {
         known.names().forEach(member -> claiming.put(member, new ArrayList<>()));
         for (Volume volume : ledger.volumes()) {
             if (isNearMiss(volume)) {
-                near.add(volume);
+                nearMissVolumes.add(volume);
             }
         }
-        near.addAll(ledger.untagged(etcd));
-        near.addAll(ledger.unclaimedSources(etcd).values());
+        nearMissVolumes.addAll(ledger.untagged(etcd));
+        nearMissVolumes.addAll(ledger.unclaimedSources(etcd).values());
         for (Volume volume : ledger.tagged(etcd)) {
             String member = Ledger.claimedMember(volume, etcd);
             boolean isClaim = claiming.containsKey(member) && ledger.isOurs(volume, etcd);
-            (isClaim ? claiming.get(member) : near).add(volume);
+            (isClaim ? claiming.get(member) : nearMissVolumes).add(volume);
         }
         for (List<Volume> claims : claiming.values()) {
-            List<Volume> unseen = unseenBesideFound(claims);
+            List<Volume> unseen = undiscoverableExtras(claims);
             claims.removeAll(unseen);
-            near.addAll(unseen);
+            nearMissVolumes.addAll(unseen);
         }
     }
 
@@ -115,24 +130,28 @@ final class EtcdJudgement {
         if (volume.isTaggedFor(etcd)) {
             return false;
         }
-        boolean isParked = volume.tag(OwnTags.parked(EtcdTag.key(etcd))).isPresent();
+        boolean isStashed = volume.tag(OwnTags.parked(EtcdTag.key(etcd))).isPresent();
         boolean isOfNoOther =
                 EtcdTag.etcdsOn(volume).stream()
                         .allMatch(other -> QuorumJudgement.isMistyped(volume, other));
-        return isParked || isOfNoOther && ledger.isNamed(volume, etcd);
+        return isStashed || isOfNoOther && ledger.isNamed(volume, etcd);
     }
 
     /**
-     * Of several volumes that claim one member, those that no reader finds beside a found one. They
-     * are no duplicates. `kops update` counts as a reader, since it corrects tags.
+     * A member's volumes that neither kops nor etcd-manager finds, provided that another one is
+     * found. No node mounts them, so they are not duplicates. One that only kops finds is a
+     * duplicate, because {@code kops update} corrects its tags.
      */
-    private List<Volume> unseenBesideFound(List<Volume> claims) {
+    private List<Volume> undiscoverableExtras(List<Volume> claims) {
         List<Volume> unseen = new ArrayList<>(claims);
         unseen.removeIf(volume -> ledger.isFound(volume, etcd));
         return unseen.size() == claims.size() ? List.of() : unseen;
     }
 
-    /** Of each member that one volume claims, or that a node runs on a volume that nearly does. */
+    /**
+     * Where each member's volume came from. A member without a tagged volume is represented by the
+     * mis-tagged one on its node. Members with several volumes are omitted.
+     */
     private Origins origins() {
         Map<String, Volume> volumes = new TreeMap<>();
         for (String member : claiming.keySet()) {
@@ -146,32 +165,33 @@ final class EtcdJudgement {
     }
 
     private List<Volume> heldNearMisses(String member) {
-        List<Volume> held = new ArrayList<>(near);
+        List<Volume> held = new ArrayList<>(nearMissVolumes);
         held.removeIf(v -> !ledger.memberOf(v, etcd).equals(Optional.of(member)));
         held.removeIf(v -> !ledger.isHeldByNode(v));
         return held;
     }
 
-    private List<Claim> claims(List<Volume> volumes, Map<String, List<Reason>> ofOrigin) {
+    private List<Claim> claims(List<Volume> volumes, Map<String, List<Reason>> originReasons) {
         List<Claim> claims = new ArrayList<>();
         for (Volume volume : volumes) {
-            claims.add(reasons.claim(volume, ofOrigin.getOrDefault(volume.id(), List.of())));
+            claims.add(reasons.claim(volume, originReasons.getOrDefault(volume.id(), List.of())));
         }
         return claims;
     }
 
     /**
-     * The members that run now, whatever the tags say: each with the volume that a running node
-     * holds, and against whose data nothing speaks. A node mounts one volume of an etcd cluster,
-     * also when it holds more (etcd-manager, mounter.go).
+     * The members that are presumably running, whatever the tags say, each with its volume. The
+     * volume must be attached to a running node, and have no problem that rules out its data. A
+     * node mounts only one volume per etcd cluster (etcd-manager, mounter.go), so the one with the
+     * fewest problems is chosen.
      */
     private Map<String, Volume> running(Map<String, List<Claim>> claims, List<Claim> nearMisses) {
         List<Claim> held = new ArrayList<>(nearMisses);
         claims.values().forEach(held::addAll);
         held.removeIf(claim -> !ledger.isHeldByNode(claim.volume()));
-        held.removeIf(claim -> isNoMember(claim) || hasFailed(claim));
+        held.removeIf(claim -> isNeverUsable(claim) || hasFailed(claim));
         held.sort(
-                Comparator.comparing(EtcdJudgement::faults)
+                Comparator.comparing(EtcdJudgement::problemCount)
                         .thenComparing(claim -> claim.volume().id()));
         Map<String, Volume> running = new TreeMap<>();
         Set<String> nodes = new HashSet<>();
@@ -192,11 +212,11 @@ final class EtcdJudgement {
                 || claim.has(Code.RETIRED) && claim.volume().isDetaching();
     }
 
-    private static long faults(Claim claim) {
+    private static long problemCount(Claim claim) {
         return claim.reasons().stream().filter(reason -> !reason.code().isHarmless()).count();
     }
 
-    private static boolean isNoMember(Claim claim) {
+    private static boolean isNeverUsable(Claim claim) {
         return claim.reasons().stream().anyMatch(r -> r.code().counts() == Reason.Counts.NEVER);
     }
 
@@ -213,32 +233,34 @@ final class EtcdJudgement {
             Map<String, List<Claim>> claims, Map<String, Volume> running, Set<String> empty) {
         List<Member> members = new ArrayList<>();
         for (String name : claims.keySet()) {
-            List<Claim> of = claims.get(name);
+            List<Claim> own = claims.get(name);
             Optional<Volume> volume =
-                    of.size() == 1 ? Optional.of(of.get(0).volume()) : Optional.empty();
-            List<Reason> against = against(of);
-            // equals() would make every start slower
+                    own.size() == 1 ? Optional.of(own.get(0).volume()) : Optional.empty();
+            List<Reason> problems = problems(own);
+            // Compared by identity, because a record's first equals() slows the JVM's start-up.
             boolean runs = volume.isPresent() && volume.get() == running.get(name);
-            boolean counts =
-                    !empty.contains(name) && against.stream().allMatch(r -> counts(r, runs));
-            members.add(new Member(name, counts, volume.map(Volume::zone).orElse(""), of, against));
+            boolean isUsable =
+                    !empty.contains(name)
+                            && problems.stream().allMatch(r -> isUsableDespite(r, runs));
+            members.add(
+                    new Member(name, isUsable, volume.map(Volume::zone).orElse(""), own, problems));
         }
         return members;
     }
 
-    private static List<Reason> against(List<Claim> claims) {
-        List<Reason> against = new ArrayList<>();
-        claims.forEach(claim -> against.addAll(claim.reasons()));
+    private static List<Reason> problems(List<Claim> claims) {
+        List<Reason> problems = new ArrayList<>();
+        claims.forEach(claim -> problems.addAll(claim.reasons()));
         if (claims.isEmpty()) {
-            against.add(Reason.of(Code.NO_VOLUME));
+            problems.add(Reason.of(Code.NO_VOLUME));
         } else if (claims.size() > 1) {
-            against.add(Reason.of(Code.DUPLICATE_MEMBER));
+            problems.add(Reason.of(Code.DUPLICATE_MEMBER));
         }
-        return against;
+        return problems;
     }
 
-    /** Whether a member counts all the same. */
-    private boolean counts(Reason reason, boolean runs) {
+    /** Whether the volume is usable despite this problem. */
+    private boolean isUsableDespite(Reason reason, boolean runs) {
         return switch (reason.code().counts()) {
             case ALWAYS -> true;
             case WITH_ETCD_MANAGER -> ledger.generation() != Generation.PROTOKUBE;
@@ -248,11 +270,15 @@ final class EtcdJudgement {
     }
 
     /**
-     * @param serving how many members have data, and run or are found by nodes though not by kops
+     * @param serving how many members have data, and either are running or lack only the Name tag,
+     *     which nodes do not read
      */
     private Verdict verdict(List<Member> members, int counted, int serving) {
         int certain =
-                (int) members.stream().filter(m -> m.counted() && !isBesideUntagged(m)).count();
+                (int)
+                        members.stream()
+                                .filter(m -> m.counted() && !mayBeReplacedByUntagged(m))
+                                .count();
         boolean hasDuplicates = members.stream().anyMatch(m -> m.has(Code.DUPLICATE_MEMBER));
         if (hasDuplicates || areMembersInDoubt(certain)) {
             return Verdict.AMBIGUOUS;
@@ -264,8 +290,8 @@ final class EtcdJudgement {
     }
 
     /**
-     * How many members a restart could leave without a node. One that starts takes any volume of
-     * its zone, also what removed members have left there.
+     * How many members with a usable volume could be lost at a restart. A starting node mounts any
+     * tagged volume in its availability zone, even an old copy or that of a removed member.
      */
     private int displaced(List<Member> members, List<Claim> nearMisses) {
         Map<String, Integer> left = new HashMap<>();
@@ -294,28 +320,32 @@ final class EtcdJudgement {
         return displaced;
     }
 
-    /** Whether a restart takes an old copy, since the member's own volume has lost its tags. */
+    /**
+     * Whether a restart would mount an old copy, because the member's current volume has lost its
+     * tags.
+     */
     private boolean isOutdated(Member member) {
         Optional<Volume> free = member.volume().filter(Volume::isFree);
         return free.isPresent()
                 && ledger.isInTheWay(free.get(), new Membership(etcd, member.name()));
     }
 
-    /** A node may have gone on with a volume that lost its tags, while an old copy has them. */
-    private boolean isBesideUntagged(Member member) {
+    /** Whether the member's tagged volume is detached, and an untagged one may have replaced it. */
+    private boolean mayBeReplacedByUntagged(Member member) {
         if (member.volume().filter(Volume::isFree).isEmpty()) {
             return false;
         }
         for (Volume untagged : ledger.untagged(etcd)) {
-            boolean isRun = ledger.isHeldByNode(untagged) && untagged.zone().equals(member.zone());
-            if (isRun || ledger.mayBeOutdated(member.volume().get(), untagged)) {
+            boolean isUsedInZone =
+                    ledger.isHeldByNode(untagged) && untagged.zone().equals(member.zone());
+            if (isUsedInZone || ledger.mayBeOutdated(member.volume().get(), untagged)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Volumes without tags may be the members that a quorum lacks. */
+    /** Whether the member list is unconfirmed, or untagged volumes could complete a quorum. */
     private boolean areMembersInDoubt(int certain) {
         if (known.known() == Known.DISPUTED || known.known() == Known.UNDECIDED) {
             return true;
@@ -324,9 +354,13 @@ final class EtcdJudgement {
     }
 
     /**
-     * @param suspectByAge members whose volumes may hold data, whether a node holds these or not
+     * Whether etcd serves from recreated volumes, as it does after a restore from S3. The result is
+     * {@code UNTOLD} if a quorum of them may hold data, but no backup confirms it.
+     *
+     * @param suspectByAge members whose volumes are suspected to be blank only because of their
+     *     creation time
      */
-    private Anew anew(
+    private Anew recreatedState(
             boolean haveServed,
             Verdict verdict,
             Map<String, Volume> running,
@@ -334,17 +368,17 @@ final class EtcdJudgement {
         if (haveServed) {
             return Anew.SERVED;
         }
-        Set<String> untold = new HashSet<>(suspectByAge);
+        Set<String> mayHaveData = new HashSet<>(suspectByAge);
         running.forEach(
                 (member, volume) -> {
                     if (!facts.isBlank(volume.id())) {
-                        untold.add(member);
+                        mayHaveData.add(member);
                     }
                 });
-        return verdict == Verdict.LOST && untold.size() >= quorum ? Anew.UNTOLD : Anew.NO;
+        return verdict == Verdict.LOST && mayHaveData.size() >= quorum ? Anew.UNTOLD : Anew.NO;
     }
 
-    /** Where the data of every member was read, less is left to prove. */
+    /** What this check cannot verify. The list is shorter if every member's data was read. */
     private List<String> cannotProve(List<Member> members) {
         List<String> all = QuorumJudgement.CANNOT_PROVE;
         for (Member member : members) {

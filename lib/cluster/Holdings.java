@@ -94,7 +94,7 @@ public final class Holdings {
         }
         boolean isTwin = data(copy).member().equals(data(former).member());
         boolean isShorter = data(former).isNewerThan(data(copy));
-        if (Trace.of(copy).isOfDiscard() && !setOf(copy).equals(setOf(former))) {
+        if (Trace.of(copy).discardsSurvivors() && !setOf(copy).equals(setOf(former))) {
             return isTwin || isShorter;
         }
         return isTwin && isShorter && facts.wasOnNode(copy) && !ledger.isHeldByNode(former);
@@ -295,7 +295,7 @@ public final class Holdings {
     }
 
     private static boolean isInUse(Volume volume) {
-        return volume.isReadable() && (EtcdTag.isOn(volume) || !Trace.of(volume).isParked());
+        return volume.isReadable() && (EtcdTag.isOn(volume) || !Trace.of(volume).hasStashedTags());
     }
 
     Content data(Volume volume) {

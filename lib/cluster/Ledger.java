@@ -15,9 +15,19 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * What each volume of a kops cluster is, by one look at EC2. Commands ask here, and no other class
- * works it out from tags: {@link #excluded} says why a volume is no member's, {@link #members} who
- * its members are, and {@link #restores} which restore made or retired which volume.
+ * Answers "whose volume is this?" for one kops cluster, from one reading of EC2. Commands ask here
+ * instead of interpreting tags: {@link #members} lists the members, {@link #memberOf} says whose
+ * data a volume holds, and {@link #restores} which restore created or retired it.
+ *
+ * <p>Tags can be lost or wrong, so three cases are distinguished:
+ *
+ * <ul>
+ *   <li>A volume <i>claims</i> the member that its etcd tag ({@code k8s.io/etcd/ETCD}) names.
+ *   <li>An <i>unclaimed</i> volume has lost its tags, but snapshots record it as a member's latest
+ *       volume.
+ *   <li>An <i>untagged</i> volume has neither those tags nor that record. It may be an etcd volume
+ *       because of its device name, or because it has a node's tags.
+ * </ul>
  */
 public final class Ledger {
     private final Facts facts;
@@ -33,18 +43,17 @@ public final class Ledger {
     private Optional<MemberGroups> groups = Optional.empty();
 
     /**
-     * @param asked the generation whose readers must be satisfied; empty: the newest that shows
+     * @param requested the kops generation whose tags are required; if empty, it is detected
      */
-    Ledger(Clusters clusters, String cluster, Optional<Generation> asked) {
+    Ledger(Clusters clusters, String cluster, Optional<Generation> requested) {
         this.facts = clusters.facts();
         this.clusters = clusters;
         this.cluster = cluster;
         this.volumes = clusters.volumes(cluster);
         this.nodes = new ControlPlane(facts, cluster);
-        this.generation = asked.or(this::newestOfLive);
+        this.generation = requested.or(this::generationOfVolumesAndNodes);
     }
 
-    /** What one look shows of a kops cluster. */
     public static Ledger of(Facts facts, String cluster) {
         return new Ledger(new Clusters(facts), cluster, Optional.empty());
     }
@@ -66,38 +75,44 @@ public final class Ledger {
     }
 
     Generation generation() {
-        return generation.orElseGet(() -> volumes.isEmpty() ? ofSnapshots() : Generation.PROTOKUBE);
+        return generation.orElseGet(
+                () -> volumes.isEmpty() ? generationOfSnapshots() : Generation.PROTOKUBE);
     }
 
     /**
      * Snapshots have the tags of their volumes. In a second region, nothing else shows the
      * generation.
      */
-    private Generation ofSnapshots() {
+    private Generation generationOfSnapshots() {
         return Generation.detect(
                 cluster, clusters.records(cluster).stream().map(Snapshot::tags).toList());
     }
 
-    /** Empty where neither a volume nor a node is left that shows one. */
-    public Optional<Generation> shownGeneration() {
+    /** The requested or detected generation. Empty if no tagged volume and no node is left. */
+    public Optional<Generation> knownGeneration() {
         return generation;
     }
 
-    /** kops gives nodes the same tags as volumes, which may have lost theirs. */
-    private Optional<Generation> newestOfLive() {
+    /**
+     * Nodes are included because kops tags them alike, and the volumes may have lost their tags.
+     */
+    private Optional<Generation> generationOfVolumesAndNodes() {
         List<Map<String, String>> live = new ArrayList<>();
-        atHome().stream().filter(EtcdTag::isOn).forEach(volume -> live.add(volume.tags()));
+        ownVolumes().stream().filter(EtcdTag::isOn).forEach(volume -> live.add(volume.tags()));
         facts.nodes(cluster).forEach(node -> live.add(node.tags()));
         return live.isEmpty() ? Optional.empty() : Optional.of(Generation.detect(cluster, live));
     }
 
-    /** The etcd volumes that name the cluster or are at home there, in the order of their ids. */
+    /**
+     * The etcd volumes that belong to the cluster or whose tags name it, and detached ones that
+     * name no cluster. Sorted by id.
+     */
     List<Volume> volumes() {
         return volumes;
     }
 
-    /** Those that belong to this cluster, and not to another one that they also name. */
-    List<Volume> atHome() {
+    /** The volumes that belong to this cluster. {@link Clusters} decides if their tags disagree. */
+    List<Volume> ownVolumes() {
         List<Volume> own = new ArrayList<>(volumes);
         own.removeIf(volume -> !clusters.isHome(volume, cluster));
         return own;
@@ -111,7 +126,7 @@ public final class Ledger {
         return holdings.get();
     }
 
-    /** What restores did to the volumes. */
+    /** Which restore created or retired each volume. */
     public Restores restores() {
         if (restores.isEmpty()) {
             restores = Optional.of(new Restores(clusters, cluster));
@@ -119,7 +134,7 @@ public final class Ledger {
         return restores.get();
     }
 
-    /** Who the members of the etcd cluster are, and what proves it. */
+    /** The members of the etcd cluster, and the evidence for that list. */
     public Members members(String etcd) {
         if (!members.containsKey(etcd)) {
             members.put(etcd, new MembershipResolver(this, etcd).members());
@@ -128,10 +143,13 @@ public final class Ledger {
     }
 
     /**
-     * Why the volume claims no member of the etcd cluster; empty if it claims one, or nearly does.
-     * What programs find comes before what restores did.
+     * Why the volume cannot be used for any member of the etcd cluster. Empty if it claims a
+     * member, or is only mis-tagged.
+     *
+     * <p>A retired volume that has its etcd tag back is not reported as retired, because
+     * etcd-manager goes by that tag and ignores the stashed ones.
      */
-    Optional<Reason> excluded(Volume volume, String etcd) {
+    Optional<Reason> exclusionReason(Volume volume, String etcd) {
         String key = EtcdTag.key(etcd);
         if (clusters.isUnclaimed(volume)) {
             return Optional.of(Reason.of(Code.TAG_MISSING, key));
@@ -139,7 +157,8 @@ public final class Ledger {
         if (isUntagged(volume)) {
             return Optional.of(Reason.of(Code.UNTAGGED));
         }
-        if (!volume.isTaggedFor(etcd) && volume.tag(OwnTags.parked(key)).isPresent()) {
+        boolean isStashed = volume.tag(OwnTags.parked(key)).isPresent();
+        if (isStashed && !volume.isTaggedFor(etcd)) {
             return Optional.of(Reason.of(Code.RETIRED));
         }
         return isLeftOver(volume, etcd) ? Optional.of(Reason.of(Code.LEFT_OVER)) : Optional.empty();
@@ -150,8 +169,8 @@ public final class Ledger {
     }
 
     /**
-     * Whose data the volume holds, as far as anything tells: one of the members by its tags, unless
-     * snapshots of the volume recorded another one.
+     * The member whose data the volume holds, if known. The data itself and the records on the
+     * volume's snapshots take precedence over its tags.
      */
     Optional<String> memberOf(Volume volume, String etcd) {
         List<String> names = members(etcd).names();
@@ -165,8 +184,9 @@ public final class Ledger {
     }
 
     /**
-     * By member, the volume that was its last one, of which no tag says so any more. Snapshots
-     * recorded it. Its data is newer than any snapshot, so nothing is restored past it.
+     * The unclaimed volumes that may still hold their member's latest data, by member. They are
+     * newer than their snapshots, so a restore must not ignore them. A volume is omitted if the
+     * member has continued on a tagged one.
      */
     public SortedMap<String, Volume> unclaimedSources(String etcd) {
         SortedMap<String, Volume> unclaimed = new TreeMap<>();
@@ -181,7 +201,7 @@ public final class Ledger {
             }
             Optional<String> member = memberOf(volume, etcd);
             Volume source = member.map(unclaimed::get).orElse(null);
-            // An old copy may have the tags, while the source has gone on.
+            // The tags may be on an old copy, while the member kept writing to the source.
             boolean isCopy =
                     source != null
                             && !isHeldByNode(volume)
@@ -196,16 +216,17 @@ public final class Ledger {
     }
 
     /**
-     * Whether a volume has the tags that the one with the member's data lacks, and is of no use
-     * beside it: it is blank, in error, of a removed member, or an old copy.
+     * Whether this volume must give up the member's tags, because a mis-tagged volume has the
+     * member's data. That is so if this one is blank, in the state error, outdated, or an older
+     * copy of the other.
      */
     public boolean isInTheWay(Volume volume, Membership member) {
         for (Volume other : volumes) {
-            if (other.id().equals(volume.id()) || !isMisnamed(other, member)) {
+            if (other.id().equals(volume.id()) || !isMistagged(other, member)) {
                 continue;
             }
             if (OwnTags.isMadeEmpty(volume) && other.isFree()) {
-                continue; // it was made since that one cannot join any more
+                continue; // The empty volume replaces the other one, which can no longer rejoin.
             }
             if (!mayHaveData(volume) || holdings().isOlderCopy(volume, other)) {
                 return true;
@@ -215,10 +236,11 @@ public final class Ledger {
     }
 
     /**
-     * Whether a machine that is no node holds a blank or spare volume, or a copy of one that a node
-     * runs. It needs no tags there.
+     * Whether the volume is attached outside the control plane, and no member needs it: it is
+     * blank, spare, or a copy of a volume that a node uses. Its tags can then be removed while it
+     * is attached.
      */
-    public boolean isOnlyLookedInto(Volume volume) {
+    public boolean isUnneededOnOtherMachine(Volume volume) {
         if (facts.holderOf(volume).isEmpty() || nodes.holds(volume)) {
             return false;
         }
@@ -231,29 +253,34 @@ public final class Ledger {
     }
 
     /**
-     * Whether the volume has the member's data, and no reader finds it or its etcd tag names
-     * another member. Its Name, a record or the data itself tells.
+     * Whether the volume has the member's data, but its tags hide it from kops and etcd-manager, or
+     * name another member. Tags that a restore has removed or withheld are not a mistake.
      */
-    private boolean isMisnamed(Volume volume, Membership member) {
-        boolean isRight = member.isClaimedBy(volume) && isFound(volume, member.etcd());
-        if (isRight || !memberOf(volume, member.etcd()).equals(Optional.of(member.member()))) {
+    private boolean isMistagged(Volume volume, Membership member) {
+        boolean isTaggedCorrectly = member.isClaimedBy(volume) && isFound(volume, member.etcd());
+        if (isTaggedCorrectly
+                || !memberOf(volume, member.etcd()).equals(Optional.of(member.member()))) {
             return false;
         }
         Trace trace = Trace.of(volume);
-        boolean isPutAside = trace.isParked() || trace.isInert() || trace.isRolledBack();
-        return !isPutAside && mayHaveData(volume);
+        boolean isHiddenByRestore =
+                trace.hasStashedTags() || trace.isStaged() || trace.isRolledBack();
+        return !isHiddenByRestore && mayHaveData(volume);
     }
 
-    /** Whether the volume was made empty, while the other one had the member's data. */
+    /**
+     * Whether the volume was created empty after the source, and is not known to hold intact data.
+     */
     private boolean mayBeBlank(Volume volume, Volume source) {
         boolean isLater = volume.createdAt().isAfter(source.createdAt());
         return isLater && volume.snapshot().isEmpty() && !facts.isKnown(volume, Content.Kind.SOUND);
     }
 
+    /** Whether the volume belongs to a removed member, and no running node uses it. */
     private boolean isLeftOver(Volume volume, String etcd) {
-        Members now = members(etcd);
+        Members current = members(etcd);
         boolean isOfMember = memberOf(volume, etcd).isPresent();
-        if (isOfMember || !now.areProven() || isHeldByNode(volume)) {
+        if (isOfMember || !current.areProven() || isHeldByNode(volume)) {
             return false;
         }
         boolean namesAnother = EtcdTag.listed(volume, etcd).isPresent() || isNamed(volume, etcd);
@@ -271,31 +298,32 @@ public final class Ledger {
         return Membership.claimed(volume, etcd).orElse("");
     }
 
-    /** Whether the volume is the cluster's own, or a reader takes it for that. */
+    /** Whether the volume belongs to the cluster, or kops or etcd-manager would treat it so. */
     boolean isOurs(Volume volume, String etcd) {
         return clusters.isHome(volume, cluster) || isFound(volume, etcd);
     }
 
+    /** Whether kops, etcd-manager or protokube finds the volume by its tags. */
     boolean isFound(Volume volume, String etcd) {
         return Reader.isFound(volume, generation(), cluster, etcd);
     }
 
-    /** Whether a node takes the volume for one of the etcd cluster. */
+    /** Whether etcd-manager or protokube finds the volume by its tags, regardless of kops. */
     boolean isFoundByNodes(Volume volume, String etcd) {
         return Reader.finders(generation()).get(0).finds(volume, cluster, etcd);
     }
 
     /**
-     * When the member was there at the latest: kops makes its volumes of main and events in one
-     * run, and may add other etcd clusters later.
+     * A time at which the member already existed, or {@link Instant#MAX} if unknown. Only main and
+     * events are used: kops creates their volumes together, and may add other etcd clusters later.
      */
-    Instant since(String member) {
-        List<Instant> made = new ArrayList<>(List.of(Instant.MAX));
+    Instant existedAt(String member) {
+        List<Instant> created = new ArrayList<>(List.of(Instant.MAX));
         for (String etcd : List.of("main", "events")) {
-            // The older ones may be copies that were left.
-            Times.latest(claiming(etcd, member), Volume::createdAt).ifPresent(made::add);
+            // Older volumes of the same member may be left-over copies.
+            Times.latest(claiming(etcd, member), Volume::createdAt).ifPresent(created::add);
         }
-        return Collections.min(made);
+        return Collections.min(created);
     }
 
     /** The volumes whose etcd tag names the member. */
@@ -306,19 +334,24 @@ public final class Ledger {
     /** Whether the volume has the Name of a volume of this etcd cluster. */
     boolean isNamed(Volume volume, String etcd) {
         Optional<VolumeName> name = VolumeName.of(volume);
-        // A Name that was pasted may end with a blank.
+        // A pasted Name may have a trailing space.
         return name.filter(n -> n.etcd().equals(etcd) && n.cluster().strip().equals(cluster))
                 .isPresent();
     }
 
-    /** Whether a running control-plane node of the cluster holds the volume, in its own zone. */
+    /**
+     * Whether the volume is attached to a running control-plane node of this cluster, in the same
+     * availability zone.
+     */
     public boolean isHeldByNode(Volume volume) {
         return nodes.runsOn(volume);
     }
 
     /**
-     * A node holds one volume of an etcd cluster. So one without tags is of those that it lacks, or
-     * for which kops has made another volume since.
+     * The untagged volumes that may hold data of this etcd cluster. Unless the data or a snapshot
+     * names the etcd cluster, this is inferred. A detached volume qualifies if a member lacks one.
+     * An attached volume qualifies unless its node already had one, because a node mounts one
+     * volume per etcd cluster.
      */
     List<Volume> untagged(String etcd) {
         List<Volume> untagged = new ArrayList<>();
@@ -331,29 +364,40 @@ public final class Ledger {
             if (recorded.isPresent() && !isRecorded) {
                 continue;
             }
-            boolean isFree = volume.isFree();
-            if (isRecorded || (isFree ? lacksVolume(etcd, volume) : !holdsOlder(volume, etcd))) {
+            if (isRecorded || fillsGap(volume, etcd)) {
                 untagged.add(volume);
             }
         }
         return untagged;
     }
 
-    /** Whether a member may need what it holds. EC2 cannot bring a volume in error back. */
+    private boolean fillsGap(Volume untagged, String etcd) {
+        return untagged.isFree()
+                ? anyMemberLacksVolume(etcd, untagged)
+                : !nodeHasOlderVolume(untagged, etcd);
+    }
+
+    /**
+     * Whether a member may need the volume's data. EC2 cannot recover a volume in the state error.
+     */
     private boolean mayHaveData(Volume volume) {
         return !volume.isInError()
                 && !facts.isBlank(volume.id())
                 && holdings().of(volume) != Holdings.Standing.OUTDATED;
     }
 
-    /** Whether a member has no volume, or one that kops may have made in the place of this one. */
-    private boolean lacksVolume(String etcd, Volume untagged) {
+    /**
+     * Whether a member has no tagged volume, or only one that may be a blank replacement or an
+     * older copy of the untagged volume.
+     */
+    private boolean anyMemberLacksVolume(String etcd, Volume untagged) {
         List<String> lacking = new ArrayList<>(members(etcd).names());
         for (Volume volume : tagged(etcd)) {
-            boolean isBeside =
+            boolean mayBeReplacement =
                     volume.zone().equals(untagged.zone()) && !OwnTags.isMadeEmpty(volume);
             boolean mayBeUseless =
-                    isBeside && mayBeBlank(volume, untagged) || mayBeOutdated(volume, untagged);
+                    mayBeReplacement && mayBeBlank(volume, untagged)
+                            || mayBeOutdated(volume, untagged);
             if (!mayBeUseless) {
                 lacking.remove(claimedMember(volume, etcd));
             }
@@ -362,7 +406,8 @@ public final class Ledger {
     }
 
     /**
-     * Whether no node tells which of the two it ran on last, and the one with tags is the older.
+     * Whether the member may have moved from the tagged volume to the newer, untagged one. Both are
+     * detached, so EC2 does not show which was used last.
      */
     boolean mayBeOutdated(Volume tagged, Volume untagged) {
         boolean areFree = tagged.isFree() && untagged.isFree();
@@ -372,8 +417,8 @@ public final class Ledger {
         return areFree && isOlder && tagged.zone().equals(untagged.zone());
     }
 
-    /** Whether the volume's node held one of the etcd cluster before this one. */
-    private boolean holdsOlder(Volume untagged, String etcd) {
+    /** Whether the untagged volume's node had a tagged volume of the etcd cluster first. */
+    private boolean nodeHasOlderVolume(Volume untagged, String etcd) {
         for (Volume volume : tagged(etcd)) {
             boolean isOnSameNode = volume.attachedTo().equals(untagged.attachedTo());
             boolean isOlder =
@@ -390,8 +435,11 @@ public final class Ledger {
         return tagged(etcd).stream().anyMatch(volume -> volume.attachedTo().equals(node));
     }
 
-    /** Whether a node holds more volumes without tags than it lacks of these etcd clusters. */
-    boolean isAnotherBeside(Set<String> etcds) {
+    /**
+     * Whether a node has more untagged volumes than these etcd clusters can account for, which
+     * suggests a further etcd cluster.
+     */
+    boolean suggestsAnotherEtcd(Set<String> etcds) {
         Map<Optional<String>, Integer> untagged = new HashMap<>();
         for (Volume volume : volumes) {
             if (isUntagged(volume)) {
@@ -408,12 +456,12 @@ public final class Ledger {
     }
 
     /**
-     * The zones of which one is that of the member's node, also where the node's group moved and
-     * the volumes stayed behind. Empty where nothing tells, so that the node may come back in the
-     * volumes' zone.
+     * The availability zones in which the member's node may be, even if its instance group has
+     * moved away from the volumes. Empty if unknown; the node may then return in the zone of its
+     * volumes.
      */
     public SortedSet<String> zonesOfNode(String etcd, String member) {
-        return new MovedNodes(nodes, groups(), atHome(), etcd, members(etcd).names())
+        return new MovedNodes(nodes, groups(), ownVolumes(), etcd, members(etcd).names())
                 .zonesFor(member);
     }
 

@@ -25,7 +25,7 @@ final class MemberGroups {
     MemberGroups(Ledger ledger) {
         this.facts = ledger.facts();
         this.nodes = ledger.nodes();
-        List<Volume> volumes = ledger.atHome();
+        List<Volume> volumes = ledger.ownVolumes();
         attachedIn.putAll(zonesOf(volumes.stream().filter(nodes::runsOn).toList()));
         Map<String, Set<String>> seenIn = lastRecordedZones(ledger);
         seenIn.putAll(zonesOf(volumes));

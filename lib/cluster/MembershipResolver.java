@@ -64,7 +64,7 @@ final class MembershipResolver {
     private Optional<String> standaloneMember(List<String> names) {
         Optional<String> alone = Optional.empty();
         for (Volume volume : holdings.withData(etcd)) {
-            if (Trace.of(volume).isParked()) {
+            if (Trace.of(volume).hasStashedTags()) {
                 continue;
             }
             String member = facts.memberByData(volume).orElseThrow().member();
@@ -209,7 +209,7 @@ final class MembershipResolver {
     /** The volumes of the cluster with a well-formed list. */
     private List<ListedVolume> listed(String ofEtcd) {
         List<ListedVolume> found = new ArrayList<>();
-        for (Volume volume : ledger.atHome()) {
+        for (Volume volume : ledger.ownVolumes()) {
             Optional<EtcdTag> tag = EtcdTag.listed(volume, ofEtcd);
             if (tag.isPresent() && !isMistyped(volume, tag.get())) {
                 found.add(

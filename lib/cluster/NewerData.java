@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Volumes and snapshots that may hold writes which the members' volumes lack. A quorum that forms
- * without them loses these writes, so each is named before.
+ * Warns about volumes and snapshots that may hold writes which the members' volumes lack. A quorum
+ * that forms without them loses those writes, so the operator must know before starting a node.
+ *
+ * <p>Each {@code check} method covers one place where such writes can be.
  */
 final class NewerData {
     private final Facts facts;
@@ -24,30 +26,33 @@ final class NewerData {
     }
 
     /**
-     * @param judged all etcd clusters of the kops cluster that are judged
+     * @param checked all checked etcd clusters of the kops cluster, so that their volumes are not
+     *     mistaken for unidentified ones
      */
-    static List<Problem> of(EtcdCluster etcd, List<EtcdCluster> judged, Facts facts) {
+    static List<Problem> of(EtcdCluster etcd, List<EtcdCluster> checked, Facts facts) {
         NewerData found = new NewerData(facts, etcd);
-        if (etcd.running(facts).size() < etcd.quorum()) {
-            etcd.claimsNotRetired().forEach(found::inSnapshotOfSuccessor);
-            etcd.claimsNotRetired().forEach(found::onLaterCopy);
-            etcd.claimsNotRetired().forEach(found::onOtherMembers);
-            found.onVolumesOfNodes(judged);
+        boolean hasRunningQuorum = etcd.running(facts).size() >= etcd.quorum();
+        if (!hasRunningQuorum) {
+            etcd.claimsNotRetired().forEach(found::checkSnapshotsOfSuccessor);
+            etcd.claimsNotRetired().forEach(found::checkLaterCopies);
+            etcd.claimsNotRetired().forEach(found::checkOutvotedMembers);
+            found.checkVolumesWithNodeTags(checked);
         }
-        if (!etcd.isAtHome(facts)) {
+        boolean isHealthyAndRunning = etcd.isAtHome(facts);
+        if (!isHealthyAndRunning) {
             if (!facts.contents().isEmpty()) {
-                found.onRivals();
+                found.checkRivals();
             }
-            found.onBothSidesOfRestore();
+            found.checkBothSidesOfRestore();
         }
         return found.warnings;
     }
 
     /**
-     * A free volume may have been left behind long ago, and a clone is older than its source. The
-     * member went on with another one, which is gone.
+     * A detached volume or an unused clone may be out of date, because its member continued on
+     * another volume: the successor. If the successor is lost, its snapshots have the later writes.
      */
-    private void inSnapshotOfSuccessor(Claim claim) {
+    private void checkSnapshotsOfSuccessor(Claim claim) {
         Volume volume = claim.volume();
         boolean mayBeOld = volume.isFree() || isUnusedClone(volume);
         if (!mayBeOld || !volume.isReadable()) {
@@ -74,7 +79,10 @@ final class NewerData {
                 && !facts.isSavedAfter(volume.id(), snapshot.startAt());
     }
 
-    /** By its record, or by the tags of its volume, which stays in EC2 while it is in error. */
+    /**
+     * Uses the snapshot's tags, or otherwise those of its volume, which EC2 still lists in the
+     * state error.
+     */
     private boolean isOfMember(Snapshot snapshot, Membership member) {
         SnapshotRecord record = SnapshotRecord.of(snapshot);
         if (record.cluster().equals(Optional.of(etcd.cluster()))) {
@@ -90,8 +98,8 @@ final class NewerData {
         return facts.isStaleClone(volume) && !facts.wasOnNode(volume);
     }
 
-    /** Several copies may be left of a volume that is gone, and the latest may have no tags. */
-    private void onLaterCopy(Claim claim) {
+    /** A lost volume may have several copies, and the tagged one need not be the latest. */
+    private void checkLaterCopies(Claim claim) {
         Optional<String> source = facts.sourceOf(claim.volume()).filter(facts::isGone);
         if (source.isEmpty() || Trace.of(claim.volume()).isOfRestore()) {
             return;
@@ -106,13 +114,14 @@ final class NewerData {
     }
 
     /**
-     * A copy by CopyVolumes knows nothing of what its member has acknowledged since. It votes for a
-     * log that lacks this, unless the members that have it start first.
+     * A copy from EC2's CopyVolumes lacks the writes that its member acknowledged afterwards. It
+     * can help elect a leader that lacks them too, unless the members that have them start first.
      */
-    private void onOtherMembers(Claim copy) {
+    private void checkOutvotedMembers(Claim copy) {
         Volume volume = copy.volume();
-        boolean isOfGone = volume.snapshot().startsWith("vol-") && facts.isGone(volume.snapshot());
-        if (!isOfGone) {
+        boolean isCopyOfLostVolume =
+                volume.snapshot().startsWith("vol-") && facts.isGone(volume.snapshot());
+        if (!isCopyOfLostVolume) {
             return;
         }
         for (Member member : etcd.members()) {
@@ -125,12 +134,17 @@ final class NewerData {
         }
     }
 
-    /** A node may have gone on with a younger volume, which has only the tags of the node. */
-    private void onVolumesOfNodes(List<EtcdCluster> judged) {
-        List<Volume> left = new ArrayList<>(facts.volumes());
-        left.removeIf(v -> !v.isReadable() || !Clusters.isLeftByNode(facts, etcd.cluster(), v));
-        judged.forEach(each -> each.claims().forEach(claim -> left.remove(claim.volume())));
-        for (Volume volume : left) {
+    /**
+     * Another tool may have replaced a member's volume with a newer one that has only the node's
+     * tags.
+     */
+    private void checkVolumesWithNodeTags(List<EtcdCluster> checked) {
+        List<Volume> unidentified = new ArrayList<>(facts.volumes());
+        unidentified.removeIf(
+                v -> !v.isReadable() || !Clusters.isLeftByNode(facts, etcd.cluster(), v));
+        checked.forEach(
+                each -> each.claims().forEach(claim -> unidentified.remove(claim.volume())));
+        for (Volume volume : unidentified) {
             etcd.claimsNotRetired().stream()
                     .filter(claim -> mayHaveReplaced(volume, claim.volume()))
                     .findFirst()
@@ -138,15 +152,21 @@ final class NewerData {
         }
     }
 
-    /** A copy may be in any zone. What takes the place of an original is in the same one. */
+    /**
+     * A replacement is newer than the member's data, and in the same availability zone. The zone is
+     * ignored if the member's volume is itself a copy, which can be created anywhere.
+     */
     private boolean mayHaveReplaced(Volume other, Volume ofMember) {
         Optional<Instant> copiedAt = facts.beganWith(ofMember);
-        boolean isNear = copiedAt.isPresent() || ofMember.zone().equals(other.zone());
-        return isNear && copiedAt.orElse(ofMember.createdAt()).isBefore(other.createdAt());
+        boolean isZonePossible = copiedAt.isPresent() || ofMember.zone().equals(other.zone());
+        return isZonePossible && copiedAt.orElse(ofMember.createdAt()).isBefore(other.createdAt());
     }
 
-    /** A quorum that forms on one side of a conflict loses the writes of the other side. */
-    private void onRivals() {
+    /**
+     * Rivals are volumes whose data cannot be ordered. A quorum that forms from one loses the
+     * writes of the other.
+     */
+    private void checkRivals() {
         Holdings holdings = Ledger.of(facts, etcd.cluster()).holdings();
         List<Claim> rivals = new ArrayList<>(etcd.claimsNotRetired());
         rivals.removeIf(claim -> holdings.of(claim.volume()) != Holdings.Standing.RIVAL);
@@ -159,22 +179,25 @@ final class NewerData {
         }
     }
 
-    /** Terraform gives retired volumes their tags back. Nodes may have gone on with either side. */
-    private void onBothSidesOfRestore() {
+    /**
+     * Terraform gives retired volumes their tags back. After a restore to an earlier point in time,
+     * nodes may then have written to either the restored or the old volumes.
+     */
+    private void checkBothSidesOfRestore() {
         List<Claim> restored = new ArrayList<>(etcd.claimsNotRetired());
-        restored.removeIf(claim -> !hasGoneBack(claim.volume()));
+        restored.removeIf(claim -> !isRestoredToEarlierTime(claim.volume()));
         List<Claim> former = new ArrayList<>(etcd.claimsNotRetired());
         former.removeIf(claim -> Trace.of(claim.volume()).isRetired());
-        for (Claim made : restored) {
-            Instant madeAt = made.volume().createdAt();
-            former.removeIf(claim -> !claim.volume().createdAt().isBefore(madeAt));
+        for (Claim replacement : restored) {
+            Instant restoredAt = replacement.volume().createdAt();
+            former.removeIf(claim -> !claim.volume().createdAt().isBefore(restoredAt));
         }
         if (restored.isEmpty() || former.isEmpty()) {
             return;
         }
-        for (Claim made : restored) {
+        for (Claim replacement : restored) {
             warn(
-                    made.volume().id(),
+                    replacement.volume().id(),
                     "the volume was restored from an earlier snapshot set",
                     former.get(0));
         }
@@ -187,11 +210,12 @@ final class NewerData {
     }
 
     /**
-     * By its own tag. Where that is lost: it came from a set, a node has run it, and its original
-     * is back.
+     * Whether the volume was restored to an earlier point in time. If kops has deleted the tag that
+     * says so, it is inferred: the volume is from a snapshot set, a node has used it, and its
+     * original is not retired.
      */
-    private boolean hasGoneBack(Volume volume) {
-        if (Trace.of(volume).isOfDiscard()) {
+    private boolean isRestoredToEarlierTime(Volume volume) {
+        if (Trace.of(volume).discardsSurvivors()) {
             return true;
         }
         return facts.originOf(volume).filter(SnapshotRecord::isOwn).isPresent()

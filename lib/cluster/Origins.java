@@ -107,12 +107,17 @@ final class Origins {
             Volume volume = volumes.get(member);
             boolean runs = ledger.isHeldByNode(volume);
             origins.add(
-                    new Origin(member, volume, facts.originOf(volume), runs, ledger.since(member)));
+                    new Origin(
+                            member,
+                            volume,
+                            facts.originOf(volume),
+                            runs,
+                            ledger.existedAt(member)));
         }
     }
 
     private static Instant firstOfRemoved(Ledger ledger, String etcd) {
-        List<Volume> removed = ledger.atHome();
+        List<Volume> removed = ledger.ownVolumes();
         List<String> members = ledger.members(etcd).names();
         removed.removeIf(volume -> !Trace.of(volume).of().etcd().equals(etcd));
         removed.removeIf(volume -> members.contains(Trace.of(volume).of().member()));
@@ -443,7 +448,7 @@ final class Origins {
      */
     private boolean wasGivenUp(Origin o) {
         List<Origin> wentBack = new ArrayList<>(origins);
-        wentBack.removeIf(s -> !Trace.of(s.volume).isOfDiscard());
+        wentBack.removeIf(s -> !Trace.of(s.volume).discardsSurvivors());
         if (wentBack.stream().noneMatch(this::wasFormerTaggedAgain)) {
             return false;
         }

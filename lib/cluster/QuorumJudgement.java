@@ -151,7 +151,7 @@ public final class QuorumJudgement {
         SortedSet<String> etcds = new TreeSet<>(Set.of("main"));
         etcds.addAll(ledger.facts().specified().keySet());
         etcds.addAll(clusters().recordedEtcds(cluster));
-        for (Volume volume : ledger.atHome()) {
+        for (Volume volume : ledger.ownVolumes()) {
             Optional<String> named = VolumeName.of(volume).map(VolumeName::etcd);
             named.filter(KNOWN_ETCDS::contains).ifPresent(etcds::add);
             for (String key : volume.tags().keySet()) {
@@ -162,7 +162,7 @@ public final class QuorumJudgement {
                 }
             }
         }
-        if (ledger.isAnotherBeside(etcds)) {
+        if (ledger.suggestsAnotherEtcd(etcds)) {
             etcds.add("events"); // kops makes events beside main
         }
         return etcds;

@@ -12,12 +12,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What restores did to the volumes of a kops cluster: which they made, which they retired, and
- * which restore goes on when its command is given again.
+ * The restores of a kops cluster, reconstructed from tags: which volumes each created and retired,
+ * and which restore a repeated command resumes.
  *
- * <p>A restore is named after what it restores from, its source, and counted: {@code night-1.1}.
- * kops deletes our tags from live volumes. So a live volume without them belongs to the last
- * restore from the set or the snapshot that the volume came from.
+ * <p>A restore is named {@code SOURCE.N}, such as {@code night-1.1} for the first restore from the
+ * snapshot set night-1. {@code kops update} deletes our tags from the volumes that it finds. A
+ * volume without them is therefore attributed to the latest restore from its snapshot or snapshot
+ * set.
  */
 public final class Restores {
     private final Facts facts;
@@ -39,24 +40,26 @@ public final class Restores {
         traces.sort(Comparator.comparing(trace -> trace.volume().id()));
     }
 
-    /** A set of several clusters gives the restores of each the same name. */
+    /**
+     * A restore's name does not identify the cluster, because several clusters can share a snapshot
+     * set's name.
+     */
     private boolean isOfCluster(Volume volume) {
         return volume.hasTag(OwnTags.CLUSTER, cluster)
                 || volume.tag(OwnTags.parked(LiveTags.clusterKey(cluster))).isPresent()
                 || Clusters.evidence(volume).contains(cluster);
     }
 
-    /** Every volume of the cluster that is there, in the order of ids. */
+    /** One trace for each existing volume of the cluster, sorted by volume id. */
     public List<Trace> traces() {
         return traces;
     }
 
-    /** Those of one etcd cluster. */
     public List<Trace> traces(String etcd) {
         return traces.stream().filter(trace -> trace.of().etcd().equals(etcd)).toList();
     }
 
-    /** What a restore was made from. */
+    /** The name without its number: {@code night-1} for {@code night-1.1}. */
     public static String source(String restore) {
         return restore.substring(0, Math.max(0, restore.lastIndexOf('.')));
     }
@@ -66,8 +69,8 @@ public final class Restores {
         SortedSet<String> standing = new TreeSet<>();
         for (Trace trace : traces) {
             standing.add(trace.retiredBy());
-            if (trace.isStanding()) {
-                standing.add(trace.madeBy());
+            if (trace.isCurrent()) {
+                standing.add(trace.createdBy());
             }
         }
         standing.remove("");
@@ -75,28 +78,28 @@ public final class Restores {
     }
 
     /**
-     * The restore from this source that is under way or done, so that an interrupted command finds
-     * its own work again. Else the next one.
+     * The name that a restore from this source must use. It is that of the unfinished or completed
+     * restore, so that a repeated command finds its earlier work. If there is none, it is a new
+     * name.
      *
-     * @param etcds the etcd clusters that are meant; empty: all. A restore of which one of them was
-     *     rolled back is over: somebody may have written to its new volumes, and the next one makes
-     *     others
+     * @param etcds the etcd clusters to restore, or empty for all. A restore is not resumed if one
+     *     of them was rolled back, because etcd may have written to the restored volumes
      */
     public String current(String source, Set<String> etcds) {
         String current = "";
-        for (String restore : numbered(source)) {
-            if (stands(restore) && !isRolledBack(restore, etcds)) {
+        for (String restore : restoresFrom(source)) {
+            if (isResumable(restore) && !isRolledBack(restore, etcds)) {
                 current = restore;
             }
         }
         return current.isEmpty() ? next(source) : current;
     }
 
-    /** Every restore from this source that left a trace, in the order of their numbers. */
-    private List<String> numbered(String source) {
+    /** The restores from this source that any tag names, oldest first. */
+    private List<String> restoresFrom(String source) {
         SortedSet<Integer> numbers = new TreeSet<>();
         for (Trace trace : traces) {
-            number(trace.madeBy(), source).ifPresent(numbers::add);
+            number(trace.createdBy(), source).ifPresent(numbers::add);
             number(trace.retiredBy(), source).ifPresent(numbers::add);
         }
         return numbers.stream().map(number -> source + "." + number).toList();
@@ -110,38 +113,42 @@ public final class Restores {
                 : Optional.empty();
     }
 
-    /** A restore from this source that has done nothing yet. */
+    /** The next unused name for a restore from this source. */
     public String next(String source) {
-        List<String> all = numbered(source);
+        List<String> all = restoresFrom(source);
         int last = all.isEmpty() ? 0 : number(all.get(all.size() - 1), source).orElseThrow();
         return source + "." + (last + 1);
     }
 
-    /** Whether the same command goes on with this restore, unless it is rolled back. */
-    private boolean stands(String restore) {
-        boolean hasMade = false;
+    /**
+     * Whether the restore still has volumes, and no later one has replaced it. {@link #current}
+     * also checks for a rollback.
+     */
+    private boolean isResumable(String restore) {
+        boolean hasCreated = false;
         boolean hasVolumes = false;
         for (Trace trace : traces) {
-            if (trace.isMadeBy(restore)) {
+            if (trace.isCreatedBy(restore)) {
                 if (trace.isRetired()) {
-                    return false; // a later restore took its place
+                    return false; // A later restore has replaced it.
                 }
-                hasMade = true;
-                hasVolumes |= trace.isStanding();
+                hasCreated = true;
+                hasVolumes |= trace.isCurrent();
             }
         }
-        if (hasMade) {
+        if (hasCreated) {
             return hasVolumes || hasRetired(restore);
         }
-        // Once all its new volumes are gone, the members were lost once more.
-        return hasRetired(restore) && isAnyLeftFrom(source(restore));
+        // Either kops has deleted our tags from the new volumes, or those volumes were lost too.
+        // A second loss needs a new restore.
+        return hasRetired(restore) && hasTaggedVolumeFrom(source(restore));
     }
 
     private boolean hasRetired(String restore) {
         return !retiredBy(restore).isEmpty();
     }
 
-    private boolean isAnyLeftFrom(String source) {
+    private boolean hasTaggedVolumeFrom(String source) {
         for (Trace trace : traces) {
             Volume volume = trace.volume();
             if (isFrom(source, volume) && volume.hasTag(LiveTags.KUBERNETES_CLUSTER, cluster)) {
@@ -159,76 +166,75 @@ public final class Restores {
 
     private boolean isRolledBack(String restore, Set<String> etcds) {
         for (Trace trace : traces) {
-            boolean isMeant = etcds.isEmpty() || etcds.contains(trace.of().etcd());
-            if (isMeant && trace.isMadeBy(restore) && trace.isRolledBack()) {
+            boolean isSelected = etcds.isEmpty() || etcds.contains(trace.of().etcd());
+            if (isSelected && trace.isCreatedBy(restore) && trace.isRolledBack()) {
                 return true;
             }
         }
         return false;
     }
 
-    /** The volumes whose live tags the restore parked. */
+    /** The volumes whose discovery tags the restore has stashed. */
     public List<Trace> retiredBy(String restore) {
         return traces.stream().filter(trace -> trace.isRetiredBy(restore)).toList();
     }
 
     /**
-     * The volumes that the restore made: by our own tags, or (kops deletes those from live volumes)
-     * by the source, if this is its last restore.
+     * The volumes that the restore created. For the latest restore from a source, this includes the
+     * volumes from that source that have lost our tags.
      */
-    public List<Trace> madeBy(String restore) {
+    public List<Trace> createdBy(String restore) {
         Set<String> etcds = etcdsOf(restore);
         boolean isLast = isLast(restore);
-        List<Trace> made = new ArrayList<>();
+        List<Trace> created = new ArrayList<>();
         for (Trace trace : traces) {
             boolean isOfEtcd = etcds.isEmpty() || etcds.contains(trace.of().etcd());
-            boolean isUntold = isLast && isOfEtcd && isUntoldFrom(source(restore), trace);
-            if (isUntold || trace.isMadeBy(restore)) {
-                made.add(trace);
+            boolean isInferred = isLast && isOfEtcd && isUnattributedFrom(source(restore), trace);
+            if (isInferred || trace.isCreatedBy(restore)) {
+                created.add(trace);
             }
         }
-        return made;
+        return created;
     }
 
-    /** Those of one etcd cluster. */
-    public List<Trace> madeBy(String restore, String etcd) {
-        return madeBy(restore).stream().filter(trace -> trace.of().etcd().equals(etcd)).toList();
+    public List<Trace> createdBy(String restore, String etcd) {
+        return createdBy(restore).stream().filter(trace -> trace.of().etcd().equals(etcd)).toList();
     }
 
-    /** When the restore made the first of the volumes that are left. */
+    /** When the oldest of the restore's remaining volumes was created. */
     public Optional<Instant> begunAt(String restore) {
-        return Times.earliest(madeBy(restore), Trace::madeAt);
+        return Times.earliest(createdBy(restore), Trace::createdAt);
     }
 
     /**
-     * The volumes that our own tags say were made for this member. A volume in error is of no use,
-     * and another is made.
+     * The volumes that a resumed restore can reuse for this member, according to our tags. One in
+     * the state error is omitted, so that it is replaced.
      */
-    public List<Volume> madeFor(String restore, Membership member) {
-        List<Volume> made = new ArrayList<>();
+    public List<Volume> createdFor(String restore, Membership member) {
+        List<Volume> created = new ArrayList<>();
         for (Trace trace : traces) {
-            boolean isForMember = trace.isMadeBy(restore) && trace.of().equals(member);
+            boolean isForMember = trace.isCreatedBy(restore) && trace.of().equals(member);
             boolean isInError = trace.volume().isInError();
-            if (isForMember && trace.isStanding() && !isInError) {
-                made.add(trace.volume());
+            if (isForMember && trace.isCurrent() && !isInError) {
+                created.add(trace.volume());
             }
         }
-        return made;
+        return created;
     }
 
-    /** The etcd clusters on which the restore worked, as far as any tag tells. */
+    /** The etcd clusters that the restore has changed, according to the remaining tags. */
     private Set<String> etcdsOf(String restore) {
         Set<String> etcds = new HashSet<>();
         for (Trace trace : traces) {
-            if (trace.isMadeBy(restore) || trace.isRetiredBy(restore)) {
+            if (trace.isCreatedBy(restore) || trace.isRetiredBy(restore)) {
                 etcds.add(trace.of().etcd());
             }
         }
         return etcds;
     }
 
-    /** Whether the volume came from the source, and none of our tags says more. */
-    private boolean isUntoldFrom(String source, Trace trace) {
+    /** Whether the volume was created from the source, but has no tag that names a restore. */
+    private boolean isUnattributedFrom(String source, Trace trace) {
         Volume volume = trace.volume();
         if (volume.tag(OwnTags.RESTORE).isPresent() || !isFrom(source, volume)) {
             return false;
@@ -236,36 +242,37 @@ public final class Restores {
         if (EtcdTag.isOn(volume)) {
             return volume.hasTag(LiveTags.KUBERNETES_CLUSTER, cluster);
         }
-        // The first version took all live tags off in one call, before it said that it rolls back.
+        // The first release removed the discovery tags before it recorded a rollback.
+        // If it was interrupted in between, only the Name is left.
         return VolumeName.of(volume).filter(name -> name.cluster().equals(cluster)).isPresent();
     }
 
-    /** Whether no later restore was made from the same source. */
+    /** Whether no later restore has used the same source. */
     private boolean isLast(String restore) {
-        List<String> all = numbered(source(restore));
+        List<String> all = restoresFrom(source(restore));
         String last = next(source(restore));
         for (String each : all) {
-            last = stands(each) ? each : last;
+            last = isResumable(each) ? each : last;
         }
         boolean isNewest = !all.isEmpty() && restore.equals(all.get(all.size() - 1));
         return restore.equals(last) || isNewest && isHalfRolledBack(restore);
     }
 
     /**
-     * Whether a rollback of the newest restore from its source is under way. Once it is over, a
-     * member whose volume was rolled back has no other volume from the source, unless a later
-     * restore made one.
+     * Whether a rollback has begun, and the tagged volumes from the same source can be the rest of
+     * this restore. If a rolled-back member has such a volume again, they belong to a later restore
+     * instead.
      */
     private boolean isHalfRolledBack(String restore) {
-        Set<Membership> back = new HashSet<>();
-        Set<Membership> live = new HashSet<>();
+        Set<Membership> rolledBack = new HashSet<>();
+        Set<Membership> tagged = new HashSet<>();
         for (Trace trace : traces) {
-            if (trace.isMadeBy(restore) && trace.isRolledBack()) {
-                back.add(trace.of());
-            } else if (trace.isFound() && isUntoldFrom(source(restore), trace)) {
-                live.add(trace.of());
+            if (trace.isCreatedBy(restore) && trace.isRolledBack()) {
+                rolledBack.add(trace.of());
+            } else if (trace.hasDiscoveryTag() && isUnattributedFrom(source(restore), trace)) {
+                tagged.add(trace.of());
             }
         }
-        return !back.isEmpty() && Collections.disjoint(back, live);
+        return !rolledBack.isEmpty() && Collections.disjoint(rolledBack, tagged);
     }
 }

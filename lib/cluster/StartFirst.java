@@ -62,7 +62,7 @@ record StartFirst(Facts facts, EtcdCluster etcd) {
         }
         // A restore makes the volumes of the newest logs first, and may know more than the times
         // tell.
-        boolean isOurs = !Trace.of(volume).madeBy().isEmpty();
+        boolean isOurs = !Trace.of(volume).createdBy().isEmpty();
         Instant madeAt = isOurs ? volume.createdAt() : Instant.MAX;
         return dataOf.map(at -> new Start(member, false, madeAt, at));
     }

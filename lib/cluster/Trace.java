@@ -4,24 +4,33 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What restores did to one volume, by the tags that they left on it. kops deletes these tags from a
- * live volume: see {@link Restores#madeBy}.
+ * The part that one volume has played in restores, read from its {@code etcd-ops/} tags. A restore
+ * creates new volumes without discovery tags, retires the old ones by stashing theirs, and then
+ * tags the new ones.
  *
- * @param of the member whose volume it is, or was
- * @param madeBy the restore that made it, such as {@code night-1.1}; empty if no tag tells
- * @param step how far that restore came with it
- * @param retiredBy the restore that parked its live tags on it; empty if none did
+ * <p>{@code kops update} deletes our tags from a volume that it finds, so a restored volume may
+ * show nothing here. {@link Restores#createdBy} allows for that.
+ *
+ * @param of the member that the volume belongs or belonged to
+ * @param createdBy the restore that created it, such as {@code night-1.1}; empty if no tag names
+ *     one
+ * @param step how far that restore got with this volume
+ * @param retiredBy the restore that stashed its discovery tags; empty if none did
  */
-public record Trace(Volume volume, Membership of, String madeBy, Step step, String retiredBy) {
-    /** Before a volume's id, the source of the restore by which fix-tags retires it. */
+public record Trace(Volume volume, Membership of, String createdBy, Step step, String retiredBy) {
+    /**
+     * {@code fix-tags --retire} is recorded as a restore named {@code spare-VOLUME.N}, so that it
+     * can be rolled back.
+     */
     public static final String SPARE = "spare-";
 
-    /** How far a restore came with a volume that it made. */
+    /** The state of a volume that a restore created, from its tag {@code etcd-ops/state}. */
     public enum Step {
-        /** No restore made it, or kops has deleted the tag since. */
+        /** No restore created it, or kops has deleted the tag. */
         NONE,
-        /** It is made, and no program may find it yet. */
-        INERT,
+        /** It has no discovery tags yet, so that no node mounts it too early. */
+        STAGED,
+        /** The restore has given it the discovery tags. */
         LIVE,
         ROLLED_BACK
     }
@@ -29,10 +38,11 @@ public record Trace(Volume volume, Membership of, String madeBy, Step step, Stri
     public static Trace of(Volume volume) {
         Step step = stepOf(volume);
         String restore = volume.tag(OwnTags.RESTORE).orElse("");
-        // Another tool may have copied the tags of a snapshot, which name no step.
-        String madeBy = step == Step.NONE ? "" : restore;
+        // Snapshots use the same key, and another tool may have copied it from one.
+        // Only a restore also writes the state.
+        String createdBy = step == Step.NONE ? "" : restore;
         String retiredBy = volume.tag(OwnTags.RETIRED_BY).orElse("");
-        return new Trace(volume, memberOf(volume), madeBy, step, retiredBy);
+        return new Trace(volume, memberOf(volume), createdBy, step, retiredBy);
     }
 
     /** A volume that lost all other tags is known by its Name. */
@@ -44,19 +54,19 @@ public record Trace(Volume volume, Membership of, String madeBy, Step step, Stri
 
     private static Step stepOf(Volume volume) {
         return switch (volume.tag(OwnTags.STATE).orElse("")) {
-            case OwnTags.INERT -> Step.INERT;
+            case OwnTags.INERT -> Step.STAGED;
             case OwnTags.LIVE -> Step.LIVE;
             case OwnTags.ROLLED_BACK -> Step.ROLLED_BACK;
             default -> Step.NONE;
         };
     }
 
-    public Instant madeAt() {
+    public Instant createdAt() {
         return volume.createdAt();
     }
 
-    public boolean isMadeBy(String restore) {
-        return madeBy.equals(restore);
+    public boolean isCreatedBy(String restore) {
+        return createdBy.equals(restore);
     }
 
     public boolean isRetiredBy(String restore) {
@@ -67,49 +77,50 @@ public record Trace(Volume volume, Membership of, String madeBy, Step step, Stri
         return !retiredBy.isEmpty();
     }
 
-    /** Whether it was retired by itself, since no member needs it. */
+    /** Whether {@code fix-tags --retire} retired it, because no member needs it. */
     public boolean isSpare() {
         return Restores.source(retiredBy).equals(SPARE + volume.id());
     }
 
-    /** Whether live tags are parked on it, by whatever restore or rollback. */
-    public boolean isParked() {
+    /** Whether its etcd tag has been stashed, by any restore or rollback. */
+    public boolean hasStashedTags() {
         return volume.tags().keySet().stream().anyMatch(OwnTags::isParkedEtcdKey);
     }
 
-    public boolean isInert() {
-        return step == Step.INERT;
+    public boolean isStaged() {
+        return step == Step.STAGED;
     }
 
     public boolean isRolledBack() {
         return step == Step.ROLLED_BACK;
     }
 
-    /** Whether a tag tells of a restore that made or retired it. */
+    /** Whether its tags name a restore that created or retired it. */
     public boolean isOfRestore() {
-        return !madeBy.isEmpty() || isRetired();
+        return !createdBy.isEmpty() || isRetired();
     }
 
-    /** Whether the restore that made it still counts on the volume. */
-    boolean isStanding() {
-        return !madeBy.isEmpty() && !isRolledBack() && !isRetired();
+    /** Whether a restore created it, and it has been neither rolled back nor retired. */
+    boolean isCurrent() {
+        return !createdBy.isEmpty() && !isRolledBack() && !isRetired();
     }
 
     /**
-     * Whether a restore made it in the place of the other one. A restore makes one volume for a
-     * member, so that a second one has copied its tags.
+     * Whether a restore created and tagged this volume to replace the other one. A restore creates
+     * one volume per member, so if both name the same restore, one is merely a copy with copied
+     * tags.
      */
-    public boolean isInPlaceOf(Volume other) {
-        return step == Step.LIVE && !of(other).isMadeBy(madeBy);
+    public boolean replaces(Volume other) {
+        return step == Step.LIVE && !of(other).isCreatedBy(createdBy);
     }
 
-    /** Whether its restore was asked to give up the volumes that were left. */
-    public boolean isOfDiscard() {
+    /** Whether it was restored with {@code --discard-survivors}. */
+    public boolean discardsSurvivors() {
         return volume.hasTag(OwnTags.DISCARD_SURVIVORS, "true");
     }
 
-    /** Whether it has a live tag beside its Name, so that a program may find it. */
-    public boolean isFound() {
+    /** Ignores Name, which staged and retired volumes have too. */
+    public boolean hasDiscoveryTag() {
         for (String key : volume.tags().keySet()) {
             if (LiveTags.isLive(key) && !key.equals(LiveTags.NAME)) {
                 return true;

@@ -35,7 +35,7 @@ final class VolumeReasons {
      * @param ofOrigin what the volume's origin tells of its data
      */
     Claim claim(Volume volume, List<Reason> ofOrigin) {
-        Optional<Reason> instead = ledger.excluded(volume, etcd);
+        Optional<Reason> instead = ledger.exclusionReason(volume, etcd);
         String member =
                 ledger.memberOf(volume, etcd)
                         .or(() -> Membership.claimedOrNamed(volume, etcd))

@@ -42,7 +42,7 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
     /** The name of the interrupted restore, if there is one. */
     public Optional<String> restore() {
         for (String restore : restoresThatRetired()) {
-            List<Trace> created = ledger.restores().madeBy(restore, status.etcd());
+            List<Trace> created = ledger.restores().createdBy(restore, status.etcd());
             List<Trace> pending = pending(created);
             if (pending.isEmpty() || isSuperseded(restore, created, pending)) {
                 continue;
@@ -69,7 +69,7 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
      * volume that has lost only one of them is therefore not being rolled back.
      */
     private static boolean isDiscoverable(Trace created) {
-        return created.isFound() && !created.isRolledBack();
+        return created.hasDiscoveryTag() && !created.isRolledBack();
     }
 
     /**
@@ -80,7 +80,7 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
         boolean isDiscard = hasDiscardTag(created);
         List<Trace> pending = new ArrayList<>();
         for (Trace trace : created) {
-            boolean keepsSurvivors = isDiscard && !trace.isOfDiscard() && trace.isInert();
+            boolean keepsSurvivors = isDiscard && !trace.discardsSurvivors() && trace.isStaged();
             boolean hasData = !trace.volume().snapshot().isEmpty();
             if (hasData && !keepsSurvivors && !isDiscoverable(trace)) {
                 pending.add(trace);
@@ -94,7 +94,7 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
         if (created.stream().anyMatch(Trace::isRetired)) {
             return true; // A later restore has begun.
         }
-        boolean isGoingForward = pending.stream().allMatch(Trace::isInert);
+        boolean isGoingForward = pending.stream().allMatch(Trace::isStaged);
         if (isGoingForward
                 && (hasQuorum(restore, created, pending) || hasBeenUp(created, pending))) {
             return true;
@@ -121,7 +121,7 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
         List<Trace> kept =
                 otherActiveVolumes(restore, created).stream()
                         .map(Trace::of)
-                        .filter(old -> old.madeAt().isBefore(firstCreatedAt(created)))
+                        .filter(old -> old.createdAt().isBefore(firstCreatedAt(created)))
                         .toList();
         if (kept.isEmpty()) {
             return false;
@@ -139,7 +139,7 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
         if (active.isEmpty()) {
             return false;
         }
-        boolean hasKopsRun = active.stream().anyMatch(trace -> trace.madeBy().isEmpty());
+        boolean hasKopsRun = active.stream().anyMatch(trace -> trace.createdBy().isEmpty());
         // If the quorum has been lost again, a long gap still shows a second stage. A short gap
         // shows nothing.
         boolean isLaterRun =
@@ -174,11 +174,11 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
     }
 
     private static Instant firstCreatedAt(List<Trace> traces) {
-        return Times.earliest(traces, Trace::madeAt).orElseThrow();
+        return Times.earliest(traces, Trace::createdAt).orElseThrow();
     }
 
     private static boolean hasDiscardTag(List<Trace> created) {
-        return created.stream().anyMatch(Trace::isOfDiscard);
+        return created.stream().anyMatch(Trace::discardsSurvivors);
     }
 
     /** Whether a retired volume would be a survivor today, if it had its tags. */

@@ -237,7 +237,9 @@ final class NodeZones {
 
     /** Whether another tool created it from a snapshot, outside the zone of the source volume. */
     private boolean isStrayClone(Volume volume) {
-        return facts.hasLeftZone(volume) && volume.isFree() && Trace.of(volume).madeBy().isEmpty();
+        return facts.hasLeftZone(volume)
+                && volume.isFree()
+                && Trace.of(volume).createdBy().isEmpty();
     }
 
     private boolean belongsToCluster(Volume volume) {

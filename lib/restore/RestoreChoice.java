@@ -305,7 +305,7 @@ final class RestoreChoice {
     private Optional<Instant> restoredAt(SnapshotSet set, Part part) {
         List<Trace> tagged =
                 createdFrom(part).filter(t -> t.volume().isTaggedFor(set.etcd())).toList();
-        return Times.earliest(tagged, Trace::madeAt);
+        return Times.earliest(tagged, Trace::createdAt);
     }
 
     /** The volumes created from the snapshot, except retired ones. */
@@ -315,7 +315,7 @@ final class RestoreChoice {
     }
 
     private boolean hasCreated(String restore, String etcd, String member) {
-        return !ledger.restores().madeFor(restore, new Membership(etcd, member)).isEmpty();
+        return !ledger.restores().createdFor(restore, new Membership(etcd, member)).isEmpty();
     }
 
     /**
@@ -379,7 +379,7 @@ final class RestoreChoice {
         for (EtcdCluster etcd : statuses) {
             Optional<Member> moved = etcd.member(name).filter(m -> m.has(Code.WRONG_ZONE));
             if (moved.flatMap(Member::volume)
-                    .filter(v -> Trace.of(v).isMadeBy(restore))
+                    .filter(v -> Trace.of(v).isCreatedBy(restore))
                     .isPresent()) {
                 return true;
             }
@@ -594,7 +594,7 @@ final class RestoreChoice {
         List<Snapshot> all = new ArrayList<>(snapshots);
         sets.forEach(set -> all.addAll(set.snapshots()));
         Set<Generation> detected = new TreeSet<>();
-        ledger.shownGeneration().ifPresent(detected::add);
+        ledger.knownGeneration().ifPresent(detected::add);
         for (Snapshot snapshot : all) {
             Set<String> keys = snapshot.tags().keySet();
             if (keys.stream().anyMatch(this::showsGeneration)) {

@@ -428,7 +428,7 @@ final class RestoreGuards {
     }
 
     private void refuseLater(Volume volume) {
-        String creator = Trace.of(volume).madeBy();
+        String creator = Trace.of(volume).createdBy();
         refuse(
                 ProblemCode.LATER_RESTORE,
                 volume.id(),

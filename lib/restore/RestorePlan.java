@@ -130,7 +130,7 @@ final class RestorePlan {
     /** The volumes that our tags attribute to this source. More than one is an error. */
     List<Volume> taggedFor(MemberSource source) {
         Membership member = new Membership(request.etcd(), source.member());
-        return ledger.restores().madeFor(request.restore(), member);
+        return ledger.restores().createdFor(request.restore(), member);
     }
 
     /** A partly retired volume still has its discovery tags, and may have much later writes. */

@@ -41,7 +41,7 @@ public final class Rollback {
     Rollback(Ledger ledger, String restore, Set<String> etcds) {
         this.ledger = ledger;
         this.restore = restore;
-        for (Trace trace : ledger.restores().madeBy(restore)) {
+        for (Trace trace : ledger.restores().createdBy(restore)) {
             if (needsRollback(trace) && !trace.isRetiredBy(restore)) {
                 created.add(trace);
             }
@@ -49,7 +49,7 @@ public final class Rollback {
         retired.addAll(ledger.restores().retiredBy(restore));
         retired.removeIf(
                 old ->
-                        !old.isFound()
+                        !old.hasDiscoveryTag()
                                 && recreatedMembers(ledger, restore, old.of().etcd())
                                         .contains(old.of()));
         if (!etcds.isEmpty()) {
@@ -64,7 +64,7 @@ public final class Rollback {
      * retired.
      */
     static Set<Membership> recreatedMembers(Ledger ledger, String restore, String etcd) {
-        if (ledger.restores().madeBy(restore).stream()
+        if (ledger.restores().createdBy(restore).stream()
                 .anyMatch(t -> t.volume().isTaggedFor(etcd))) {
             return Set.of();
         }
@@ -87,10 +87,10 @@ public final class Rollback {
 
     /** A volume without our tags needs a rollback as long as it has an etcd tag. */
     private boolean needsRollback(Trace trace) {
-        if (!trace.isMadeBy(restore)) {
+        if (!trace.isCreatedBy(restore)) {
             return EtcdTag.isOn(trace.volume());
         }
-        return trace.isFound() || !trace.isRolledBack();
+        return trace.hasDiscoveryTag() || !trace.isRolledBack();
     }
 
     Ledger ledger() {
@@ -114,7 +114,8 @@ public final class Rollback {
     /** Whether anything of the restore is left in EC2. */
     public boolean isKnown() {
         boolean hasVolumes = !created.isEmpty() || !retired.isEmpty();
-        return hasVolumes || ledger.restores().traces().stream().anyMatch(t -> t.isMadeBy(restore));
+        return hasVolumes
+                || ledger.restores().traces().stream().anyMatch(t -> t.isCreatedBy(restore));
     }
 
     public Plan plan() {
@@ -155,7 +156,7 @@ public final class Rollback {
         own.put(OwnTags.CLUSTER, ledger.cluster());
         own.put(OwnTags.ETCD, membership.etcd());
         own.put(OwnTags.MEMBER, membership.member());
-        if (!trace.isMadeBy(restore)) {
+        if (!trace.isCreatedBy(restore)) {
             discoveryTags.forEach((key, value) -> own.put(OwnTags.parked(key), value));
         }
 

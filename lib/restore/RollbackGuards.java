@@ -61,7 +61,8 @@ final class RollbackGuards {
         Restores restores = rollback.ledger().restores();
         // If all new volumes are gone, the restore began after the old ones were created.
         Optional<Instant> begun =
-                restores.begunAt(restore).or(() -> Times.latest(rollback.retired(), Trace::madeAt));
+                restores.begunAt(restore)
+                        .or(() -> Times.latest(rollback.retired(), Trace::createdAt));
         for (Trace trace : restores.traces()) {
             Volume volume = trace.volume();
             boolean isLater = begun.isPresent() && volume.createdAt().isAfter(begun.get());
@@ -116,11 +117,11 @@ final class RollbackGuards {
     }
 
     private static Optional<String> rollBackFirst(Trace trace) {
-        return trace.madeBy().isEmpty()
+        return trace.createdBy().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         "first roll back the restore that created it: restore-volume --rollback "
-                                + trace.madeBy());
+                                + trace.createdBy());
     }
 
     private void checkNewVolume(Trace created) {

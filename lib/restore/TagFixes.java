@@ -217,7 +217,7 @@ public final class TagFixes {
 
     private void fix(Volume volume) {
         Trace trace = Trace.of(volume);
-        if (byHand.isEmpty() && trace.isParked() && !EtcdTag.isOn(volume)) {
+        if (byHand.isEmpty() && trace.hasStashedTags() && !EtcdTag.isOn(volume)) {
             return; // It is retired, and needs no tags.
         }
         Finding finding = evidence(volume);
@@ -279,7 +279,7 @@ public final class TagFixes {
         String hint =
                 "use restore-volume --rollback to re-tag a retired volume, or re-run"
                         + " restore-volume to finish the restore";
-        if (trace.isParked()) {
+        if (trace.hasStashedTags()) {
             String retired = "a restore retired the volume and stashed its discovery tags on it";
             refuse(Code.RETIRED, id, retired, hint);
             return true;
@@ -289,7 +289,7 @@ public final class TagFixes {
                 trace.isRolledBack()
                         && EtcdTag.isOn(trace.volume())
                         && !ledger.isHeldByNode(trace.volume());
-        if (isBeingRolledBack || trace.isInert()) {
+        if (isBeingRolledBack || trace.isStaged()) {
             refuse(ProblemCode.INERT, id, ProblemCode.INERT.sentence(), hint);
             return true;
         }

@@ -156,7 +156,7 @@ final class UnrestoredWrites {
             // A volume that was in use may have been written to after its snapshot.
             return !SnapshotRecord.isOfVolumeAtRest(saved.get().snapshot(), volume);
         }
-        if (Trace.of(volume).isInert()) {
+        if (Trace.of(volume).isStaged()) {
             return false;
         }
         boolean mayHaveBeenUsed = Clusters.isEtcd(volume) || isCloneOfNode(volume);

@@ -79,7 +79,8 @@ public final class Labels {
                 volumes.add(volume);
             }
         }
-        List<Volume> ofKops = volumes.stream().filter(v -> Trace.of(v).madeBy().isEmpty()).toList();
+        List<Volume> ofKops =
+                volumes.stream().filter(v -> Trace.of(v).createdBy().isEmpty()).toList();
         return ofKops.isEmpty() ? volumes : ofKops;
     }
 

@@ -95,7 +95,7 @@ record InspectionPolicy(PlanningState state, EtcdCluster etcd) {
         for (Claim other : etcd.claimsNotRetired()) {
             boolean isDuplicate = other != claim && other.member().equals(claim.member());
             boolean wasDiscarded =
-                    Trace.of(volume).isOfDiscard()
+                    Trace.of(volume).discardsSurvivors()
                             && !Trace.of(other.volume()).isOfRestore()
                             && other.volume().createdAt().isBefore(volume.createdAt());
             if (isDuplicate || wasDiscarded) {

@@ -84,7 +84,7 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
         for (EtcdCluster etcd : plan.selected()) {
             int usable = 0;
             int enough = etcd.quorum();
-            for (Trace created : plan.ledger().restores().madeBy(restore, etcd.etcd())) {
+            for (Trace created : plan.ledger().restores().createdBy(restore, etcd.etcd())) {
                 if (EtcdTag.isOn(created.volume()) || created.volume().attachedTo().isPresent()) {
                     usable++;
                 }
@@ -111,10 +111,10 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
             }
             boolean isPartlyRolledBack =
                     trace.isRolledBack()
-                            && restores.retiredBy(trace.madeBy()).stream()
+                            && restores.retiredBy(trace.createdBy()).stream()
                                     .anyMatch(old -> old.of().etcd().equals(etcd));
-            if (trace.isInert() || isPartlyRolledBack) {
-                unfinished.computeIfAbsent(trace.madeBy(), name -> new TreeSet<>()).add(etcd);
+            if (trace.isStaged() || isPartlyRolledBack) {
+                unfinished.computeIfAbsent(trace.createdBy(), name -> new TreeSet<>()).add(etcd);
             }
         }
         return unfinished;
