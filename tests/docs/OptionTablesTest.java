@@ -20,11 +20,28 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Generates the option tables of docs/commands.md. {@code OPTIONS=write} updates them. */
 class OptionTablesTest {
     private static final String END = "<!-- end of options -->";
+
+    /** An option is described only once if this many commands describe it alike. */
+    private static final int SHARED_BY = 3;
+
+    /** Commands that take a group of options from another one, whose section describes them. */
+    private static final Map<String, String> BORROWS_FROM =
+            Map.of("scheduled", "prune-snapshots", "practice-cloud", "game-day");
+
+    private record Row(String name, String usage, String description) {
+        boolean isRequired() {
+            return description.contains("(required");
+        }
+    }
 
     @Test
     void the_command_reference_has_every_option() throws IOException {
@@ -32,17 +49,21 @@ class OptionTablesTest {
         String page = Files.readString(file);
         List<Object> commands = new ArrayList<>(RepositoryTest.commands().toList());
         commands.addAll(List.of(new Scheduled(), new PracticeCloud(Console.system())));
+        Map<String, List<Row>> byCommand = new HashMap<>();
         for (Object command : commands) {
             CommandSpec spec = new CommandLine(command).getCommandSpec();
             HelpLayout.Options options = HelpLayout.Options.of(spec);
-            page =
-                    withTable(
-                            page,
-                            spec.name(),
-                            rows(options.own(), "") + rows(options.dangerous(), "**Dangerous:** "));
+            List<Row> rows = rows(options.own(), "");
+            rows.addAll(rows(options.dangerous(), "**Dangerous:** "));
+            byCommand.put(spec.name(), rows);
             if (spec.name().equals("snapshot-all")) {
-                page = withTable(page, "global", rows(options.global(), ""));
+                page = withSection(page, "global", table(rows(options.global(), "")));
             }
+        }
+        List<Row> shared = shared(byCommand);
+        page = withSection(page, "shared", table(shared));
+        for (String command : byCommand.keySet()) {
+            page = withSection(page, command, section(command, byCommand, shared));
         }
         if ("write".equals(System.getenv("OPTIONS"))) {
             Files.writeString(file, page);
@@ -50,26 +71,62 @@ class OptionTablesTest {
         assertTrue(page.equals(Files.readString(file)), "Run this test with OPTIONS=write.");
     }
 
-    private static String withTable(String page, String name, String rows) {
+    private static List<Row> shared(Map<String, List<Row>> byCommand) {
+        List<Row> all = byCommand.values().stream().flatMap(List::stream).toList();
+        return all.stream()
+                .filter(row -> Collections.frequency(all, row) >= SHARED_BY && !row.isRequired())
+                .distinct()
+                .sorted(Comparator.comparing(Row::name))
+                .toList();
+    }
+
+    private static String section(
+            String command, Map<String, List<Row>> byCommand, List<Row> shared) {
+        List<Row> own = new ArrayList<>(byCommand.get(command));
+        String references = reference("[Shared options](#shared-options)", own, shared);
+        own.removeAll(shared);
+        if (BORROWS_FROM.containsKey(command)) {
+            String other = BORROWS_FROM.get(command);
+            references +=
+                    reference("As for [`%1$s`](#%1$s)".formatted(other), own, byCommand.get(other));
+            own.removeAll(byCommand.get(other));
+        }
+        return table(own) + references;
+    }
+
+    private static String reference(String link, List<Row> rows, List<Row> describedThere) {
+        List<String> names = rows.stream().filter(describedThere::contains).map(Row::name).toList();
+        return names.isEmpty() ? "" : link + ": `" + String.join("`, `", names) + "`.\n\n";
+    }
+
+    private static String withSection(String page, String name, String text) {
         String marker = "<!-- options: " + name + " -->";
         int start = page.indexOf(marker);
         assertTrue(start >= 0, "docs/commands.md lacks " + marker);
-        String table = "\n\n| Option | Description |\n| --- | --- |\n" + rows + "\n";
-        return page.substring(0, start) + marker + table + page.substring(page.indexOf(END, start));
+        String rest = page.substring(page.indexOf(END, start));
+        return page.substring(0, start) + marker + "\n\n" + text + rest;
     }
 
-    private static String rows(List<OptionSpec> options, String prefix) {
-        StringBuilder rows = new StringBuilder();
+    private static String table(List<Row> rows) {
+        StringBuilder table = new StringBuilder("| Option | Description |\n| --- | --- |\n");
+        rows.forEach(
+                row -> table.append("| `" + row.usage() + "` | " + row.description() + " |\n"));
+        return table + "\n";
+    }
+
+    private static List<Row> rows(List<OptionSpec> options, String prefix) {
+        List<Row> rows = new ArrayList<>();
         for (OptionSpec option : options) {
             String value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
             String usage = String.join(", ", option.names()) + value;
             String text =
                     String.join(" ", option.description()).replaceAll("--[a-z][a-z-]*", "`$0`");
-            rows.append(
-                    "| `%s` | %s |\n"
-                            .formatted(
-                                    usage.replace("|", "\\|"), prefix + text.replace("|", "\\|")));
+            rows.add(new Row(option.longestName(), escaped(usage), prefix + escaped(text)));
         }
-        return rows.toString();
+        return rows;
+    }
+
+    private static String escaped(String cell) {
+        return cell.replace("|", "\\|");
     }
 }
