@@ -37,12 +37,13 @@ jobs:
       matrix:
         part: [commands, inspect, schedule, launcher, simulator, histories, shell, recover, recover-random]
     steps:
-      - run: apt-get update && apt-get install -y bzip2 git maven npm openjdk-17-jdk-headless
+      - run: apt-get update && apt-get install -y bzip2 curl gcc git maven npm openjdk-17-jdk-headless
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-go@v5
         with: {go-version: stable, cache: false}
       - uses: mamba-org/setup-micromamba@v2
+      - uses: dtolnay/rust-toolchain@stable
       - run: |
           PATH=$(.ci/tools --all)
           ./jbang test --part ${{ matrix.part }}

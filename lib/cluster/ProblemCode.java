@@ -280,6 +280,8 @@ public enum ProblemCode implements ReportCode {
     DISK_SLOW("the member's volume syncs too slowly for etcd", "see runbooks/restore-troubleshooting.md, etcd does not start"),
     NODE_DENIED("AWS denies a call of etcd-manager, such as attaching its volume or reading the state store",
             "see runbooks/restore-troubleshooting.md, etcd does not start"),
+    VOLUME_UNPROBED("a node could not test a mounted volume, so it is unknown whether the volume works",
+            "read the error on the node, in /run/etcd-ops/probes/VOLUME.said"),
     FILES_UNCHECKED("the member's etcd keeps exiting, and its node lacks the space, memory or programs to check its files",
             "see runbooks/restore-troubleshooting.md, etcd does not start"),
     CAUSE_UNKNOWN("a member does not respond, and shows no signal that recover knows", "read its log in the evidence folder"),

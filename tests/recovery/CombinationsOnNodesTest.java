@@ -140,7 +140,7 @@ class CombinationsOnNodesTest extends OnNodesFixture implements Operator.Cluster
     @Override
     public List<String> keys() throws Exception {
         shell("on_any_node etcdctl put /probe v");
-        assertEquals("", shell("on_nodes moved_data $(nodes)"));
+        assertEquals("", shell("on_nodes 'on_existing echo /mnt/*/data-trashcan/*' $(nodes)"));
         return List.of(shell("on_any_node etcdctl get --prefix --keys-only /k/").split("\\s+"));
     }
 

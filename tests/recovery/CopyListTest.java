@@ -174,10 +174,12 @@ class CopyListTest extends ModelFixture {
         confirm().mustEnd("partial", 21);
         outage.nodes.endFailure(A);
         outage.nodes.rebootAll();
-        outage.main().put("/k/8");
+        outage.main().put("/k/between");
         outage.nodes.fail(A, failure); outage.nodes.forgetRuns(); outage.mayStopApi = true;
 
-        assertRecovers(8);
+        Harness.Ran ran = confirm().mustEnd("done", 0);
+
+assertTrue(outage.main().keys().contains("/k/between"), ran.err());
     }
 
 }

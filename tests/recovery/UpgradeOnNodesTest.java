@@ -47,7 +47,7 @@ class UpgradeOnNodesTest extends OnNodesFixture {
         Harness.Ran back = confirm("--to", "before").mustEnd("done", 0);
         assertRunsWithin(0, version);
         assertKeys("/early", "/early");
-        assertEquals("", shell("for_each_etcd on_nodes moved_data $(nodes)"));
+        assertEquals("", shell("on_nodes 'on_existing echo /mnt/*/data-trashcan/*' $(nodes)"));
 
         long first = revision();
 

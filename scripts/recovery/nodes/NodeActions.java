@@ -1,5 +1,6 @@
 package scripts.recovery.nodes;
 
+import scripts.recovery.state.VolumeUsers;
 import static scripts.recovery.nodes.NodeCommands.call;
 
 import aws.Connection;
@@ -100,13 +101,14 @@ public record NodeActions(
     }
 
     /** The processes that keep a volume mounted. Throws if the node cannot be asked. */
-    public List<String> usersOf(String volume, String node) throws Halt {
+    public VolumeUsers usersOf(String volume, String node) throws Halt {
         NodeCommands.Output answer =
                 commands.run(
                         Map.of(NodeCommands.FRAMED, "yes"),
                         List.of("on_node", node, "volume_users", volume));
         answer.haltIfFailed();
-        return Fields.of(answer.data()).all("process").stream().map("process "::concat).toList();
+        Fields fields = Fields.of(answer.data());
+return new VolumeUsers(node, fields.all("process"), fields.all("pod"));
     }
 
     /** Throws if the AWS CLI cannot reach EC2, or may not detach the volume. */

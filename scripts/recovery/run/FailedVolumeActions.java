@@ -1,5 +1,6 @@
 package scripts.recovery.run;
 
+import scripts.recovery.state.VolumeUsers;
 import cluster.ProblemCode;
 import cluster.VolumeHealth;
 
@@ -186,11 +187,10 @@ record FailedVolumeActions(
     }
 
     private void haltIfInUse(FailedVolume failed, String node) throws Halt {
-        List<String> users = nodes.usersOf(failed.id(), node);
-        if (!users.isEmpty()) {
-            String culprit = String.join(" and ", users) + " on " + node;
-            String message = failed.id() + " is in use by " + culprit + ".";
-            throw new Halt(ProblemCode.VOLUME_IN_USE, message, culprit);
+        VolumeUsers users = nodes.usersOf(failed.id(), node);
+if (!users.processes().isEmpty()) {
+String message = failed.id() + " is in use by " + users.description() + ".";
+throw new Halt(ProblemCode.VOLUME_IN_USE, message, Optional.of(users));
         }
     }
 

@@ -1,5 +1,6 @@
 package scripts.recovery.state;
 
+import java.util.Optional;
 import cluster.ProblemCode;
 
 /** Why the recovery cannot continue by itself. */
@@ -7,22 +8,22 @@ public final class Halt extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final ProblemCode code;
-    private final String culprit;
+    private final transient Optional<VolumeUsers> culprit;
 
     public Halt(ProblemCode code, String message) {
-        this(code, message, "");
+        this(code, message, Optional.empty());
     }
 
     /**
-     * @param culprit the process that the operator must end; empty if there is none
+     * @param culprit what the operator must end
      */
-    public Halt(ProblemCode code, String message, String culprit) {
+    public Halt(ProblemCode code, String message, Optional<VolumeUsers> culprit) {
         super(message);
         this.code = code;
         this.culprit = culprit;
     }
 
-    public String culprit() {
+    public Optional<VolumeUsers> culprit() {
         return culprit;
     }
 

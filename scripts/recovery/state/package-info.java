@@ -55,6 +55,7 @@
 //SOURCES UnusableCopy.java
 //SOURCES VolumeFiles.java
 //SOURCES VolumeRepair.java
+//SOURCES VolumeUsers.java
 //SOURCES WalScan.java
 //DEPS com.google.protobuf:protobuf-java:4.36.2
 

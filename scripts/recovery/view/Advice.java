@@ -1,5 +1,6 @@
 package scripts.recovery.view;
 
+import scripts.recovery.state.VolumeUsers;
 import aws.AwsFailure;
 
 import cluster.Ledger;
@@ -253,7 +254,7 @@ public record Advice(
                 }
             }
             case VOLUME_IN_USE -> {
-                report.next("# End this first: " + halt.culprit());
+                halt.culprit().ifPresent(this::suggestEnding);
                 report.next(commands.same(List.of()));
             }
             case STEP_FAILED -> {
@@ -542,4 +543,11 @@ public record Advice(
                             cause.tryCommand()));
         }
     }
+
+private void suggestEnding(VolumeUsers users) {
+report.next("# End this first: " + users.description());
+for (String pod : users.pods()) {
+report.next(commands.onNodes(cluster(), "main", "on_node", users.node(), "end_pods", pod));
+}
+}
 }
