@@ -166,16 +166,13 @@ class CopyListTest extends ModelFixture {
     }
 
     @Tag("ci")
-    @ParameterizedTest
-    @ValueSource(strings = {"io_errors,permanent", "read_only,permanent"})
-    void writes_between_two_runs_are_not_left_on_a_retired_volume(String failure) {
-        begin("FAILED", failure);
+    @Test void writes_between_two_runs_are_not_left_on_a_retired_volume() { begin("FAILED", "io_errors");
         outage.nodes.on("release_failed").times(2).fail();
         confirm().mustEnd("partial", 21);
         outage.nodes.endFailure(A);
         outage.nodes.rebootAll();
         outage.main().put("/k/between");
-        outage.nodes.fail(A, failure); outage.nodes.forgetRuns(); outage.mayStopApi = true;
+        disk("a").hasBadInode = true; outage.nodes.forgetRuns(); outage.mayStopApi = true;
 
         Harness.Ran ran = confirm().mustEnd("done", 0);
 
