@@ -1181,7 +1181,7 @@ open_copy() { # recovery point, [encryption configuration]
     (
         trap 'rm -f "$COPY/open" && exit 130' INT TERM HUP
         fail() { echo "$*" >&2 && exit 1; }
-        for program in etcd etcdctl kube-apiserver kubectl openssl pkill; do
+        for program in etcd etcdctl jq kube-apiserver kubectl openssl pkill; do
             command -v $program >/dev/null || fail "$program is not on the PATH. See runbooks/restore-objects.md, Prerequisites"
         done
         umask 077 && server=$COPY/server && mkdir "$server" || exit
@@ -1189,7 +1189,7 @@ open_copy() { # recovery point, [encryption configuration]
         "$etcd_ops_folder/jbang" inspect-snapshot --set "${1:?name a recovery point}" --etcd main \
             --export "$server/export" -o json >"$server/report.json" ||
             { jq -er '.exports[0].backup' "$server/report.json" >/dev/null 2>&1 && echo "WARNING: the copy lacks the last writes of $1." >&2; } ||
-            fail "$1 was not opened."
+            fail "$1 was not opened. Try: ./jbang list-snapshots --all -o table"
 
         # Variables of etcd may name the live cluster. Without TLS, only sockets in this folder keep other users out.
         cd "$server" && gzip -dc export/main/*/etcd.backup.gz >db && rm -r export || exit
@@ -1243,31 +1243,43 @@ read_objects() ( # namespace, [kind/name...]
     fail() { printf '%s\n' "$*" >&2 && exit 1; }
     rules() { program=$1 && shift && jq -L "$etcd_ops_folder/runbooks" "include \"objects\"; $program" "$@"; }
     get() { "$COPY/kubectl" get -n "$namespace" -o json --show-managed-fields "$@" >>"$COPY/found.json" 2>"$COPY/errors"; }
-    [ -n "${COPY:-}" ] && [ -x "$COPY/kubectl" ] || fail "No copy is open. Run open_copy first."
+    fail_to_find() {
+        cat "$COPY/errors" >&2
+        fail "$(rules 'conversion_lines($namespace) // "Try: \"$COPY/kubectl\" get -n \($namespace | @sh) ns,all,secret,cm,pvc -o name"' \
+            -Rsr --arg namespace "$namespace" "$COPY/errors")"
+    }
+    [ -n "${COPY:-}" ] && [ -x "$COPY/kubectl" ] || fail 'No copy is open. Try: open_copy "$POINT"'
     rm -f "$COPY/objects.json" "$COPY/found.json"
-    namespace=${1:?name a namespace} is_whole=false unread='' && shift
+    [ -n "${1:-}" ] || fail 'Name a namespace. Try: "$COPY/kubectl" get namespaces'
+    namespace=$1 is_whole=false unread='' && shift
     if [ $# -gt 0 ]; then
-        get "$@" || fail "$(cat "$COPY/errors")"
-        # Without its claims, a StatefulSet would create empty ones.
-        rules claim_patterns -r "$COPY/found.json" >"$COPY/patterns" && claims=$("$COPY/kubectl" get -n "$namespace" pvc -o name) || exit
-        for claim in $(printf '%s\n' "$claims" | grep -xEf "$COPY/patterns"); do
-            get "$claim" || fail "$(cat "$COPY/errors")"
-        done
+        get "$@" || fail_to_find
+        rules 'map(items) != []' -se "$COPY/found.json" >/dev/null ||
+            { printf '%s\n' "Nothing in the copy matches $* in the namespace $namespace." >&2 && fail_to_find; }
+        "$COPY/kubectl" get -n "$namespace" secret,pvc -o json --show-managed-fields >"$COPY/candidates.json" || exit
+        generated=$(rules 'items | select(is_generated_by($named | map(items)))' \
+            --slurpfile named "$COPY/found.json" "$COPY/candidates.json") && printf '%s\n' "$generated" >>"$COPY/found.json" || exit
     else
         is_whole=true
-        get namespace "$namespace" || fail "$(cat "$COPY/errors")"
+        get namespace "$namespace" || fail_to_find
         jq -e '.metadata.deletionTimestamp | not' "$COPY/found.json" >/dev/null ||
-            fail "$namespace was already being deleted. Open an earlier recovery point."
+            fail "$namespace was already being deleted. Open an earlier recovery point. Try: ./jbang list-snapshots --all -o table"
         get "$(rules 'prerequisites - ["namespace", "persistentvolume"] | join(",")' -nr)" || fail "$(cat "$COPY/errors")"
         kinds=$("$COPY/kubectl" api-resources --namespaced --verbs=create,list -o name) || exit
         get "$(printf '%s\n' "$kinds" | grep -vxE 'events(\.events\.k8s\.io)?' | paste -sd , -)" ||
             unread=$(grep -v '^Warning:' "$COPY/errors") || exit
     fi
     "$COPY/kubectl" api-resources --no-headers >"$COPY/resources" || exit
+    "$COPY/kubectl" get pv -o json >"$COPY/volumes.json" || exit
+    columns='{.spec.names.kind}.{.spec.group} {.metadata.name} {.spec.versions[*].subresources.status}'
+    "$COPY/kubectl" get crd -o "jsonpath={range .items[*]}$columns"'{"\n"}{end}' >"$COPY/definitions" || exit
     sed -E "$QUOTE_INTEGERS" "$COPY/found.json" |
-        rules "selection($is_whole) + {\$unread}" -s --arg unread "$unread" >"$COPY/objects.json" || exit
-    rules 'left_out_lines, "To restore:", "  " + (.objects[] | id), generated_secrets_lines' -r "$COPY/objects.json" || exit
-    [ -z "$unread" ] || fail "Some kinds could not be read: $unread"
+        rules 'selection($is_whole; $definitions | definitions; $volumes | map(items) | by_id)
+            + {$unread, $namespace, named: ($named | split("\n"))}' -s --argjson is_whole $is_whole \
+            --rawfile definitions "$COPY/definitions" --slurpfile volumes "$COPY/volumes.json" --arg unread "$unread" \
+            --arg namespace "$namespace" --arg named "$(printf '%s\n' "$@")" >"$COPY/objects.json" || exit
+    rules 'left_out_lines, "To restore:", "  " + (.objects[] | id)' -r "$COPY/objects.json" || exit
+    [ -z "$unread" ] || fail "$(rules unread_lines -r "$COPY/objects.json")"
 )
 
 # Compares the live objects with those of read_objects. With --yes, it first creates the missing ones. It changes no other object.
@@ -1275,7 +1287,13 @@ restore_objects() ( # [--yes]
     fail() { printf '%s\n' "$*" >&2 && exit 1; }
     rules() {
         jq -L "$etcd_ops_folder/runbooks" -rc --slurpfile found "$COPY/live.json" --rawfile resources "$COPY/resources" \
-            "include \"objects\"; (\$found | map(items) | by_id) as \$live | $1" "$COPY/objects.json"
+            --rawfile refused "$COPY/refused" "include \"objects\"; (\$found | map(items) | by_id) as \$live | $1" "$COPY/objects.json"
+    }
+    # A user who may not read these can still restore objects. Any other error shows again in read_live.
+    check_containers() {
+        containers=$(rules 'containers[]') || exit
+        [ -n "$containers" ] && kubectl get $containers --ignore-not-found -o json >"$COPY/live.json" 2>/dev/null || return 0
+        advice=$(rules 'container_lines($live)') && [ -z "$advice" ] || fail "$advice"
     }
     read_live() {
         : >"$COPY/live.json" && rules references >"$COPY/references.json" || exit
@@ -1290,7 +1308,7 @@ restore_objects() ( # [--yes]
             if printf '%s\n' "$object" | kubectl create --raw "$url?fieldManager=etcd-ops" -f - >/dev/null 2>"$COPY/errors"; then
                 printf '%s created\n' "$id"
             else
-                grep -v '(AlreadyExists)' "$COPY/errors" >&2
+                grep -v '(AlreadyExists)' "$COPY/errors" >&2 && printf '%s\n' "$id" >>"$COPY/refused"
             fi
         done
         read_live
@@ -1302,19 +1320,29 @@ restore_objects() ( # [--yes]
             done
         read_live
     }
+    write_patches() {
+        rules 'findings($live)[].choices[]? | select(.file) | .file, .patch' | sed -E "$UNQUOTE_INTEGERS" |
+            while read -r file && read -r patch; do printf '%s\n' "$patch" >"$COPY/$file"; done
+    }
     case $* in '' | --yes) ;; *) fail "Usage: restore_objects [--yes]" ;; esac
-    [ -n "${COPY:-}" ] && [ -s "$COPY/objects.json" ] || fail "No objects were read. Run read_objects first."
+    [ -n "${COPY:-}" ] && [ -s "$COPY/objects.json" ] && jq -e '.objects != []' "$COPY/objects.json" >/dev/null ||
+        fail 'No objects are selected. Try: read_objects "$NAMESPACE" $OBJECTS'
+    : >"$COPY/live.json" && : >"$COPY/refused" || exit
+    check_containers
     read_live
     if [ "$*" = --yes ]; then
-        create is_prerequisite
+        [ -z "$(rules '.objects[] | select(kind == "persistentvolume") | id')" ] || create 'kind == "persistentvolume"'
+        # A claim's volume cannot be changed later, so the reader chooses it first.
+        create 'is_prerequisite and (is_volume_gone($live) | not)'
         blockers=$(rules 'blocker_lines($live)') || exit
         if [ -z "$blockers" ]; then create 'is_prerequisite | not'; else printf '%s\n' "$blockers"; fi
         restore_owners
     else
         rules left_out_lines
     fi
-    rules '(.unread | select(. != "") | "Some kinds could not be read: " + .), comparison_lines($live)' &&
-        [ "$(rules 'findings($live) == [] and .unread == ""')" = true ]
+    write_patches
+    rules 'unread_lines, comparison_lines($live; $refused | split("\n"))' &&
+        [ "$(rules '(findings($live) | mismatches) == [] and .unread == ""')" = true ]
 )
 
 # Stops the API server of open_copy, and deletes its folder.

@@ -9,6 +9,7 @@ def by_id: map({key: id, value: .}) | from_entries;
 
 def is_token: kind == "secret" and .type == "kubernetes.io/service-account-token";
 def is_claim: kind == "persistentvolumeclaim";
+def volume_id: "persistentvolume/" + .spec.volumeName;
 
 # Why an object does not come back with its namespace, or null.
 def reason_to_leave_out($all):
@@ -17,8 +18,9 @@ def reason_to_leave_out($all):
     # Its owner would create an empty one. A deleted claim stays in use until its Pod ends.
     elif is_claim then null
     elif .metadata.deletionTimestamp then "it was being deleted"
-    elif any($owners[]; .controller) then
-        if kind == "secret" then "its owner creates it again, PERHAPS WITH OTHER VALUES" else "its owner creates it again" end
+    # Its owner would generate another password or key, which does not open the old data.
+    elif kind == "secret" then null
+    elif any($owners[]; .controller) then "its owner creates it again"
     elif kind == "job.batch" then "it would run again"
     elif kind == "pod" and .spec.restartPolicy != "Always" then "it would run again"
     elif kind == "volumesnapshot.snapshot.storage.k8s.io" then "it would not be bound to its old snapshot"
@@ -68,26 +70,68 @@ def collection($resources):
     | (if .apiVersion == "v1" then "/api/" else "/apis/" end) + .apiVersion
         + (if .metadata.namespace then "/namespaces/" + .metadata.namespace else "" end) + "/" + $plural;
 
-def selection($is_whole_namespace):
+# Reads lines of KIND.GROUP, the name of its CustomResourceDefinition, and a word for each version with a status subresource.
+def definitions: split("\n") | map(split(" ") - [""] | select(length > 1)
+    | {key: (.[0] | ascii_downcase), value: {name: .[1], has_status_subresource: (length > 2)}}) | from_entries;
+
+# With Retain, a rollback does not delete the volume that the reader has restored.
+def volume_template: manifest | del(.metadata["managedFields", "finalizers"]) | .spec.persistentVolumeReclaimPolicy = "Retain";
+
+# What the manifest lacks, and a printed command can bring back.
+def details($definitions; $volumes): {
+    definition: $definitions[kind],
+    status: (if $definitions[kind] then .status else null end),
+    owners: (if kind == "secret" then .metadata.ownerReferences else null end),
+    volume: ((select(is_claim) | $volumes[volume_id] | values | volume_template) // null)
+};
+
+def selection($is_whole_namespace; $definitions; $volumes):
     map(items) | by_id | . as $all
     | map({object: ., reason: (if $is_whole_namespace then reason_to_leave_out($all) else null end)})
+    | map(select(.reason | not).object) as $selected
     | {
         left_out: map(select(.reason) | {id: (.object | id), reason}),
-        objects: (map(select(.reason | not).object | manifest) | sort_by(position))
+        objects: ($selected | map(manifest) | sort_by(position)),
+        details: ($selected | by_id | map_values(details($definitions; $volumes)))
     };
+
+# For restore-objects.md. A mistyped name must not pass, because the object would be created.
+def leave_out($name):
+    if any(.objects[]; id == $name) then del(.objects[] | select(id == $name))
+    else "\($name) is not in the list. Try: restore_objects\n" | halt_error(1) end;
 
 def left_out_lines: .left_out | group_by(.reason)[] | "Left out, because \(.[0].reason):", "  " + .[].id;
 
-# An operator's new password would not open the retained data.
-def generated_secrets_lines:
-    (.objects[0] | id) as $namespace | [.left_out[].id | select(startswith("secret/"))] | select(length > 0)
-    | "WARNING: Secrets are left out. If one has a generated password or key, restore",
-        "it before its owner. Repeat this step with those that you need:",
-        "  OBJECTS='\($namespace) \(join(" "))'";
+# Whether one of these objects would create this Secret or claim again, with other contents.
+def is_generated_by($named):
+    any(.metadata.ownerReferences[]?; .uid | IN($named[].metadata.uid))
+    or (is_claim and (.metadata.name as $claim | any($named[] | select(kind == "statefulset.apps")
+        | "^\(.spec.volumeClaimTemplates[]?.metadata.name)-\(.metadata.name)-[0-9]+$"; . as $pattern | $claim | test($pattern))));
 
-def claim_patterns:
-    items | select(kind == "statefulset.apps")
-    | "persistentvolumeclaim/\(.spec.volumeClaimTemplates[]?.metadata.name)-\(.metadata.name)-[0-9]+";
+# The copy calls no webhook, so it serves such a kind only in the version that the error names.
+def conversion_lines($namespace):
+    [capture("conversion webhook for (?<group>[^ /]+)/(?<version>\\w+), Kind=(?<kind>\\w+)"; "g")] | unique[]
+    | "Try, separately: read_objects \($namespace | @sh) \(.kind).\(.version).\(.group)";
+
+def unread_lines: .namespace as $namespace | .unread | select(. != "") | "Some kinds could not be read: " + ., conversion_lines($namespace);
+
+# The namespace and the CustomResourceDefinitions, without which the objects cannot be created.
+def containers:
+    .details as $details
+    | [.objects[] | "namespace/" + (.metadata.namespace | values),
+        "customresourcedefinition.apiextensions.k8s.io/" + ($details[id].definition.name | values)]
+    | unique;
+
+def container_lines($live):
+    (containers - ($live | keys) - [.objects[] | select(kind == "namespace") | id] | join(" ")) as $missing
+    | ([$live[] | select(.metadata.deletionTimestamp) | id] | join(" ")) as $terminating
+    | if $terminating != "" then
+        "Still being deleted: \($terminating). Wait for that, and repeat this step:",
+        "kubectl wait --for delete --timeout 10m \($terminating)"
+    elif $missing != "" then
+        "The cluster lacks \($missing). Restore that first, check the new list, and repeat this step:",
+        "read_objects \(.namespace | @sh) \($missing) && restore_objects --yes; read_objects \([.namespace] + .named | @sh)"
+    else empty end;
 
 # The live objects that the comparison needs.
 def references:
@@ -106,13 +150,51 @@ def differing_paths($other):
         (. + $other | keys[]) as $key | "." + $key + (.[$key] | differing_paths($other[$key]))
     else "" end;
 
-def comparable: manifest | del(.metadata["managedFields", "finalizers"]) | .metadata |= {labels: {}, annotations: {}} + .;
+def merge_patch($found):
+    if type == "object" and ($found | type) == "object" then
+        . as $wanted | . + $found
+        | with_entries(.key as $key | select($wanted[$key] != $found[$key]) | .value = ($wanted[$key] | merge_patch($found[$key])))
+    else . end;
+
+def comparable:
+    manifest | del(.metadata["managedFields", "finalizers"]) | .metadata |= {labels: {}, annotations: {}} + .
+    | del(.metadata.annotations["volume." + ("", "beta.") + "kubernetes.io/storage-provisioner"]);
+
+def has_node_ports: kind == "service" and any(.spec.ports[]?; .nodePort);
+
+# Without a volume or ports that the manifest leaves to the cluster.
+def comparable_to($wanted):
+    comparable
+    | if is_claim and $wanted.spec.volumeName == null then del(.spec.volumeName)
+    elif has_node_ports and ($wanted | has_node_ports | not) then del(.spec.ports[].nodePort, .spec.healthCheckNodePort)
+    else . end;
+
+# The names of roles may have characters that a shell would interpret.
+def shell_word: if test("\\A[\\w./:-]+\\z") then . else @sh end;
+def target: (id | shell_word) + (if .metadata.namespace then " -n " + .metadata.namespace else "" end);
 
 # The patch fails if the object has changed since.
-def patch_command($patch):
-    ($patch * {metadata: {resourceVersion: .metadata.resourceVersion}} | tojson | @sh) as $quoted
-    | (if .metadata.namespace then " -n " + .metadata.namespace else "" end) as $where
-    | "kubectl patch \(id)\($where) --type merge -p \($quoted)";
+def guarded($patch): $patch * {metadata: {resourceVersion: .metadata.resourceVersion}};
+def patch_command($patch): "kubectl patch \(target) --type merge -p \(guarded($patch) | tojson | @sh)";
+def save_command: "kubectl get \(target) -o json >>\"$COPY/replaced.json\"";
+
+# kubectl delete has no option for a precondition, so an empty patch checks it.
+def delete_command: "\(patch_command({})) && \(save_command) && kubectl delete \(target) --timeout 1m";
+
+# restore_objects writes this patch to a file, because its values may be secret.
+def patch_choice($purpose; $patch; $options):
+    "\($patch | if has("status") then "status" else "patch" end)-\(.metadata.resourceVersion).json" as $file
+    | {
+        $purpose, $file, patch: guarded($patch),
+        command: "\(save_command) && kubectl patch \(target)\($options) --type merge --patch-file \"$COPY/\($file)\""
+    };
+
+# Deletes these fields of the object from objects.json, or with "." the object.
+def edit_command($fields):
+    "del(.objects[] | select([.apiVersion, .kind, .metadata.name] == \([.apiVersion, .kind, .metadata.name])) | \($fields))"
+    | "jq \(@sh) \"$COPY/objects.json\" >|\"$COPY/edited\" && mv -f \"$COPY/edited\" \"$COPY/objects.json\"";
+
+# A finding has a line. It may have a command that is needed, and choices that only the reader can make.
 
 # Kubernetes creates this account with the namespace. A Pod gets its settings only when it is created.
 def account_finding($account):
@@ -125,39 +207,128 @@ def account_finding($account):
         command: ($account | patch_command($merged | del(.apiVersion, .kind, .metadata["name", "namespace"])))
     };
 
+def is_volume_gone($live): is_claim and .spec.volumeName != null and $live[volume_id] == null;
+
+def ebs_id: .spec | .csi.volumeHandle // .awsElasticBlockStore.volumeID // "" | match("vol-[0-9a-f]+$").string;
+def zone: first(.spec.nodeAffinity.required.nodeSelectorTerms[]?.matchExpressions[]? | select(.key | endswith("/zone")).values[0]);
+
+# A claim that was bound before accepts only a volume with its UID. The variable is unset, so that no second claim gets the same volume.
+def old_volume_choices($volume; $claim):
+    (".details[\(id | tojson)].volume" + if $claim then " | .spec.claimRef.uid = \($claim.metadata.uid | tojson)" else "" end) as $template
+    | (if $volume.spec.csi then ".spec.csi.volumeHandle" else ".spec.awsElasticBlockStore.volumeID" end) as $field
+    | "\"$COPY/objects.json\" | kubectl create -f -" as $create
+    | (($volume | ebs_id) as $ebs | {
+        purpose: "list the snapshots of \($ebs)",
+        command: ("aws ec2 describe-snapshots --filters Name=volume-id,Values=\($ebs)"
+            + " --query 'Snapshots[].[StartTime,SnapshotId]' --output text")
+    }, {
+        purpose: "use a restored EBS volume. First set RESTORED_VOLUME, as in the runbook under Deleted volumes",
+        command: "jq --arg id \"${RESTORED_VOLUME:?}\" \("\($template) | \($field) = $id" | @sh) \($create) && unset RESTORED_VOLUME"
+    }) // {purpose: "use its old storage, if that still exists", command: "jq \($template | @sh) \($create)"};
+
+def gone_volume_finding($volume; $claim): {
+    line: ("waits for its volume \(.spec.volumeName), which is gone"
+        + ($volume | (". It was the EBS volume " + ebs_id + ((" in " + zone) // "")) // "")),
+    blocks: ($claim == null),
+    choices: [(select($volume) | old_volume_choices($volume; $claim)), {
+        purpose: "accept an EMPTY volume from its StorageClass",
+        command: ([($claim | values | delete_command), edit_command(".spec | .volumeName, .selector, .dataSource, .dataSourceRef")]
+            | join(" && "))
+    }]
+};
+
 # The volume keeps the claim's name, so that no other claim can take it.
-def volume_finding($claim; $volume):
+def unbound_finding($claim; $volume):
     ($volume.spec.claimRef | {name, namespace}) as $reserved
-    | if $volume == null then {line: "waits for its volume \(.spec.volumeName), which is gone"}
-    elif $volume.status.phase == "Released" and $reserved == ($claim.metadata | {name, namespace}) then {
+    | if $volume.status.phase == "Released" and $reserved == ($claim.metadata | {name, namespace}) then {
         line: "waits for its retained volume",
         command: ($volume | patch_command({spec: {claimRef: {uid: null, resourceVersion: null}}}))
-    }
-    else {line: "is not bound to \(.spec.volumeName) yet"} end;
+    } else {
+        line: "is not bound to \(.spec.volumeName) yet",
+        command: "kubectl wait \(target) --for 'jsonpath={.status.phase}=Bound' || kubectl describe \(target)"
+    } end;
 
-def finding($live):
+def retain_command: "kubectl patch \(volume_id) -p \({spec: {persistentVolumeReclaimPolicy: "Retain"}} | tojson | @sh)";
+
+def recreated_claim_finding($claim; $live): {
+    line: "was recreated, and does not have its volume \(.spec.volumeName)\(if is_volume_gone($live) then ", which is gone" else "" end)",
+    blocks: true,
+    choices: [{purpose: "keep the new claim", command: edit_command(".")}, {
+        purpose: "DELETE the new claim, and retain its volume. First stop what uses or recreates it",
+        command: ($claim | [(select(.spec.volumeName) | retain_command), delete_command] | join(" && "))
+    }]
+};
+
+def difference_finding($found):
+    comparable as $wanted | ($found | comparable_to($wanted)) as $actual
+    | ($found.immutable or (kind == "secret" and .type != $found.type)) as $is_immutable
+    | select($wanted != $actual)
+    | {
+        line: ("differs in " + ([$wanted | differing_paths($actual)] | join(", "))),
+        choices: [
+            # Most of their fields cannot be changed, and deleting them would lose data or work.
+            if kind | IN("pod", "job.batch", "persistentvolume", "persistentvolumeclaim") then
+                {purpose: "keep the live object", command: edit_command(".")}
+            elif $is_immutable then {purpose: "DELETE the live object, which cannot be changed", command: ($found | delete_command)}
+            else $found | patch_choice("OVERWRITE the live values"; $wanted | merge_patch($actual); "") end
+        ]
+    };
+
+# Some operators refuse a Secret that they do not own (sops-secrets-operator#226). The owner's new UID is known only once it exists.
+def owner_finding($owners; $live):
+    [$owners[]? | .uid = ($live[kind + "/" + .name].metadata | select(.deletionTimestamp | not).uid // "") | select(.uid != "")] as $linked
+    | select($linked != [] and .metadata.ownerReferences == null)
+    | {line: "is not linked to its owner", command: patch_command({metadata: {ownerReferences: $linked}})};
+
+# A new object counts its generations from 1, so the old number would claim that the operator has seen later changes.
+def unobserved: if type == "object" and has("observedGeneration") then .observedGeneration = 0 else . end;
+
+# Most operators write a new status, so one that only differs is no failure.
+def status_finding($details):
+    ($details.status | unobserved) as $wanted | (.status | unobserved) as $actual
+    | (if $details.definition.has_status_subresource then " --subresource status" else "" end) as $options
+    | select($wanted | IN(null, {}, $actual) | not)
+    | {choices: [patch_choice("restore its status, if its operator cannot rebuild it"; {status: ($wanted | merge_patch($actual))}; $options)]}
+    + if $actual | IN(null, {}) then {line: "lacks its status"} else {line: "has a different status", is_note: true} end;
+
+def finding($details; $live):
     $live[id] as $found
-    | if $found == null then {line: "is missing", blocks: holds_back_workloads}
-    elif $found.metadata.deletionTimestamp then {line: "is being deleted", blocks: holds_back_workloads}
-    elif is_claim and .spec.volumeName and .spec.volumeName != $found.spec.volumeName then
-        {line: "does not have its volume \(.spec.volumeName). See Other errors in the runbook", blocks: true}
-    elif is_claim and .spec.volumeName and $found.status.phase != "Bound" then
-        volume_finding($found; $live["persistentvolume/" + .spec.volumeName])
-    elif $found | awaits_owners then {line: "is unfinished. Run restore_objects --yes"}
+    | (is_claim and .spec.volumeName != null) as $had_volume
+    | if $found.metadata.deletionTimestamp then
+        {line: "is being deleted", blocks: holds_back_workloads, command: "kubectl wait --for delete --timeout 10m \(target)"}
+    elif $had_volume and $found and .spec.volumeName != $found.spec.volumeName then recreated_claim_finding($found; $live)
+    elif is_volume_gone($live) then gone_volume_finding($details.volume; $found)
+    elif $found == null then {line: "is missing", blocks: holds_back_workloads}
+    elif $had_volume and $found.status.phase != "Bound" then unbound_finding($found; $live[volume_id])
+    elif $found | awaits_owners then {line: "is unfinished"}
     else
-        (select(id == "serviceaccount/default") | account_finding($found))
-        // ([comparable | differing_paths($found | comparable)] | select(length > 0) | {line: ("differs in " + join(", "))})
+        # One at a time, because a patch makes the next one out of date.
+        first(
+            (select(id == "serviceaccount/default") | account_finding($found)),
+            difference_finding($found),
+            ($found | owner_finding($details.owners; $live))
+        ),
+        ($found | status_finding($details))
     end;
 
-def findings($live): [.objects[] | {id: id} + finding($live)];
+def findings($live): .details as $details | [.objects[] | {id: id} + finding($details[id]; $live)];
+def mismatches: map(select(.is_note | not).id) | unique;
 
 def blocker_lines($live):
     select(any(.objects[]; (is_prerequisite | not) and $live[id] == null))
     | [findings($live)[] | select(.blocks).id] | select(length > 0)
-    | "No workload is created until these are right, or removed from objects.json:", "  " + .[];
+    | "No workload is created until these are right:", "  " + .[];
 
-def comparison_lines($live):
-    findings($live) as $findings | (.objects | length) as $count
+def refusal_choices:
+    (select(has_node_ports) | {purpose: "accept new node ports", command: edit_command(".spec | .ports[].nodePort, .healthCheckNodePort")}),
+    {purpose: "leave it out, because it could not be created", command: edit_command(".")};
+
+# $refused has the ids of the objects that the API server did not create.
+def comparison_lines($live; $refused):
+    findings($live) as $findings | (.objects | length) as $count | ($findings | mismatches | length) as $mismatches
+    | [($findings[] | {id} + .choices[]?), (.objects[] | select(id | IN($refused[])) | {id: id} + refusal_choices)] as $choices
     | ($findings[] | .id + " " + .line),
-        "\($count - ($findings | length)) of \($count) objects match the copy.",
-        ([$findings[].command | values] | select(length > 0) | "", "# Run these commands, and then restore_objects --yes:", .[]);
+        "\($count - $mismatches) of \($count) objects match the copy\(if any($findings[]; .is_note) then ", apart from status" else "" end).",
+        ([$findings[].command | values] | select(length > 0) | "", "# Run these commands:", .[]),
+        ($choices[] | "", "# Choice for \(.id): \(.purpose).", .command),
+        (select($mismatches > 0) | "", "# To continue, run: restore_objects --yes");

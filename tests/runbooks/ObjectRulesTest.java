@@ -1,6 +1,7 @@
 package runbooks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import node.Programs;
@@ -22,6 +23,8 @@ class ObjectRulesTest {
             def object($apiVersion; $kind): {$apiVersion, $kind, metadata: {name: "db", namespace: "shop"}};
             def core($kind): object("v1"; $kind);
             def owned_by($kind): {metadata: {ownerReferences: [{$kind, controller: true}]}};
+            def selection($is_whole): selection($is_whole; {}; {});
+            def finding($live): finding({}; $live);
             def deleted: {metadata: {deletionTimestamp: "2026-12-30T09:15:00Z"}};
             def token: core("Secret") + {type: "kubernetes.io/service-account-token"};
             def account: core("ServiceAccount") | .metadata.name = "default";
@@ -46,6 +49,7 @@ class ObjectRulesTest {
                     claim("old") * owned_by("StatefulSet")         | ''
                     claim("old") * deleted                         | ''
                     claim("old") * owned_by("Pod")                 | it belongs to a Pod
+                    core("Secret") * owned_by("Widget")            | ''
                     core("ConfigMap") * deleted                    | it was being deleted
                     core("ConfigMap") * owned_by("Widget")         | its owner creates it again
                     object("batch/v1"; "Job")                      | it would run again
@@ -70,12 +74,40 @@ class ObjectRulesTest {
     }
 
     @Test
-    void a_generated_Secret_is_offered_with_its_namespace() throws Exception {
+    void a_status_that_the_operator_has_rewritten_is_named_but_is_no_mismatch() throws Exception {
         String program =
                 """
-                [core("Secret") * owned_by("Widget"), core("Namespace")] | selection(true) | last(generated_secrets_lines)
+                object("example.com/v1"; "Widget") + {status: {phase: "old"}} | ([.status.phase = "new"] | by_id) as $live
+                | [.] | selection(true; "Widget.example.com widgets.example.com " | definitions; {}) | comparison_lines($live; [])
                 """;
-        assertEquals("OBJECTS='namespace/db secret/db'", jq(program));
+        String printed = jq(program);
+        assertTrue(printed.contains("1 of 1 objects match the copy, apart from status."), printed);
+        assertTrue(printed.contains("patch widget.example.com/db -n shop --type merge"), printed);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {spec: {awsElasticBlockStore: {volumeID: "aws://a/vol-0a"}}} | 3 | .volumeID = $id
+                    {spec: {nfs: {path: "/"}}}                                   | 2 | kubectl create
+                    null                                                         | 1 | .volumeName
+                    """)
+    void every_kind_of_deleted_volume_has_a_next_step(String volume, int count, String part)
+            throws Exception {
+        String commands =
+                jq(
+                        "claim(\"old\") | finding({volume: %s}; {}).choices[].command"
+                                .formatted(volume));
+        assertEquals(count, commands.lines().count(), commands);
+        assertTrue(commands.contains(part), commands);
+    }
+
+    @Test
+    void a_name_is_quoted_for_the_shell() throws Exception {
+        assertEquals(
+                "'role/a $b' -n shop", jq("core(\"Role\") | .metadata.name = \"a $b\" | target"));
     }
 
     @Test
@@ -115,7 +147,7 @@ class ObjectRulesTest {
     void only_the_claims_own_released_volume_is_patched() throws Exception {
         String program =
                 """
-                claim("old") | finding([., volume("%s"; "%s")] | by_id).command | values
+                claim("old") | finding([., volume("%s"; "%s")] | by_id).command | select(startswith("kubectl patch"))
                 """;
         assertEquals(
                 """

@@ -97,12 +97,23 @@ class RestoreObjectsTest {
     private static final String PROBES =
             """
             stat -c 'folder %a' "$COPY"; "$COPY/kubectl" create configmap probe
-            read_objects default 2>&1 | grep 'could not be read' | grep -o 'conversion webhook'
+            read_objects default 2>&1 | tee "$COPY/printed" | grep 'could not be read' | grep -o 'conversion webhook'
+            eval "$(sed -n 's/^Try, separately: //p' "$COPY/printed")"
             curl -sk -o /dev/null -w 'anonymous %{http_code}\\n' "$(grep -o 'https[^'\\'']*' "$COPY/server/kubeconfig")/api/v1/secrets"
             """;
 
     private static final String SHOP =
             "SHOP='" + Checkout.root().resolve("tests/runbooks/shop.yaml") + "'\n";
+
+    private static final String DATABASE =
+            ". '" + Checkout.root().resolve("tests/runbooks/database.sh") + "'\n";
+
+    /** Our launcher passes an alias of a catalog on to the real JBang. */
+    private static final String INSTALLED_JBANG =
+            """
+            #!/bin/sh
+            PATH='%s' JBANG_DIR='%s' exec '%s' "$@"
+            """;
 
     /** The operator pastes what the first run prints. */
     private static final String PRINTED_COMMANDS =
@@ -126,9 +137,10 @@ class RestoreObjectsTest {
     private final Map<String, String> env = new HashMap<>();
 
     @ParameterizedTest
-    @CsvSource({"3.5, false", "3.6, true"})
+    @CsvSource({"3.5, false, true", "3.6, true, false"})
     @SuppressWarnings("try")
-    void a_Secret_and_a_namespace_come_back(String minor, boolean isEncryptedSet) throws Exception {
+    void a_Secret_and_a_namespace_come_back(String minor, boolean isEncryptedSet, boolean isCatalog)
+            throws Exception {
         Optional<EtcdProgram> etcd =
                 EtcdProgram.installed().stream()
                         .filter(each -> each.minor().equals(minor))
@@ -146,6 +158,9 @@ class RestoreObjectsTest {
                 ServerSocketChannel webhook =
                         ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
             int port = webhook.socket().getLocalPort();
+            // Any volume with a snapshot can stand for the database's.
+            String volume = Worlds.named("single-master").volumes().get(0).id();
+            live.shell(DATABASE + "create_database " + volume);
             live.shell(SHOP + OBJECTS.formatted(port));
             Instant at = Instant.now().truncatedTo(ChronoUnit.SECONDS);
             images.image("a", "a");
@@ -154,7 +169,7 @@ class RestoreObjectsTest {
                             .plus(
                                     ControlPlane.backup(
                                             "main", images.backup("a"), etcd.get().version(), at));
-            live.shell(MISTAKE);
+            live.shell(MISTAKE + DATABASE + "delete_database");
             Instant later = at.plusSeconds(60);
             world =
                     world.plus(
@@ -176,7 +191,7 @@ class RestoreObjectsTest {
                         "POINT=%s LATER=%s-000001 ENCRYPTION=%s"
                                 .formatted(point, later, isEncryptedSet ? live.encryption : "");
 
-                paste(values, isEncryptedSet, live);
+                paste(isCatalog ? prepareFolder() : "", values, isEncryptedSet, live);
 
                 webhook.configureBlocking(false);
                 assertNull(webhook.accept(), "a webhook was called");
@@ -207,17 +222,63 @@ class RestoreObjectsTest {
                 .orElseThrow();
     }
 
-    private void paste(String values, boolean isEncrypted, LiveApiServer live) throws Exception {
+    private static String shellBlock(RunbookPage page, String part) {
+        return Stream.of(String.join("\n", page.lines()).split("```shell\n"))
+                .skip(1)
+                .map(rest -> rest.split("\n```")[0])
+                .filter(text -> text.contains(part))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Installs JBang, and returns the commands of the index for a reader without a clone. */
+    private String prepareFolder() throws IOException {
+        Path root = Checkout.root();
+        String jbang =
+                INSTALLED_JBANG.formatted(
+                        System.getenv("PATH"), folder.resolve("jbang"), root.resolve("jbang"));
+        assertTrue(
+                Files.writeString(folder.resolve("bin/jbang"), jbang).toFile().setExecutable(true));
+        return "cd '%s' && jbang catalog add --name ops '%s' && %s"
+                .formatted(
+                        Files.createDirectory(folder.resolve("on call")),
+                        root.resolve("jbang-catalog.json"),
+                        shellBlock(RunbookPage.read("runbooks/README.md"), "mkdir etcd-ops")
+                                .replace("https://example.com/etcd-ops/", root.toUri().toString()));
+    }
+
+    private static List<String> databaseSteps() {
+        String leaveOut = shellBlock(PAGE, "leave_out");
+        return List.of(
+                DATABASE + "an_empty_selection_is_an_error",
+                "NAMESPACE=crm OBJECTS=",
+                block("read_objects"),
+                "the_definition_comes_first",
+                "SKIP=configmap/mistyped; ! { " + leaveOut + "; }",
+                "SKIP=configmap/task; " + leaveOut,
+                "the_reader_finds_the_snapshot",
+                "SNAPSHOT=$(cut -f 2 \"$COPY/snapshots\") ZONE=eu-central-1a",
+                shellBlock(PAGE, "create-volume"),
+                "the_database_comes_back_on_the_restored_volume",
+                "a_recreated_claim_is_replaced_only_by_choice",
+                "a_lost_claim_binds_again",
+                "a_changed_secret_is_overwritten_only_by_choice",
+                "a_secret_of_a_deleted_namespace_comes_back");
+    }
+
+    private void paste(String installation, String values, boolean isEncrypted, LiveApiServer live)
+            throws Exception {
         String laterObject = "kubectl -n billing get configmap later -o json";
         String before = live.shell(laterObject);
         List<String> steps = new ArrayList<>();
         steps.add("PATH=" + live.env.get("PATH"));
+        steps.add(installation);
         for (RunbookPage.Block block : BLOCKS) {
             if (block.text().startsWith("POINT=")) {
                 steps.add(values);
             } else if (block.text().startsWith("open_copy") && isEncrypted) {
                 steps.add("on_any_node() { cat \"$ENCRYPTION\"; }");
-                steps.add(String.join("\n", PAGE.lines()).split("```shell")[1].split("```")[0]);
+                steps.add(shellBlock(PAGE, "KEYS="));
             } else if (block.text().equals("close_copy")) {
                 String read = block("read_objects");
                 String restore = block("--yes");
@@ -233,7 +294,9 @@ class RestoreObjectsTest {
                                 "OBJECTS='job/migrate statefulset/db configmap/settings'",
                                 read,
                                 restore));
-                steps.addAll(List.of(SHOP + NEXT_DEPLOY, "! " + restore, PROBES, block.text()));
+                steps.addAll(List.of(SHOP + NEXT_DEPLOY, "! " + restore, PROBES));
+                steps.addAll(databaseSteps());
+                steps.add(block.text());
             } else {
                 steps.add(block.text());
             }
@@ -262,8 +325,10 @@ class RestoreObjectsTest {
                                 "folder 700",
                                 "configmap/probe created",
                                 "conversion webhook",
+                                "  gadget.example.com/red",
                                 "anonymous 401")),
                 shown);
+        assertEquals(!isEncrypted, shown.contains("kept as 0-kept-"), shown);
         assertFalse(shown.contains("s3cr3t") || shown.contains("czNjcjN0"), shown);
         assertEquals(
                 "czNjcjN0 6 7312345678901234567 new data Bound registry",
