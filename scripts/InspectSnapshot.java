@@ -460,7 +460,7 @@ public final class InspectSnapshot extends ExportingCommand {
         }
         out.println(unserved.get().summary());
         out.println();
-        unserved.get().lines().forEach(line -> console().fitted(line, 2).forEach(out::println));
+        unserved.get().lines(isVerbose()).forEach(line -> console().fitted(line, 2).forEach(out::println));
         if (hasNames || isExporting() || start.isAsked() || invocation().given().containsKey("--verbose")) {
             out.println();
             super.table(out);

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -34,8 +35,9 @@ import java.util.function.Supplier;
  * {@link Flaw} if the data is damaged.
  *
  * @param connection is not made for files
+ * @param logged the backups that the log has named; a comparison reads each of them again
  */
-public record Copier(Workplace here, Supplier<Connection> connection) {
+public record Copier(Workplace here, Supplier<Connection> connection, Set<String> logged) {
     /** What is done with the data before it is deleted. */
     interface Use<T> {
         T of(CopiedData data) throws IOException;
@@ -64,7 +66,9 @@ public record Copier(Workplace here, Supplier<Connection> connection) {
                 location.startsWith("s3://")
                         ? OpenedBackup.download(connection.get(), location, folder)
                         : OpenedBackup.of(Path.of(location), folder);
-        here.say().accept("Read backup " + location);
+        if (logged.add(location)) {
+            here.say().accept("Read backup " + location);
+        }
         return opened;
     }
 

@@ -44,13 +44,22 @@ record Differences(List<Lost> lost, String uncompared) {
 
     /** For people. */
     List<String> lines() {
+        return lines(MOST_LINES, " more in the report");
+    }
+
+    /** For a view in which --verbose names every object. */
+    List<String> lines(boolean isVerbose) {
+        return lines(isVerbose ? lost.size() : MOST_LINES, " more. Add --verbose to see all.");
+    }
+
+    private List<String> lines(int limit, String more) {
         List<String> lines = new ArrayList<>();
         lost.stream()
                 .sorted(Comparator.comparing(one -> !SHOWN_FIRST.contains(one.object().kind())))
-                .limit(MOST_LINES)
+                .limit(limit)
                 .forEach(one -> lines.add("      " + line(one)));
-        if (lost.size() > MOST_LINES) {
-            lines.add("      and " + (lost.size() - MOST_LINES) + " more in the report");
+        if (lost.size() > limit) {
+            lines.add("      and " + (lost.size() - limit) + more);
         }
         if (!uncompared.isEmpty()) {
             lines.add("      not compared: " + uncompared);
@@ -58,7 +67,7 @@ record Differences(List<Lost> lost, String uncompared) {
         return lines;
     }
 
-    /** The number of objects by namespace and kind, if {@link #lines} does not name them all. */
+    /** The number of objects by namespace and kind, if there are many. */
     List<String> counts() {
         if (lost.size() <= MOST_LINES) {
             return List.of();

@@ -46,9 +46,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -93,6 +95,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     @Mixin private EtcdOptions etcds;
 
     private final List<Exported> exports = new ArrayList<>();
+    private final Set<String> loggedBackups = new HashSet<>();
 
     /** The backup stores of the cluster, by etcd cluster. */
     private final Map<String, BackupStore> found = new TreeMap<>();
@@ -155,7 +158,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
 
     /** Brings the data of a copy onto this machine. */
     protected final Copier copier() {
-        return new Copier(here(), () -> session().connection());
+        return new Copier(here(), () -> session().connection(), loggedBackups);
     }
 
     /**

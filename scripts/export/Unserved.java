@@ -183,7 +183,7 @@ public final class Unserved {
     }
 
     /** The details below the summary. */
-    public List<String> lines() {
+    public List<String> lines(boolean isVerbose) {
         List<String> lines = new ArrayList<>();
         List<Compared> named = compared.stream().filter(Compared::isNamed).toList();
         Set<Lost> known = new HashSet<>();
@@ -194,10 +194,10 @@ public final class Unserved {
             Differences more = new Differences(further, one.differences.uncompared());
             if (!one.isNamed && !more.lines().isEmpty()) {
                 lines.add("The latest S3 backup lies between the two, and adds these:");
-                lines.addAll(lines(one.left, more));
+                lines.addAll(lines(one.left, more, isVerbose));
             }
         }
-        named.forEach(one -> lines.addAll(lines(one.left, one.differences)));
+        named.forEach(one -> lines.addAll(lines(one.left, one.differences, isVerbose)));
         gaps.stream().distinct().forEach(gap -> lines.add("Not compared: " + gap));
         if (lines.isEmpty()) {
             lines.add("There is no other data to compare with " + description() + ".");
@@ -205,7 +205,7 @@ public final class Unserved {
         return lines;
     }
 
-    private List<String> lines(FoundCopy left, Differences differences) {
+    private List<String> lines(FoundCopy left, Differences differences, boolean isVerbose) {
         String place = left.isInS3() ? left.name() : left.place();
         List<String> lines =
                 new ArrayList<>(
@@ -219,7 +219,7 @@ public final class Unserved {
         lines.addAll(
                 differences.lines().isEmpty()
                         ? List.of("      has every object")
-                        : differences.lines());
+                        : differences.lines(isVerbose));
         lines.addAll(differences.counts());
         return lines;
     }

@@ -33,6 +33,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 
 /** inspect-snapshot reads etcd-manager's backups, by their names and as files. */
@@ -80,6 +81,29 @@ class InspectBackupsTest {
             assertEquals(
                     List.of("ORDER_REVERSED"),
                     tool.inspect(naming(LATER + "/", "--not-in", EARLIER + "/")).warnings());
+        }
+    }
+
+    @Test
+    void verbose_names_every_deleted_object() {
+        List<String> keys = IntStream.range(0, 12).mapToObj(n -> KEPT + n).toList();
+        Instant before = AT.minusSeconds(900);
+        try (Cloud cloud = Cloud.start(WORLD.plus(ControlPlane.backup(BOTH.with(keys), before)))) {
+            String[] words = naming(before + "-000001", "--not-in", LATER, "-o", "table");
+            String brief = Harness.in(cloud).inspect(words).out();
+            String all = Harness.in(cloud).inspect(RestoreFixture.with(words, "-v")).out();
+
+            assertEquals(
+                    12, all.lines().filter(line -> line.contains("missing secrets")).count(), all);
+            assertTrue(brief.contains("and 2 more. Add --verbose to see all."), brief);
+        }
+    }
+
+    @Test
+    void each_compared_backup_is_logged_once() {
+        try (Cloud cloud = Cloud.start(WORLD)) {
+            String log = Harness.in(cloud).inspect(naming(EARLIER, "--not-in", LATER)).err();
+            assertEquals(2, log.lines().filter(line -> line.contains("Read backup")).count(), log);
         }
     }
 
