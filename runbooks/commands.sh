@@ -19,7 +19,14 @@ if [ -f runbooks/commands.sh ]; then etcd_ops_folder=$PWD; else etcd_ops_folder=
 # A pasted "> ./jbang ..." empties the launcher, and an empty file ends with success whatever it is asked.
 case $#:$0 in
     [1-9]*:*commands.sh) ;; # one command runs, from any folder, and does not use the launcher
-    *) [ -s jbang ] || echo "./jbang is missing or empty. Do not trust its exit codes. Try: git checkout jbang" >&2 ;;
+    *)
+        if [ ! -f runbooks/commands.sh ]; then
+            echo "The runbooks need ./jbang and ./runbooks. Change to the folder that has them, and run: . runbooks/commands.sh" >&2
+        elif [ ! -s jbang ]; then
+            if [ -e .git ]; then repair='Try: git checkout jbang'; else repair='Unpack or prepare this folder again.'; fi
+            echo "./jbang is missing or empty. Do not trust its exit codes. $repair" >&2
+        fi
+        ;;
 esac
 
 # Runs the AWS CLI without the pager and the prompt that the user may have configured. Before version 2.13 it ignores the endpoint
@@ -413,13 +420,20 @@ cluster_spec() {
 
 # Prints where etcd-manager keeps its backups, as the cluster's spec says.
 backup_store() {
-    cluster_spec | jq -ner --arg etcd "${ETCD:-main}" 'input.spec.etcdClusters[] | select(.name == $etcd).backups.backupStore'
+    store_spec=$(cluster_spec) || { echo "Cannot look up the backup store, because kops is missing or has failed." >&2 && return 1; }
+    printf '%s\n' "$store_spec" | jq -ner --arg etcd "${ETCD:-main}" 'input.spec.etcdClusters[] | select(.name == $etcd).backups.backupStore'
 }
 
 # Copies the newest backup to a name without a time. etcd-manager deletes all but the first backup of each hour, and after a week all
 # but the first of each day. It leaves alone what has another name (v3.0.20260707, pkg/backupcontroller/cleanup.go).
 keep_backup() { # [backup store], [another backup than the newest]
-    store=${1:-$(backup_store)} && [ -n "$store" ] || return
+    # kops' default (pkg/model/components/etcdmanager/options.go) is a guess, but a copy in the wrong store does no harm.
+    if ! store=${1:-$(backup_store)}; then
+        [ -n "${KOPS_STATE_STORE:-}" ] || { echo "Try: export KOPS_STATE_STORE=s3://BUCKET" >&2 && return 1; }
+        store=${KOPS_STATE_STORE%/}/$KOPS_CLUSTER_NAME/backups/etcd/${ETCD:-main}
+        echo "Using the default backup store, $store" >&2
+    fi
+    [ -n "$store" ] || return
     to_keep=${2:-}
     if [ -z "$to_keep" ]; then
         listing=$(run_aws s3 ls --recursive "$store/") || { echo "$store is empty or cannot be listed" >&2 && return 1; }

@@ -1,6 +1,7 @@
 package launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -112,6 +113,11 @@ class InstalledFunctionsTest {
             String shown = shell + ": " + ended;
             assertTrue(ended.out().contains("To restore:"), shown);
             assertTrue(ended.out().contains("metered()"), shown);
+
+            String load = ". '%s/runbooks/commands.sh'; close_ssh_session".formatted(installation);
+            String advice = Processes.run(at.bin, env, shell, "-c", load).err();
+            assertFalse(advice.contains("git"), advice);
+            assertTrue(advice.endsWith(": . runbooks/commands.sh\n"), advice);
         }
     }
 }

@@ -435,6 +435,19 @@ class RunbookSafetyTest {
     }
 
     @Test
+    void without_kops_a_backup_is_kept_in_the_default_store() throws Exception {
+        shell.program("kops", "exit 127");
+        shell.program("aws", "echo \"$5\" >>\"$CALLS\"");
+        Processes.Ended unknown = sh("KOPS_STATE_STORE=; keep_backup");
+        assertEquals(1, unknown.code());
+        assertTrue(unknown.err().contains("Try: export KOPS_STATE_STORE="), unknown.err());
+
+        assertEquals(0, sh("KOPS_STATE_STORE=s3://b/ ETCD=events; keep_backup '' B").code());
+        assertTrue(
+                shell.calls().startsWith("s3://b/k8s.mycompany.tld/backups/etcd/events/0-kept-B/"));
+    }
+
+    @Test
     void a_listing_that_breaks_off_does_not_name_the_newest_backup() throws Exception {
         shell.program("aws", "[ $2 = cp ] || { echo b/2026-01-01/_etcd_backup.meta; exit 255; }");
         assertEquals(1, sh("keep_backup s3://b").code());
