@@ -507,18 +507,37 @@ reload_managers() ( # node...
 # leader would open an empty etcd to the API servers, since no command tells it to go on. So etcd is stopped first.
 cancel_restore() { # backup
     store=$(backup_store) && all=$(nodes) && stop_etcd $all || return
-    # Only now are the logs final: a leader can begin the restore until it is stopped.
-    moved=$(for node in $all; do on_node "$node" moved_data || exit; done) ||
-        { echo "Cannot read an etcd-manager log, so it is unknown whether the restore has started. Do not start etcd" >&2 && return 1; }
+    # Only now are the volumes final: a leader can begin the restore until it is stopped.
+    noted=$(on_nodes noted_volumes $all) && volumes=$(etcd_volumes) && cancelled=$(pending_restores "$store") ||
+        { echo "It is unknown whether the restore has begun. Do not start etcd. Run cancel_restore again" >&2 && return 1; }
     etcd-manager-ctl --backup-store="$store" delete-command "$1" || return
     # A wrong name deletes nothing, and is no error.
     waiting=$(pending_restores "$store") || return
     [ -z "$waiting" ] || { printf '%s\n' "$waiting" && return 1; }
-    [ -n "$moved" ] || { echo "Nothing was restored. The data on the volumes is unchanged" && return; }
-    printf '%s\n' "$moved" | tail -n 3 >&2
-    echo "Data was moved to data-trashcan. If that happened after the restore command, DO NOT START ETCD: its data is now empty" >&2
-    return 1
+    check_nothing_restored "$cancelled" "$noted" $volumes && echo "Nothing was restored. The data on the volumes is unchanged"
 }
+
+etcd_volumes() {
+    run_aws ec2 describe-volumes --output text --query 'Volumes[].[VolumeId]' \
+        --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}"
+}
+
+# A trashcan from over a day before the command is that of an earlier restore or upgrade. The day allows for a wrong clock, and for
+# a command that was issued again. A restore on empty volumes leaves no trashcan, and only writes the state file.
+check_nothing_restored() ( # output of pending_restores, output of noted_volumes, volume...
+    issued=$(printf '%s\n' "$1" | sed -n 's/.*timestamp: *\([0-9]\{10\}\).*/\1/p' | sort -n | head -n 1)
+    noted=$2 && shift 2
+    changes=$(printf '%s\n' "$noted" | awk -v issued="${issued:-0}" '
+        $2 ~ /^data-trashcan/ && $3 > issued - 86400 { print $1 ": Data was moved to " $2 " at", $4, $5, $6 }
+        $2 == "state" && issued && $3 > issued { print $1 ": The state file was rewritten at", $4, $5, $6 }') || exit
+    if [ -n "$changes" ]; then
+        printf '%s\n' "$changes" "If that happened after the restore command, DO NOT START ETCD: its data is now empty" >&2 && exit 1
+    fi
+    unread=$(for volume; do printf '%s\n' "$noted" | grep -qx "$volume read" || echo "$volume"; done)
+    [ -n "$unread" ] || exit 0
+    echo "The command is deleted. It is unknown whether the restore had begun, because no node has read" $unread >&2
+    echo "DO NOT START ETCD by hand. See runbooks/pending-restore-command.md" >&2 && exit 1
+)
 
 # The old data serves on for half a minute after the command. The restored data has a new cluster id.
 is_restored() { # backup store, cluster ids before, node...

@@ -228,7 +228,8 @@ record Functions(
 
     private void printUsers(Call call, String node) {
         if (machines.host(node).busy.contains(call.argument(0))) {
-            call.succeed("process=4242 (bash)"); call.succeed("pod=agent-x7k");
+            call.succeed("process=4242 (bash)");
+            call.succeed("pod=agent-x7k");
         }
     }
 

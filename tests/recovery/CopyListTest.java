@@ -1,7 +1,5 @@
 package recovery;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -166,17 +164,21 @@ class CopyListTest extends ModelFixture {
     }
 
     @Tag("ci")
-    @Test void writes_between_two_runs_are_not_left_on_a_retired_volume() { begin("FAILED", "io_errors");
+    @Test
+    void writes_between_two_runs_are_not_left_on_a_retired_volume() {
+        begin("FAILED", "io_errors");
         outage.nodes.on("release_failed").times(2).fail();
         confirm().mustEnd("partial", 21);
         outage.nodes.endFailure(A);
         outage.nodes.rebootAll();
         outage.main().put("/k/between");
-        disk("a").hasBadInode = true; outage.nodes.forgetRuns(); outage.mayStopApi = true;
+        disk("a").hasBadInode = true;
+        outage.nodes.rebootAll();
+        outage.nodes.forgetRuns();
+        outage.mayStopApi = true;
 
         Harness.Ran ran = confirm().mustEnd("done", 0);
 
-assertTrue(outage.main().keys().contains("/k/between"), ran.err());
+        assertTrue(outage.main().keys().contains("/k/between"), ran.err());
     }
-
 }

@@ -143,31 +143,36 @@ class FileCheckTest {
         assertCheck("", 65, "blank=yes");
     }
 
-@Test
-void a_hole_in_the_WAL_is_damage_even_if_etcd_starts_with_it() throws Exception {
-zeroFromThirdLastEntry(64);
+    @Test
+    void a_hole_in_the_WAL_is_damage_even_if_etcd_starts_with_it() throws Exception {
+        zeroFromThirdLastEntry(64);
 
-assertCheck("", 65, "WAL");
-assertEquals(65, member.shell("last_entries any first-token").code());
-}
+        assertCheck("", 65, "WAL");
+        assertEquals(65, member.shell("last_entries any first-token").code());
+    }
 
-@Test
-void a_torn_end_of_the_WAL_is_left_to_etcd() throws Exception {
-assertEquals(0, member.shell("""
+    @Test
+    void a_torn_end_of_the_WAL_is_left_to_etcd() throws Exception {
+        assertEquals(
+                0,
+                member.shell(
+                                """
         cd "$VOLUME"/data/*/member/wal && end=$(od -Ad -w8 *.wal | tail -n 3 | awk 'NR == 1 { print $1 + 0 }')
         printf '\\0\\20' | dd of="$(echo *.wal)" bs=1 seek="$end" conv=notrunc
-        """).code());
+        """)
+                        .code());
 
-assertCheck("", 0, "applied=");
-}
+        assertCheck("", 0, "applied=");
+    }
 
-/** The zeros begin at the length of a record. */
-private void zeroFromThirdLastEntry(int bytes) throws Exception {
-String script = """
+    /** The zeros begin at the length of a record. */
+    private void zeroFromThirdLastEntry(int bytes) throws Exception {
+        String script =
+                """
         cd "$VOLUME"/data/*/member/wal
         at=$(scan_wal *.wal | grep ^entry | tail -n 3 | awk 'NR == 1 { print int(($4 + $5 + 7) / 8) * 8 }')
         dd if=/dev/zero of="$(echo *.wal)" bs=1 seek="$at" count=%d conv=notrunc
         """;
-assertEquals(0, member.shell(script.formatted(bytes)).code());
-}
+        assertEquals(0, member.shell(script.formatted(bytes)).code());
+    }
 }

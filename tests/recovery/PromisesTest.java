@@ -168,7 +168,8 @@ class PromisesTest extends ModelFixture {
         Harness.Ran ran = confirm().mustEnd("partial", 21);
 
         assertServes(7);
-        assertTrue(ran.next().get(0).contains("4242 (bash)"), ran.shown());assertTrue(ran.next().get(1).matches(".* on_node i-\\w+ end_pods agent-x7k"), ran.shown());
+        assertTrue(ran.next().get(0).contains("4242 (bash)"), ran.shown());
+        assertTrue(ran.next().get(1).matches(".* on_node i-\\w+ end_pods agent-x7k"), ran.shown());
         assertEquals(0, Session.stopNodes(ran).length);
         assertAdviceRecovers(7);
     }

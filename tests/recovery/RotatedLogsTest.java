@@ -1,17 +1,22 @@
 package recovery;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import support.Processes;
-import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import support.Checkout;
+
 import org.junit.jupiter.api.Tag;
-import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import support.Checkout;
+import support.Processes;
+
+import java.nio.file.Path;
+
 /** The readers of etcd's log, right after logrotate has emptied it. */
 @Tag("ci")
 class RotatedLogsTest {
-    private static final String NODE = """
+    private static final String NODE =
+            """
             . runbooks/on-a-node.sh && cd "$0" || exit
             log_file() { echo etcd.log; }
             etcd_process() { :; }
@@ -29,7 +34,9 @@ class RotatedLogsTest {
         "etcd.log.1, no leader, log_here"
     })
     void the_latest_copy_is_read_too(String copy, String line, String reader) throws Exception {
-        Processes.Ended ended = Processes.run(Checkout.root(), "sh", "-c", NODE, folder.toString(), copy, line, reader);
+        Processes.Ended ended =
+                Processes.run(
+                        Checkout.root(), "sh", "-c", NODE, folder.toString(), copy, line, reader);
 
         assertEquals(line + "\n", ended.out(), ended.err());
     }

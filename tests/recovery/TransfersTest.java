@@ -110,18 +110,23 @@ class TransfersTest {
                 """);
     }
 
-@Test
-void a_short_transfer_fails() throws Exception {
-assertEquals("failed\n", run("echo data | metered 'To i-1' 5 >/dev/full || echo failed").out());
-}
+    @Test
+    void a_short_transfer_fails() throws Exception {
+        assertEquals(
+                "failed\n", run("echo data | metered 'To i-1' 5 >/dev/full || echo failed").out());
+    }
 
-@Test
-void no_byte_is_lost_between_two_pipes() throws Exception {
-List<String> sums = run("""
+    @Test
+    void no_byte_is_lost_between_two_pipes() throws Exception {
+        List<String> sums =
+                run("""
         head -c 20000000 /dev/urandom >"$HERE/random" && cksum <"$HERE/random"
         cat "$HERE/random" | metered 'To i-1' 20000000 | cksum
-        """).out().lines().toList();
+        """)
+                        .out()
+                        .lines()
+                        .toList();
 
-assertEquals(sums.get(0), sums.get(1));
-}
+        assertEquals(sums.get(0), sums.get(1));
+    }
 }

@@ -205,7 +205,8 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                         "for node in $NODES; do on_node $node end_pods etcd-manager-main; done",
                         "wait_until 300 on_node $A 'grep \"3.5.99.* not supported\""
                                 + " /var/log/etcd.log'",
-                        "cancel_restore $BACKUP 2>&1 | grep 'DO NOT START ETCD'",
+                        "pause_etcd $NODES && on_nodes ': >/var/log/etcd.log' $NODES",
+                        "cancel_restore $BACKUP 2>&1 | grep 'DO NOT START ETCD: its data'",
                         "./jbang snapshot-all --quiet --set moved-away",
                         export("moved-away"),
                         RESTORED,

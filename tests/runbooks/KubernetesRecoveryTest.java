@@ -170,32 +170,35 @@ class KubernetesRecoveryTest {
     }
 
     @Test
-@Order(3)
-void a_remount_and_a_manual_restore_finish_next_to_an_agent_and_copies_of_manifests() throws Exception {
-String startAgents = "on_nodes '" + MonitoringAgent.startIn("/") + "' $(nodes)";
-String removeAgents = "on_nodes '" + MonitoringAgent.REMOVE + "' $(nodes)";
-typed("remount",
-"on_nodes 'for file in $MANIFESTS/*; do cp $file $file.bak; done' $(nodes)",
-startAgents,
-"create 1 " + IN_THE_SET,
-"fail_volumes read_only main b c && try_to_write",
-"./jbang recover -o table --yes --plan $(./jbang recover | jq -r .plan_id)",
-removeAgents);
-typed("manual-restore",
-startAgents,
-"./jbang snapshot-all --quiet -o line --set used",
-"create " + (IN_THE_SET + 1) + " " + IN_ALL,
-"wait_until 60 same_data $(nodes) && stop_etcd $(nodes)",
-"delete_volume main b && delete_volume main c",
-"./jbang restore-volume -o line --etcd main --set used --yes",
-"start_etcd $(nodes) && wait_for_leader $(nodes)",
-"./jbang restore-volume -o line --etcd main --set used --stage rest --yes",
-"start_all $(nodes)",
-removeAgents);
-readEverythingBack();
-}
+    @Order(3)
+    void a_remount_and_a_manual_restore_finish_next_to_an_agent_and_copies_of_manifests()
+            throws Exception {
+        String startAgents = "on_nodes '" + MonitoringAgent.startIn("/") + "' $(nodes)";
+        String removeAgents = "on_nodes '" + MonitoringAgent.REMOVE + "' $(nodes)";
+        typed(
+                "remount",
+                "on_nodes 'for file in $MANIFESTS/*; do cp $file $file.bak; done' $(nodes)",
+                startAgents,
+                "create 1 " + IN_THE_SET,
+                "fail_volumes read_only main b c && try_to_write",
+                "./jbang recover -o table --yes --plan $(./jbang recover | jq -r .plan_id)",
+                removeAgents);
+        typed(
+                "manual-restore",
+                startAgents,
+                "./jbang snapshot-all --quiet -o line --set used",
+                "create " + (IN_THE_SET + 1) + " " + IN_ALL,
+                "wait_until 60 same_data $(nodes) && stop_etcd $(nodes)",
+                "delete_volume main b && delete_volume main c",
+                "./jbang restore-volume -o line --etcd main --set used --yes",
+                "start_etcd $(nodes) && wait_for_leader $(nodes)",
+                "./jbang restore-volume -o line --etcd main --set used --stage rest --yes",
+                "start_all $(nodes)",
+                removeAgents);
+        readEverythingBack();
+    }
 
-/** The workers stay, so this runs last. A controller that resumes its watch must list again. */
+    /** The workers stay, so this runs last. A controller that resumes its watch must list again. */
     @Test
     @Order(4)
     void going_back_invalidates_watches_and_names_the_worker_that_joined_later() throws Exception {

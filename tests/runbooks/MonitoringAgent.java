@@ -2,11 +2,13 @@ package runbooks;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+
 /** A pod that mounts the node's / without propagation, and so has a copy of each earlier mount. */
 final class MonitoringAgent {
     static final String PROCESS = "pgrep -f ^sleep.7001";
 
-    private static final String MANIFEST = """
+    private static final String MANIFEST =
+            """
             apiVersion: v1
             kind: Pod
             metadata: {name: agent, namespace: kube-system}
@@ -32,6 +34,7 @@ final class MonitoringAgent {
     /** The command that starts it on a node, with this working directory. */
     static String startIn(String folder) {
         byte[] manifest = MANIFEST.formatted(folder).getBytes(StandardCharsets.UTF_8);
-        return "echo %s | base64 -d >$MANIFESTS/agent.yaml && within 120 %s".formatted(Base64.getEncoder().encodeToString(manifest), PROCESS);
+        return "echo %s | base64 -d >$MANIFESTS/agent.yaml && within 120 %s"
+                .formatted(Base64.getEncoder().encodeToString(manifest), PROCESS);
     }
 }

@@ -162,7 +162,8 @@ abstract class NodeCommandsContract {
 
     @Test
     void a_volume_that_is_still_in_use_is_reported() throws Exception {
-        node.output("unshare -m sh -c 'cd /mnt/master-vol-main && exec sleep 6001' >/dev/null 2>&1 </dev/null & :");
+        node.output(
+                "unshare -m sh -c 'cd /mnt/master-vol-main && exec sleep 6001' >/dev/null 2>&1 </dev/null & :");
         try {
             assertFails("stop_here vol-main", "vol-main is still mounted by process");
         } finally {
@@ -236,39 +237,40 @@ abstract class NodeCommandsContract {
         assertFails("hash_data 1", "cannot hash the data of main");
     }
 
-@Test
-void an_unused_copy_of_the_mount_is_released_and_its_process_keeps_running() throws Exception {
-node.output("unshare -m sleep 6002 >/dev/null 2>&1 </dev/null & :");
-try {
-assertStopsAndStarts();
-} finally {
-node.output("pkill -f '^sleep 6002'");
-}
-}
+    @Test
+    void an_unused_copy_of_the_mount_is_released_and_its_process_keeps_running() throws Exception {
+        node.output("unshare -m sleep 6002 >/dev/null 2>&1 </dev/null & :");
+        try {
+            assertStopsAndStarts();
+        } finally {
+            node.output("pkill -f '^sleep 6002'");
+        }
+    }
 
-@Test
-void copies_of_a_manifest_are_moved_with_it() throws Exception {
-node.output("cd $MANIFESTS && cp etcd-main* etcd-main.manifest.bak && cp kube-api* 'old api.yaml'");
-try {
-String before = node.output("ls $MANIFESTS");
-assertStopsAndStarts();
-assertEquals(before, node.output("ls $MANIFESTS"));
-node.output("stop_here");
-assertEquals("", node.output("ls $MANIFESTS | sed /^etcd-events/d"));
-} finally {
-node.output("rm /etc/kubernetes/*/*.bak /etc/kubernetes/*/old*");
-}
-}
+    @Test
+    void copies_of_a_manifest_are_moved_with_it() throws Exception {
+        node.output(
+                "cd $MANIFESTS && cp etcd-main* etcd-main.manifest.bak && cp kube-api* 'old api.yaml'");
+        try {
+            String before = node.output("ls $MANIFESTS");
+            assertStopsAndStarts();
+            assertEquals(before, node.output("ls $MANIFESTS"));
+            node.output("stop_here");
+            assertEquals("", node.output("ls $MANIFESTS | sed /^etcd-events/d"));
+        } finally {
+            node.output("rm /etc/kubernetes/*/*.bak /etc/kubernetes/*/old*");
+        }
+    }
 
-@Test
-void a_trashcan_is_known_from_the_unmount_until_the_next_start() throws Exception {
-node.output("mkdir -p /mnt/master-vol-main/data-trashcan/old && : >/var/log/etcd.log");
-node.output("stop_here vol-main && stop_here vol-main");
+    @Test
+    void a_trashcan_is_known_from_the_unmount_until_the_next_start() throws Exception {
+        node.output("mkdir -p /mnt/master-vol-main/data-trashcan/old && : >/var/log/etcd.log");
+        node.output("stop_here vol-main && stop_here vol-main");
 
-String notes = node.output("noted_volumes");
+        String notes = node.output("noted_volumes");
 
-assertTrue(notes.matches("vol-main data-trashcan/old \\d{10} .*\\nvol-main read\\n"), notes);
-assertEquals("", node.output("start_here etcd >&2 && noted_volumes"));
-}
-
+        assertTrue(
+                notes.matches("vol-main data-trashcan/old \\d{10} .*\\nvol-main read\\n"), notes);
+        assertEquals("", node.output("start_here etcd >&2 && noted_volumes"));
+    }
 }

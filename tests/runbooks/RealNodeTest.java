@@ -109,45 +109,45 @@ class RealNodeTest extends NodeCommandsContract {
         }
     }
 
-@Test
-void a_pod_that_mounts_the_root_loses_its_copy_of_the_mount_and_keeps_running() throws Exception {
-String agent = node.output(MonitoringAgent.startIn("/"));
-try {
-node.output("grep master-vol-main /proc/" + agent.strip() + "/mounts");
-assertStopsAndStarts();
-assertEquals(agent, node.output(MonitoringAgent.PROCESS));
-} finally {
-node.output(MonitoringAgent.REMOVE);
-}
-}
+    @Test
+    void a_pod_that_mounts_the_root_loses_its_copy_of_the_mount_and_keeps_running()
+            throws Exception {
+        String agent = node.output(MonitoringAgent.startIn("/"));
+        try {
+            node.output("grep master-vol-main /proc/" + agent.strip() + "/mounts");
+            assertStopsAndStarts();
+            assertEquals(agent, node.output(MonitoringAgent.PROCESS));
+        } finally {
+            node.output(MonitoringAgent.REMOVE);
+        }
+    }
 
-@Test
-void the_printed_command_ends_a_pod_that_uses_its_copy_of_the_mount() throws Exception {
-node.output(MonitoringAgent.startIn("/host/mnt/master-vol-main"));
-try {
-Processes.Ended stuck = node.run("release_failed vol-main");
-assertEquals(1, stuck.code(), stuck.toString());
-String command = stuck.err().replaceFirst("(?s).*run: ([^\\n]*).*", "$1");
+    @Test
+    void the_printed_command_ends_a_pod_that_uses_its_copy_of_the_mount() throws Exception {
+        node.output(MonitoringAgent.startIn("/host/mnt/master-vol-main"));
+        try {
+            Processes.Ended stuck = node.run("release_failed vol-main");
+            assertEquals(1, stuck.code(), stuck.toString());
+            String command = stuck.err().replaceFirst("(?s).*run: ([^\\n]*).*", "$1");
 
-assertEquals(0, node.shell(command.split(" ")).code(), stuck.err());
+            assertEquals(0, node.shell(command.split(" ")).code(), stuck.err());
 
-node.output("release_failed vol-main");
-} finally {
-node.output(MonitoringAgent.REMOVE);
-}
-}
+            node.output("release_failed vol-main");
+        } finally {
+            node.output(MonitoringAgent.REMOVE);
+        }
+    }
 
-@Test
-void the_kubelet_runs_a_copy_of_a_manifest() throws Exception {
-node.output("stop_here && cp $ASIDE/etcd-main* $MANIFESTS/etcd-main.manifest.bak");
-node.await(MAIN_ANSWERS);
-node.output("stop_here && rm $ASIDE/*.bak");
-}
+    @Test
+    void the_kubelet_runs_a_copy_of_a_manifest() throws Exception {
+        node.output("stop_here && cp $ASIDE/etcd-main* $MANIFESTS/etcd-main.manifest.bak");
+        node.await(MAIN_ANSWERS);
+        node.output("stop_here && rm $ASIDE/*.bak");
+    }
 
-@Test
-void the_API_server_has_no_copy_of_the_mount() throws Exception {
-node.output("restart_here kube-apiserver");
-assertEquals(1, node.run("grep master-vol /proc/$(" + API_SERVER + ")/mounts").code());
-}
-
+    @Test
+    void the_API_server_has_no_copy_of_the_mount() throws Exception {
+        node.output("restart_here kube-apiserver");
+        assertEquals(1, node.run("grep master-vol /proc/$(" + API_SERVER + ")/mounts").code());
+    }
 }

@@ -126,14 +126,14 @@ class RunbookCommandsTest {
 
     /** A leader that finds the data moved away and no command would open an empty etcd to the API servers. */
     @ParameterizedTest
-    @CsvSource({"klog: archiving etcd data directory, DO NOT START ETCD, 1", "'', Nothing was restored, 0"})
+    @CsvSource({"vol-1 data-trashcan/old 1770000000, DO NOT START ETCD, 1", "'', Nothing was restored, 0"})
     void a_restore_command_is_deleted_with_etcd_stopped_and_what_it_did_is_said(String log, String said, int code) throws Exception {
         program("kops", "echo '{\"spec\":{\"etcdClusters\":[{\"name\":\"main\",\"backups\":{\"backupStore\":\"s3://b\"}}]}}'");
         program("aws", "case \"$*\" in *volumes*) ;; *i-1*) echo 10.0.1.10 ;; *) echo i-1 ;; esac");
-        ssh("case $typed in *moved_data) echo '" + log + "' ;; *stop_here*) echo stop_here >>\"$CALLS\" ;; esac");
+        ssh("case $typed in *noted_volumes) echo '" + log + "' ;; *stop_here*) echo stop_here >>\"$CALLS\" ;; esac");
         program("etcd-manager-ctl", "echo \"$2 $3\" >>\"$CALLS\"");
         Processes.Ended ended = bash("cancel_restore B");
-        assertEquals("stop_here\ndelete-command B\nlist-commands \n", Files.readString(folder.resolve("calls")), ended.err());
+        assertEquals("stop_here\nlist-commands \ndelete-command B\nlist-commands \n", Files.readString(folder.resolve("calls")), ended.err());
         assertTrue((ended.out() + ended.err()).contains(said), ended.err());
         assertEquals(code, ended.code());
     }

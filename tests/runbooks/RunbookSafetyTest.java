@@ -71,7 +71,7 @@ class RunbookSafetyTest {
                     printf '[{"Status":{"header":{"cluster_id":%s,"revision":7},"leader":1}}]' $id ;;
                 *hash_data*) echo '[{"HashKV":{"hash":1}}]' ;;
                 *node_name | *answers_read) echo "$1 (member ${1#i-})" ;;
-                *can_restore* | *moved_data | *empty_volumes | *report_blocked) ;;
+                *can_restore* | *noted_volumes | *empty_volumes | *report_blocked) ;;
                 *etcd_versions) printf '3.5.31\\n3.6.6\\n' ;;
                 *etcd_process) echo 1234 ;;
                 *save_data) echo "${DATA:-data}" ;;
@@ -193,16 +193,40 @@ class RunbookSafetyTest {
     @Test
     void a_restore_that_begins_just_before_the_stop_is_noticed() throws Exception {
         nodesFirst(
-                "*moved_data | *log_here*) grep -q stop_here \"$CALLS\""
-                        + " && echo 'archiving etcd data directory'; exit 0");
+                "*noted_volumes) grep -q stop_here \"$CALLS\""
+                        + " && echo vol-1 data-trashcan/old 1770000000; exit 0");
         Processes.Ended ended = sh("cancel_restore B");
         assertEquals(1, ended.code(), ended.out());
         assertTrue(ended.err().contains("Data was moved to data-trashcan"), ended.err());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "vol-1, state 1769999000, 0, Nothing was restored",
+        "vol-1, data-trashcan/of-an-upgrade 1760000000, 0, Nothing was restored",
+        "vol-1, data-trashcan/old 1769999000, 1, Data was moved",
+        "vol-1, state 1770000030, 1, The state file was rewritten",
+        "vol-1 vol-2, state 1769999000, 1, no node has read vol-2"
+    })
+    void the_volumes_show_whether_a_restore_has_begun(
+            String volumes, String note, int code, String said) throws Exception {
+        nodesFirst("i-1*noted_volumes) echo vol-1 " + note + " && echo vol-1 read && exit");
+        shell.program(
+                "etcd-manager-ctl",
+                """
+                echo "$2" >>"$CALLS"
+                grep -q delete-command "$CALLS" || echo 'timestamp:1770000000123456789 restore_backup:{backup:"B"}'
+                """);
+
+        Processes.Ended ended = sh("etcd_volumes() { echo " + volumes + "; }; cancel_restore B");
+
+        assertEquals(code, ended.code(), ended.err());
+        assertTrue(ended.toString().contains(said), ended.toString());
+    }
+
     @Test
-    void a_log_that_cannot_be_read_is_not_taken_for_an_empty_one() throws Exception {
-        nodesFirst("i-2*moved_data | i-2*log_here*) exit 1");
+    void a_node_that_cannot_be_asked_keeps_the_restore_command_in_place() throws Exception {
+        nodesFirst("i-2*noted_volumes) exit 1");
         Processes.Ended ended = sh("cancel_restore B");
         assertEquals(1, ended.code(), ended.out());
         assertFalse(shell.calls().contains("delete-command"), shell.calls());
@@ -344,20 +368,22 @@ class RunbookSafetyTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', etcdserver: too many requests, true",
-        "'', context deadline exceeded, false",
-        "error, starting etcd, true",
-        "'', '', true"
+        "'', etcdserver: too many requests, now, true",
+        "'', context deadline exceeded, now, false",
+        "'', context deadline exceeded, yesterday, true",
+        "error, starting etcd, now, true",
+        "'', '', now, true"
     })
     void a_member_may_be_blocked_unless_its_log_shows_otherwise(
-            String level, String log, boolean isReported) throws Exception {
+            String level, String log, String written, boolean isReported) throws Exception {
         String line =
                 """
                 . runbooks/on-a-node.sh
-                etcd_process() { echo 1; }; variable_of() { echo %s; }; log_here() { echo %s; }
+                etcd_process() { echo 1; }; variable_of() { echo %s; }; log_file() { echo "$CALLS"; }
+                echo %s >"$CALLS" && touch -d %s "$CALLS"
                 report_blocked
                 """;
-        assertEquals(isReported, sh(line.formatted(level, log)).out().contains("blocked"));
+        assertEquals(isReported, sh(line.formatted(level, log, written)).out().contains("blocked"));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package scripts.recovery.nodes;
 
-import scripts.recovery.state.VolumeUsers;
 import static scripts.recovery.nodes.NodeCommands.call;
 
 import aws.Connection;
@@ -15,6 +14,7 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberUrls;
 import scripts.recovery.state.Peer;
 import scripts.recovery.state.UnusableCopy;
+import scripts.recovery.state.VolumeUsers;
 
 import steps.NodeStep;
 
@@ -108,7 +108,7 @@ public record NodeActions(
                         List.of("on_node", node, "volume_users", volume));
         answer.haltIfFailed();
         Fields fields = Fields.of(answer.data());
-return new VolumeUsers(node, fields.all("process"), fields.all("pod"));
+        return new VolumeUsers(node, fields.all("process"), fields.all("pod"));
     }
 
     /** Throws if the AWS CLI cannot reach EC2, or may not detach the volume. */

@@ -57,7 +57,8 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
      * @param target the recovery point after --to in this run
      */
     public Optional<Halt> objectionAtStart(Optional<String> target) {
-        if (!given().isGiven()) { return question().filter(any -> needsReview()).or(this::lateBump).map(Consent::asking);
+        if (!given().isGiven()) {
+            return question().filter(any -> needsReview()).or(this::lateBump).map(Consent::asking);
         }
         Optional<String> served =
                 plan.rebuilds().stream()
@@ -68,12 +69,14 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
     }
 
     private boolean needsReview() {
-boolean changesNodes = !plan.keys().isEmpty() || !now().toStop().isEmpty();
-boolean givesUpKnownData = plan.copies().givenUp().stream().anyMatch(copy -> !copy.is(ListedCopy.Standing.UNREAD));
-return changesNodes || givesUpKnownData || !plan.unknownRecords().isEmpty();
-}
+        boolean changesNodes = !plan.keys().isEmpty() || !now().toStop().isEmpty();
+        boolean givesUpKnownData =
+                plan.copies().givenUp().stream()
+                        .anyMatch(copy -> !copy.is(ListedCopy.Standing.UNREAD));
+        return changesNodes || givesUpKnownData || !plan.unknownRecords().isEmpty();
+    }
 
-/** Empty to proceed with the next step. LOSS_NOT_CONFIRMED asks, and PLAN_DIFFERS refuses. */
+    /** Empty to proceed with the next step. LOSS_NOT_CONFIRMED asks, and PLAN_DIFFERS refuses. */
     public Optional<Halt> objection(RecoveryPlan previous) {
         // A volume that works again can make a rebuild needless.
         boolean hasChanged =

@@ -121,7 +121,7 @@ record OlderCopies(RebuildSources sources, Observation now) {
                         .min(Comparator.naturalOrder())
                         .orElse(kept.isBlank() ? now.time() : Instant.EPOCH);
         boolean isUnidentified = kept.namespace().isEmpty() && !kept.isBlank();
-if (isLongAgo(born) || isUnidentified || isChosen(kept)) {
+        if (isLongAgo(born) || isUnidentified || isChosen(kept)) {
             return List.of();
         }
         // A data directory can hold restored data, and a namespace can follow an empty etcd.

@@ -218,8 +218,8 @@ record Standings(RebuildSources sources, Observation now, Strategy usual, Choice
         Instant limit = point.source().orElseThrow().at().plus(BACKUP_INTERVAL);
         Optional<BackupStore> store = now.store(etcd());
         boolean isNewer = store.flatMap(BackupStore::newestAt).filter(limit::isBefore).isPresent();
-boolean hasSurvivor = !point.survivors().isEmpty();
-if (!isNewer || hasSurvivor || Observation.isExpendable(etcd())) {
+        boolean hasSurvivor = !point.survivors().isEmpty();
+        if (!isNewer || hasSurvivor || Observation.isExpendable(etcd())) {
             return Optional.empty();
         }
         String backup = store.get().newest().orElseThrow();

@@ -91,10 +91,10 @@ record UnreadVolumes(RebuildSources sources, Observation now, Choice choice) {
     }
 
     private boolean isUnread(String volume, Optional<Snapshot> snapshot) {
-return !wasRead(volume) && snapshot.filter(this::isRanked).isEmpty();
-}
+        return !wasRead(volume) && snapshot.filter(this::isRanked).isEmpty();
+    }
 
-/** A rejoin empties a volume only after the comparison. */
+    /** A rejoin empties a volume only after the comparison. */
     private boolean wasRead(String volume) {
         List<String> emptied =
                 now.record()
@@ -139,17 +139,20 @@ return !wasRead(volume) && snapshot.filter(this::isRanked).isEmpty();
         ListedCopy copy =
                 standing(volume.id(), volume.snapshot(), ProblemCode.WRITES_NOT_SAVED, volume.id());
         boolean isKept = copy.is(Standing.PENDING) && volume.mayRecover();
-        return Optional.of(isKept ? savedFirst(volume, volume.snapshot(), "the quorum may lack its writes") : copy);
+        return Optional.of(
+                isKept
+                        ? savedFirst(volume, volume.snapshot(), "the quorum may lack its writes")
+                        : copy);
     }
 
     /** The next node mounts a volume before anybody can look at it. */
     private Optional<ListedCopy> beforeStop(FailedVolume volume, boolean isGoBack) {
         Optional<Snapshot> snapshot = volume.furthestSnapshot();
-boolean isSaved = snapshot.filter(Snapshot::isCompleted).isPresent();
+        boolean isSaved = snapshot.filter(Snapshot::isCompleted).isPresent();
         boolean isPending = snapshot.filter(Snapshot::isPending).isPresent();
         boolean isUntried = !volume.isRecorded() && !volume.volume().isInError();
         boolean isGivenUp = isPending && isGoBack && !volume.commits();
-if (isSaved || isUntried || isGivenUp) {
+        if (isSaved || isUntried || isGivenUp) {
             return Optional.empty();
         }
         if (isPending && !now.record().isStalled(snapshot.get())) {

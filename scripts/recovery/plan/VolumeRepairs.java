@@ -101,8 +101,7 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
 
     /** After a remount, its member may have accepted writes again. */
     private boolean isUnsaved(FailedVolume volume) {
-        boolean isSaved =
-                 volume.isUnchangedSinceSnapshot();
+        boolean isSaved = volume.isUnchangedSinceSnapshot();
         for (PlannedStep step : history.steps()) {
             boolean isOfVolume = step.volumes().contains(volume.id());
             if (isOfVolume || step.action() == Action.STOP_NODES) {

@@ -1,6 +1,5 @@
 package scripts.recovery.run;
 
-import scripts.recovery.state.NodeMember;
 import cluster.ProblemCode;
 
 import scripts.recovery.state.Cause;
@@ -8,6 +7,7 @@ import scripts.recovery.state.Causes;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
+import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Observation;
 
 import java.util.List;
@@ -34,7 +34,7 @@ record FailedElection(String etcd, List<String> survivors, List<String> voters, 
     private boolean isOfData(MemberHealth.Finding found, Observation now) {
         if (found.cause() == Cause.UNKNOWN) {
             NodeMember member = now.node(found.node()).orElseThrow().member(etcd);
-return member.runs() && !member.hasExited();
+            return member.runs() && !member.hasExited();
         }
         return !survivors.contains(found.member())
                 && (found.cause() == Cause.DAMAGED || found.cause() == Cause.REMOVED);

@@ -1,6 +1,5 @@
 package scripts.recovery.run;
 
-import scripts.recovery.state.VolumeUsers;
 import cluster.ProblemCode;
 import cluster.VolumeHealth;
 
@@ -15,6 +14,7 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.VolumeRepair;
 import scripts.recovery.state.VolumeRepair.Stage;
+import scripts.recovery.state.VolumeUsers;
 
 import java.time.Duration;
 import java.util.List;
@@ -188,9 +188,9 @@ record FailedVolumeActions(
 
     private void haltIfInUse(FailedVolume failed, String node) throws Halt {
         VolumeUsers users = nodes.usersOf(failed.id(), node);
-if (!users.processes().isEmpty()) {
-String message = failed.id() + " is in use by " + users.description() + ".";
-throw new Halt(ProblemCode.VOLUME_IN_USE, message, Optional.of(users));
+        if (!users.processes().isEmpty()) {
+            String message = failed.id() + " is in use by " + users.description() + ".";
+            throw new Halt(ProblemCode.VOLUME_IN_USE, message, Optional.of(users));
         }
     }
 

@@ -1,6 +1,5 @@
 package scripts.recovery.state;
 
-import java.util.Comparator;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Reason;
@@ -15,6 +14,7 @@ import store.BackupStore;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -236,14 +236,20 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         }
         boolean isStopped = holder().flatMap(node -> node.member(etcd).manager()).isEmpty();
         VolumeRepair recorded = now.record().of(etcd).volumeRepair(id()).orElseThrow();
-        boolean hasStayedUnusable = recorded.isLasting() && repair().isLasting() && !hasServedSince(snapshot().orElseThrow());
+        boolean hasStayedUnusable =
+                recorded.isLasting()
+                        && repair().isLasting()
+                        && !hasServedSince(snapshot().orElseThrow());
         boolean hasStayedStopped = recorded.isUnderWay() && isStopped;
-// Any write that it has got since came from the serving quorum.
-boolean wasComparedWithQuorum = lead().isPresent();
-return hasStayedStopped || hasStayedUnusable || wasComparedWithQuorum;
+        // Any write that it has got since came from the serving quorum.
+        boolean wasComparedWithQuorum = lead().isPresent();
+        return hasStayedStopped || hasStayedUnusable || wasComparedWithQuorum;
     }
 
-    /** The snapshot that a stop waits for. A rerun takes a new one, but does not wait all over again. */
+    /**
+     * The snapshot that a stop waits for. A rerun takes a new one, but does not wait all over
+     * again.
+     */
     public Optional<Snapshot> furthestSnapshot() {
         return repair().snapshots(now.facts()).stream()
                 .filter(each -> !each.isFailed() && !hasServedSince(each))
@@ -256,5 +262,4 @@ return hasStayedStopped || hasStayedUnusable || wasComparedWithQuorum;
         Optional<Instant> backup = now.store(etcd).flatMap(BackupStore::newestAt);
         return repair().hasServed() || backup.filter(snapshot.startAt()::isBefore).isPresent();
     }
-
 }

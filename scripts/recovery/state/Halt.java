@@ -1,7 +1,8 @@
 package scripts.recovery.state;
 
-import java.util.Optional;
 import cluster.ProblemCode;
+
+import java.util.Optional;
 
 /** Why the recovery cannot continue by itself. */
 public final class Halt extends Exception {

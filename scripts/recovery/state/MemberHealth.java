@@ -349,11 +349,13 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
             warnings.add(warning(ProblemCode.DISK_NEAR_FULL, space(), Cause.DISK_FULL));
         }
         NodeVolume probed = node.volume(volume);
-if (probed.isMounted() && probed.health() == VolumeHealth.UNKNOWN) {
-String what = "the probe of " + volume.id() + " could not run, so a failure may go unnoticed";
-warnings.add(warning(ProblemCode.VOLUME_UNPROBED, what, Cause.VOLUME_UNUSABLE));
-}
-firstToExpire().filter(first -> first.expiresAt().isBefore(machine().time().plus(WARNING_TIME)))
+        if (probed.isMounted() && probed.health() == VolumeHealth.UNKNOWN) {
+            String what =
+                    "the probe of " + volume.id() + " could not run, so a failure may go unnoticed";
+            warnings.add(warning(ProblemCode.VOLUME_UNPROBED, what, Cause.VOLUME_UNUSABLE));
+        }
+        firstToExpire()
+                .filter(first -> first.expiresAt().isBefore(machine().time().plus(WARNING_TIME)))
                 .map(first -> first.describe(machine().time()))
                 .map(t -> warning(ProblemCode.CERTIFICATE_EXPIRING, t, Cause.CERTIFICATE_EXPIRED))
                 .ifPresent(warnings::add);

@@ -483,7 +483,10 @@ public record Observation(
         return working;
     }
 
-    /** Events are worth no wait and no question: by default they expire after an hour (kube-apiserver 1.34.3, --event-ttl). */
+    /**
+     * Events are worth no wait and no question: by default they expire after an hour
+     * (kube-apiserver 1.34.3, --event-ttl).
+     */
     public static boolean isExpendable(String etcd) {
         return etcd.equals("events");
     }

@@ -1,6 +1,5 @@
 package scripts.recovery.state;
 
-import java.util.Set;
 import cluster.Facts;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
@@ -9,6 +8,7 @@ import cluster.VolumeHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a recovery has done about a failed volume. The record stores it, because a volume that is
@@ -47,7 +47,9 @@ public record VolumeRepair(
 
     /** The latest snapshot that this recovery has taken of it, in any state. */
     public Optional<Snapshot> snapshot(Facts facts) {
-        return sets.stream().reduce((earlier, later) -> later).flatMap(set -> snapshotIn(set, facts));
+        return sets.stream()
+                .reduce((earlier, later) -> later)
+                .flatMap(set -> snapshotIn(set, facts));
     }
 
     /** All of them, the oldest first. */
@@ -64,9 +66,9 @@ public record VolumeRepair(
 
     /** Whether neither time nor a reboot ends its failure. */
     boolean isLasting() {
-        return Set.of(VolumeHealth.IN_ERROR, VolumeHealth.UNMOUNTABLE, VolumeHealth.RUINED).contains(health);
+        return Set.of(VolumeHealth.IN_ERROR, VolumeHealth.UNMOUNTABLE, VolumeHealth.RUINED)
+                .contains(health);
     }
-
 
     /** A plan can look ahead to the state after a remount, before any snapshot is taken. */
     public boolean wasSnapshotTried() {

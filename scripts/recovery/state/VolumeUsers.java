@@ -1,6 +1,7 @@
 package scripts.recovery.state;
 
 import java.util.List;
+
 /**
  * What keeps a volume mounted on a node.
  *

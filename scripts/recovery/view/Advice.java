@@ -1,6 +1,5 @@
 package scripts.recovery.view;
 
-import scripts.recovery.state.VolumeUsers;
 import aws.AwsFailure;
 
 import cluster.Ledger;
@@ -38,6 +37,7 @@ import scripts.recovery.state.Machine;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
+import scripts.recovery.state.VolumeUsers;
 
 import sets.RecoveryPoint;
 
@@ -544,10 +544,11 @@ public record Advice(
         }
     }
 
-private void suggestEnding(VolumeUsers users) {
-report.next("# End this first: " + users.description());
-for (String pod : users.pods()) {
-report.next(commands.onNodes(cluster(), "main", "on_node", users.node(), "end_pods", pod));
-}
-}
+    private void suggestEnding(VolumeUsers users) {
+        report.next("# End this first: " + users.description());
+        for (String pod : users.pods()) {
+            report.next(
+                    commands.onNodes(cluster(), "main", "on_node", users.node(), "end_pods", pod));
+        }
+    }
 }
