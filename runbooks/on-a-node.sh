@@ -700,11 +700,11 @@ release_volume() { # volume
 }
 
 # Succeeds if no copy of the mount is left. The kernel refuses to unmount one that is in use. A container need not have umount, so
-# that of the node enters its namespace.
+# that of the node enters its mount namespace. It needs the PID namespace too, to find itself in the container's /proc.
 unmount_copies() ( # volume
     for pid in $(mount_holders "$1"); do
         sed -n "s|^[^ ]* \([^ ]*/master-$1\) .*|\1|p" "/proc/$pid/mounts" |
-            xargs -r timeout 30 umount --namespace "$pid" --no-canonicalize --no-mtab --internal-only
+            xargs -r timeout 30 nsenter --target "$pid" --pid umount --namespace "/proc/$pid/ns/mnt" --no-canonicalize --no-mtab --internal-only
     done 2>/dev/null
     [ -z "$(mount_holders "$1")" ]
 )
