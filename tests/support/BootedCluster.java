@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import disk.Disks;
 
+import node.EtcdPorts;
 import node.EtcdSpecs;
 import node.NodeServices;
 import node.PracticeCluster;
@@ -113,13 +114,13 @@ public final class BootedCluster {
         }
     }
 
+    /** etcd-manager replaces the client URL with that of its flags, which differs for Cilium. */
     private static MemberUrls urls(String cluster, String etcd, String member) {
-        boolean isMain = etcd.equals("main");
-        String name = (isMain ? "etcd-" : "etcd-events-") + member;
-        String host = "https://" + name + ".internal." + cluster;
-        return isMain
-                ? new MemberUrls(name, host + ":2380", host + ":4001", host + ":3994")
-                : new MemberUrls(name, host + ":2381", host + ":4002", host + ":3995");
+        String name = EtcdSpecs.clusterName(etcd) + "-" + member;
+        String host = "https://" + name + ".internal." + cluster + ":";
+        EtcdPorts ports = EtcdPorts.of(etcd);
+        return new MemberUrls(
+                name, host + ports.peer(), host + ports.client(), host + ports.quarantined());
     }
 
     private static void write(Path volume, String token, String version, List<MemberUrls> members)

@@ -26,7 +26,7 @@ public record EtcdSpecs(Map<String, Map<String, List<String>>> all) {
     }
 
     /** kops names the etcd cluster {@code main} just {@code etcd} (kops pkg/model/components/etcdmanager/model.go). */
-    static String clusterName(String etcd) {
+    public static String clusterName(String etcd) {
         return etcd.equals("main") ? "etcd" : "etcd-" + etcd;
     }
 

@@ -66,9 +66,10 @@ public final class Gateway {
         metadata.start();
         ServerSocketChannel outward = ServerSocketChannel.open().bind(new InetSocketAddress(CLOUD_ADDRESS, CLOUD_PORT));
         Relay.start(outward, from -> SocketChannel.open(cloud(folder)));
-        SSLContext tls = tls(folder.resolve("pki"));
+        SSLContext ofApiServer = tls(folder.resolve("pki"), KeyPairs.Client.API_SERVER);
+        SSLContext ofCilium = tls(folder.resolve("pki"), KeyPairs.Client.CILIUM);
         ServerSocketChannel inward = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(members(folder));
-        Relay.start(inward, from -> member(from, tls));
+        Relay.start(inward, from -> member(from, ofApiServer, ofCilium));
         System.out.println("ready");
         while (System.in.read() >= 0) {
             // the other end of this pipe is closed when that process ends, however it ends
@@ -96,10 +97,10 @@ public final class Gateway {
 
     /**
      * A connection begins with the address and the port, each ended by a space. The rest goes to the member by TLS with the
-     * client certificate of kube-apiserver. A gRPC client speaks HTTP/2 from its first bytes on, and etcd wants that named in
+     * certificate of its usual client. A gRPC client speaks HTTP/2 from its first bytes on, and etcd wants that named in
      * the handshake.
      */
-    private static ByteChannel member(SocketChannel from, SSLContext tls) throws IOException {
+    private static ByteChannel member(SocketChannel from, SSLContext ofApiServer, SSLContext ofCilium) throws IOException {
         String address = word(from);
         int port = Integer.parseInt(word(from));
         ByteBuffer first = ByteBuffer.allocate(16_384);
@@ -108,6 +109,7 @@ public final class Gateway {
         }
         first.flip();
         boolean isHttp2 = StandardCharsets.US_ASCII.decode(first.duplicate()).toString().startsWith("PRI");
+        SSLContext tls = port == EtcdPorts.of("cilium").client() ? ofCilium : ofApiServer;
         SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket(address, port);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {isHttp2 ? "h2" : "http/1.1"});
@@ -159,16 +161,16 @@ public final class Gateway {
         };
     }
 
-    private static SSLContext tls(Path pki) throws IOException, GeneralSecurityException {
+    private static SSLContext tls(Path pki, KeyPairs.Client client) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
-        trusted.setCertificateEntry("ca", certificate(pki.resolve("etcd-clients-ca.crt")));
+        trusted.setCertificateEntry("ca", certificate(pki.resolve(client.authority + ".crt")));
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
         KeyStore own = KeyStore.getInstance(KeyStore.getDefaultType());
         own.load(null, null);
-        own.setKeyEntry("client", key(pki.resolve("etcd-client.key")), new char[0],
-                new Certificate[] {certificate(pki.resolve("etcd-client.crt"))});
+        own.setKeyEntry("client", key(pki.resolve(client.keyPair + ".key")), new char[0],
+                new Certificate[] {certificate(pki.resolve(client.keyPair + ".crt"))});
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(own, new char[0]);
         SSLContext tls = SSLContext.getInstance("TLS");

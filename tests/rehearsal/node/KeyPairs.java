@@ -7,7 +7,7 @@ import java.util.Collection;
 
 import disk.Tool;
 
-/** The certificate authorities that kops makes for etcd, and the client certificate that nodeup signs for kube-apiserver. */
+/** The certificate authorities that kops makes for etcd, and the client certificates that nodeup signs. */
 final class KeyPairs {
 
     /** A key for etcd-manager itself. It would make keys of 4096 bits at its first start, which takes a busy machine minutes. */
@@ -31,10 +31,29 @@ final class KeyPairs {
             extendedKeyUsage = clientAuth
             """;
 
+    /** Cilium has an authority of its own. The other etcd clusters share one, since kube-apiserver has one client certificate. */
+    enum Client {
+        API_SERVER("etcd-clients-ca", "etcd-client", "srv/kubernetes/kube-apiserver"),
+        CILIUM("etcd-clients-ca-cilium", "etcd-client-cilium", "etc/kubernetes/pki/cilium");
+
+        final String authority;
+        final String keyPair;
+        final String folderOnNode;
+
+        Client(String authority, String keyPair, String folderOnNode) {
+            this.authority = authority;
+            this.keyPair = keyPair;
+            this.folderOnNode = folderOnNode;
+        }
+
+        static Client of(String etcd) {
+            return etcd.equals("cilium") ? CILIUM : API_SERVER;
+        }
+    }
+
     private KeyPairs() {
     }
 
-    /** One authority for the clients of all etcd clusters, since kube-apiserver has one client certificate. */
     static void make(Path folder, Collection<String> etcds) throws IOException {
         Files.createDirectories(folder);
         Path config = Files.writeString(folder.resolve("openssl.cnf"), CONFIG);
@@ -43,14 +62,20 @@ final class KeyPairs {
             authority(folder, config, "etcd-manager-ca-" + etcd);
             authority(folder, config, "etcd-peers-ca-" + etcd);
         }
-        authority(folder, config, "etcd-clients-ca");
         Tool.OPENSSL.run("genrsa", "-out", folder.resolve(MANAGER_KEY), "2048");
-        Path request = folder.resolve("etcd-client.csr");
-        Path key = Files.copy(folder.resolve(MANAGER_KEY), folder.resolve("etcd-client.key"));
-        Tool.OPENSSL.run("req", "-new", "-config", config, "-key", key, "-subj", "/CN=etcd-client", "-out", request);
-        Tool.OPENSSL.run("x509", "-req", "-in", request, "-CA", folder.resolve("etcd-clients-ca.crt"), "-CAkey",
-                folder.resolve("etcd-clients-ca.key"), "-set_serial", "2", "-days", "455", "-extfile", config,
-                "-extensions", "client", "-out", folder.resolve("etcd-client.crt"));
+        for (Client client : Client.values()) {
+            authority(folder, config, client.authority);
+            issue(folder, config, client);
+        }
+    }
+
+    private static void issue(Path folder, Path config, Client client) throws IOException {
+        Path request = folder.resolve(client.keyPair + ".csr");
+        Path key = Files.copy(folder.resolve(MANAGER_KEY), folder.resolve(client.keyPair + ".key"));
+        Tool.OPENSSL.run("req", "-new", "-config", config, "-key", key, "-subj", "/CN=" + client.keyPair, "-out", request);
+        Tool.OPENSSL.run("x509", "-req", "-in", request, "-CA", folder.resolve(client.authority + ".crt"), "-CAkey",
+                folder.resolve(client.authority + ".key"), "-set_serial", "2", "-days", "455", "-extfile", config,
+                "-extensions", "client", "-out", folder.resolve(client.keyPair + ".crt"));
     }
 
     private static void authority(Path folder, Path config, String name) throws IOException {

@@ -171,7 +171,7 @@ final class KopsNodes extends Nodes {
     private Optional<String> address(String member) {
         return members().stream().filter(m -> member.equals(m.cluster() + "/" + m.name())).findFirst()
                 .flatMap(m -> nodes().stream().filter(node -> node.instance().id().equals(m.instance())).findFirst()
-                        .map(node -> node.address() + " " + NodeFiles.Ports.of(m.etcd()).client()));
+                        .map(node -> node.address() + " " + EtcdPorts.of(m.etcd()).client()));
     }
 
     @Override

@@ -20,21 +20,10 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
 
     private static final String CLOUD = "http://" + Gateway.CLOUD_ADDRESS + ":" + Gateway.CLOUD_PORT;
 
-    /** kops pkg/wellknownports/wellknownports.go. */
-    record Ports(int client, int peer, int quarantined, int grpc) {
-
-        static Ports of(String etcd) {
-            return switch (etcd) {
-                case "events" -> new Ports(4002, 2381, 3995, 3997);
-                case "cilium" -> new Ports(4003, 2382, 3992, 3991);
-                case "leases" -> new Ports(4004, 2383, 4005, 4006);
-                default -> new Ports(4001, 2380, 3994, 3996);
-            };
-        }
-    }
-
     void write(Path root, EtcdSpecs specs) throws IOException {
-        file(root, "etc/hosts", "127.0.0.1\tlocalhost\n");
+        // As in a cluster without DNS records (etc_hosts.go). etcd-manager reaches Cilium's etcd by this name.
+        String api = specs.isNode(instance) ? "127.0.0.1\tapi.internal." + cluster + "\n" : "";
+        file(root, "etc/hosts", "127.0.0.1\tlocalhost\n" + api);
         file(root, "etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n");
         file(root, "etc/resolv.conf", "");
         file(root, "var/lib/cloud/data/instance-id", instance.id() + "\n");
@@ -47,7 +36,7 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
             Path folder = Files.createDirectories(root.resolve("etc/kubernetes/pki/etcd-manager-" + etcd));
             file(root, "etc/kubernetes/manifests/etcd-" + etcd + "-" + group + ".manifest", manager(etcd));
             for (String name : List.of("etcd-manager-ca", "etcd-peers-ca", "etcd-clients-ca")) {
-                Path from = pki.resolve(name.equals("etcd-clients-ca") ? name : name + "-" + etcd);
+                Path from = pki.resolve(name.equals("etcd-clients-ca") ? KeyPairs.Client.of(etcd).authority : name + "-" + etcd);
                 keyPair(from, folder.resolve(name));
             }
             for (String member : specs.names(cluster, etcd)) {
@@ -57,9 +46,11 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
             }
         }
         file(root, "etc/kubernetes/manifests/kube-apiserver.manifest", apiServer());
-        Path server = Files.createDirectories(root.resolve("srv/kubernetes/kube-apiserver"));
-        Files.copy(pki.resolve("etcd-clients-ca.crt"), server.resolve("etcd-ca.crt"));
-        keyPair(pki.resolve("etcd-client"), server.resolve("etcd-client"));
+        for (KeyPairs.Client client : specs.of(cluster).keySet().stream().map(KeyPairs.Client::of).distinct().toList()) {
+            Path folder = Files.createDirectories(root.resolve(client.folderOnNode));
+            Files.copy(pki.resolve(client.authority + ".crt"), folder.resolve("etcd-ca.crt"));
+            keyPair(pki.resolve(client.keyPair), folder.resolve(client.keyPair));
+        }
     }
 
     private static void file(Path root, String name, String text) throws IOException {
@@ -79,18 +70,19 @@ record NodeFiles(World.Instance instance, String cluster, String region, Path pk
      * 10 s. With the default of a minute, a practice cluster would take minutes to form.
      */
     private String manager(String etcd) {
-        Ports ports = Ports.of(etcd);
+        EtcdPorts ports = EtcdPorts.of(etcd);
         Map<String, String> filters = KopsGeneration.of(instance.tags(), cluster).filters(cluster, etcd, instance.zone());
         Stream<String> tags = filters.entrySet().stream().filter(f -> f.getKey().startsWith("tag"))
                 .map(f -> f.getKey().equals("tag-key") ? f.getValue()
                         : f.getKey().substring("tag:".length()) + "=" + f.getValue())
                 .sorted().map(tag -> "--volume-tag=" + tag);
         String name = EtcdSpecs.clusterName(etcd);
+        String clientHost = etcd.equals("cilium") ? "api.internal." + cluster : "__name__";
         Stream<String> flags = Stream.of("--log-file=/var/log/etcd.log", "--also-stdout", "/ko-app/etcd-manager",
-                "--backup-store=" + StateStore.backups(cluster, etcd), "--client-urls=https://__name__:" + ports.client,
+                "--backup-store=" + StateStore.backups(cluster, etcd), "--client-urls=https://" + clientHost + ":" + ports.client(),
                 "--cluster-name=" + name, "--containerized=true", "--discovery-poll-interval=10s",
-                "--dns-suffix=.internal." + cluster, "--grpc-port=" + ports.grpc, "--peer-urls=https://__name__:" + ports.peer,
-                "--quarantine-client-urls=https://__name__:" + ports.quarantined, "--v=6",
+                "--dns-suffix=.internal." + cluster, "--grpc-port=" + ports.grpc(), "--peer-urls=https://__name__:" + ports.peer(),
+                "--quarantine-client-urls=https://__name__:" + ports.quarantined(), "--v=6",
                 "--volume-name-tag=k8s.io/etcd/" + etcd, "--volume-provider=aws");
         StringBuilder env = new StringBuilder("    env:\n");
         etcdSettings.forEach((key, value) -> env.append("    - name: %s\n      value: \"%s\"\n".formatted(key, value)));

@@ -253,7 +253,8 @@ public final class PracticeCluster implements AutoCloseable {
     public Map<String, String> environment(String cluster) {
         return nodes.map(n -> Map.of("ETCDCTL_API", "3", "ETCDCTL_ENDPOINTS",
                 String.join(",", n.specified(cluster, "main")),
-                "PRACTICE_EVENTS_ENDPOINTS", String.join(",", n.specified(cluster, "events")), LOGS, n.folder().toString())).orElse(Map.of());
+                "PRACTICE_EVENTS_ENDPOINTS", String.join(",", n.specified(cluster, "events")),
+                "PRACTICE_CILIUM_ENDPOINTS", String.join(",", n.specified(cluster, "cilium")), LOGS, n.folder().toString())).orElse(Map.of());
     }
 
     /** The same, and a PATH on which {@code ssh} reaches the simulated nodes or fails at once. */

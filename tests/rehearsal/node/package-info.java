@@ -6,6 +6,7 @@
 //SOURCES EtcdClient.java
 //SOURCES EtcdLaunch.java
 //SOURCES EtcdManager.java
+//SOURCES EtcdPorts.java
 //SOURCES EtcdSpecs.java
 //SOURCES EtcdState.java
 //SOURCES FailingDevices.java
