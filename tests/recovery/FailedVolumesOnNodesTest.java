@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import support.EtcdManagers;
 import support.Harness;
 import support.RestoreFixture;
 
@@ -72,6 +73,26 @@ class FailedVolumesOnNodesTest extends OnNodesFixture {
         recover("--yes", "--plan", plan.planId()).mustEnd("done", 0);
 
         assertRecovered(ALL_KEYS);
+    }
+
+    @Test
+    void the_etcd_of_cilium_comes_back_while_the_api_stays_up() throws Exception {
+        startWithoutSnapshots("cilium-and-leases", EtcdManagers.NEWEST, "");
+        String put = "ETCD=cilium on_any_node etcdctl --command-timeout 60s put ";
+        shell(put + "cilium/early v && write_for_an_hour cilium && " + put + "cilium/late v");
+        String servesApi = "on_node $(holder a) 'pod_processes kube-apiserver && etcd_process'";
+        String processes = shell(servesApi);
+        shell("fail_volumes ruined cilium b c && try_to_write cilium");
+
+        assertEquals("stays_up", recover().json().get("planned_api").asText());
+        new Session(this::recover).follow().mustEnd("done", 0);
+
+        assertEquals(processes, shell(servesApi));
+        assertKeys("/early", "/early");
+        for (String node : shell("nodes").split("\\s+")) {
+            String read = " etcdctl get --prefix --keys-only cilium/ | xargs";
+            assertEquals("cilium/early cilium/late", shell("ETCD=cilium on_node " + node + read));
+        }
     }
 
     @Test
