@@ -39,6 +39,7 @@ final class CopiedWal {
 
     private final Path folder;
     private final long applied;
+    private final boolean hasOwnDatabase;
 
     private final List<Path> segments = new ArrayList<>();
     private final NavigableMap<Long, Long> termsByFirstIndex = new TreeMap<>();
@@ -61,10 +62,12 @@ final class CopiedWal {
      *
      * @param folder as {@link MemberFiles} writes it
      * @param applied the index up to which the database has the log
+     * @param hasOwnDatabase whether that database is from the same folder, and so of the same time
      */
-    CopiedWal(Path folder, long applied) throws IOException {
+    CopiedWal(Path folder, long applied, boolean hasOwnDatabase) throws IOException {
         this.folder = folder;
         this.applied = applied;
+        this.hasOwnDatabase = hasOwnDatabase;
 
         List<Path> all = segmentsIn(folder);
         int begun = (int) all.stream().filter(file -> indexInName(file) <= applied).count();
@@ -107,7 +110,8 @@ final class CopiedWal {
                 boolean isEndOfWal = isLast && hasState;
                 boolean isIntactToEnd = isEndOfWal && !isDamaged();
                 WalEnd end = WalEnd.at(bytes, records.end());
-                hasCleanEnd = isEndOfWal && end == WalEnd.CLEAN;
+                boolean mayLackNextFile = records.end() == bytes.size() && !isEndConfirmed();
+                hasCleanEnd = isEndOfWal && end == WalEnd.CLEAN && !mayLackNextFile;
                 hasTornEnd = isIntactToEnd && end == WalEnd.TORN;
                 hasHole |= end == WalEnd.HOLE;
             } catch (Flaw flaw) {
@@ -120,6 +124,14 @@ final class CopiedWal {
                 return;
             }
         }
+    }
+
+    /**
+     * A closed file looks the same whether etcd could not create the next one, or that one is lost.
+     * Only the member's own database tells, because it would have entries of the lost file.
+     */
+    private boolean isEndConfirmed() {
+        return hasOwnDatabase && last >= applied;
     }
 
     private void take(int type, byte[] data) {

@@ -28,7 +28,8 @@ public final class JoinedData {
      * @param knownIndex a database that came with a Raft snapshot has its entries, without saying
      *     so
      */
-    private JoinedData(Path folder, Path database, Path member, long knownIndex)
+    private JoinedData(
+            Path folder, Path database, Path member, long knownIndex, boolean isOwnDatabase)
             throws IOException {
         this.folder = folder;
         contents = Revisions.verify(database);
@@ -37,7 +38,7 @@ public final class JoinedData {
             // etcd would apply the WAL from its start, on top of newer data.
             throw Flaw.damaged("the database has keys, but has lost its Raft index");
         }
-        wal = new CopiedWal(member, applied);
+        wal = new CopiedWal(member, applied, isOwnDatabase);
         CommonHistory.checkIdentity(wal, contents);
     }
 
@@ -46,7 +47,7 @@ public final class JoinedData {
         if (copy.hasDatabase()) {
             Path database =
                     folder.resolve(MemberFiles.DATA).resolve("member").resolve(copy.database());
-            CopiedWal wal = new JoinedData(folder, database, folder, copy.applied()).wal;
+            CopiedWal wal = new JoinedData(folder, database, folder, copy.applied(), true).wal;
             if (wal.hasHole()) {
                 throw Flaw.damaged("the WAL has a hole after entry " + wal.last());
             }
@@ -56,7 +57,7 @@ public final class JoinedData {
     /** Joins the files from {@link MemberFiles#extract} in their folder. */
     public static JoinedData of(Path folder, Copy copy) throws IOException {
         DatabaseFile.repairMetaPages(MemberFiles.database(folder));
-        return new JoinedData(folder, MemberFiles.database(folder), folder, copy.applied())
+        return new JoinedData(folder, MemberFiles.database(folder), folder, copy.applied(), true)
                 .written();
     }
 
@@ -71,7 +72,7 @@ public final class JoinedData {
         Files.createDirectories(database.getParent());
         try {
             place(base.orElse(member), database);
-            JoinedData joined = new JoinedData(into, database, member, 0);
+            JoinedData joined = new JoinedData(into, database, member, 0, base.isEmpty());
             if (base.isPresent()) {
                 CommonHistory.prove(member, joined.wal, database, joined.contents);
             }

@@ -14,17 +14,23 @@ import java.util.Optional;
  * end.
  */
 public enum WalEnd {
-    /** The zeros that etcd allocates in advance. */
+    /** The zeros that etcd allocates in advance, or the end of a file that has outgrown them. */
     CLEAN,
     /** One record that was written in part, and so was never acknowledged. */
     TORN,
-    /** The end of the file, or too little to tell. etcd's own repair leaves that too. */
+    /** The end of a smaller file, or too little to tell. etcd's own repair leaves that too. */
     CUT,
     /** Zeros or a damaged length, and then further records. */
     HOLE;
 
     /** Enough for a record's frame, type, checksum and data length. */
     private static final int RECORD_HEAD = 32;
+
+    /**
+     * The size at which etcd closes a file. If the volume has no room for the next one, this file
+     * stays the newest (v3.6.12, server/storage/wal/wal.go, SegmentSizeBytes and cut).
+     */
+    private static final long FULL_SIZE = 64_000_000;
 
     public static WalEnd of(Image segment) {
         LogRecords records = new LogRecords((type, data) -> {});
@@ -33,14 +39,18 @@ public enum WalEnd {
     }
 
     static WalEnd at(Image segment, long end) {
-        if (end < segment.size() && isZeroFrom(segment, end)) {
+        boolean hasFullSize = segment.size() >= FULL_SIZE;
+        if ((end < segment.size() || hasFullSize) && isZeroFrom(segment, end)) {
             return CLEAN;
         }
         Optional<Long> next = endOfRecord(segment, end);
-        if (!isZeroFrom(segment, next.orElse(end + RECORD_HEAD))) {
+        long afterRecord = next.orElse(end + RECORD_HEAD);
+        if (!isZeroFrom(segment, afterRecord)) {
             return HOLE;
         }
-        return next.filter(at -> at < segment.size()).isPresent() ? TORN : CUT;
+        boolean endsInZeros = afterRecord < segment.size();
+        boolean isTorn = endsInZeros ? next.isPresent() : hasFullSize;
+        return isTorn ? TORN : CUT;
     }
 
     private static boolean isZeroFrom(Image segment, long start) {
