@@ -106,6 +106,10 @@ final class RestoredBackup implements AutoCloseable {
         }
     }
 
+    long revision() throws IOException {
+        return client.status().revision();
+    }
+
     /** Every key with its value. */
     Map<String, String> pairs(String prefix) throws IOException {
         Map<String, String> pairs = new TreeMap<>();

@@ -39,7 +39,8 @@ import java.util.stream.Stream;
  * sockets in the parent folder.
  */
 public final class LocalMember {
-    private static final String NODE =
+    /** Loads the node functions for the files in $VOLUME and the etcd $SERVER. */
+    public static final String NODE =
             """
             . "$CHECKOUT/runbooks/on-a-node.sh" && RUN=local || exit
             mount_points() { echo "$VOLUME"; }
