@@ -259,16 +259,20 @@ def recreated_claim_finding($claim; $live): {
     }]
 };
 
-def difference_finding($found):
+def keep_choice: {purpose: "keep the live object", command: edit_command(".")};
+
+# An owner must not start on its old data with a password that was generated since.
+def difference_finding($found; $lacks_owner):
     comparable as $wanted | ($found | comparable_to($wanted)) as $actual
     | ($found.immutable or (kind == "secret" and .type != $found.type)) as $is_immutable
     | select($wanted != $actual)
     | {
         line: ("differs in " + ([$wanted | differing_paths($actual)] | join(", "))),
+        blocks: $lacks_owner,
         choices: [
+            keep_choice,
             # Most of their fields cannot be changed, and deleting them would lose data or work.
-            if kind | IN("pod", "job.batch", "persistentvolume", "persistentvolumeclaim") then
-                {purpose: "keep the live object", command: edit_command(".")}
+            if kind | IN("pod", "job.batch", "persistentvolume", "persistentvolumeclaim") then empty
             elif $is_immutable then {purpose: "DELETE the live object, which cannot be changed", command: ($found | delete_command)}
             else $found | patch_choice("OVERWRITE the live values"; $wanted | merge_patch($actual); "") end
         ]
@@ -288,7 +292,7 @@ def status_finding($details):
     ($details.status | unobserved) as $wanted | (.status | unobserved) as $actual
     | (if $details.definition.has_status_subresource then " --subresource status" else "" end) as $options
     | select($wanted | IN(null, {}, $actual) | not)
-    | {choices: [patch_choice("restore its status, if its operator cannot rebuild it"; {status: ($wanted | merge_patch($actual))}; $options)]}
+    | {choices: [keep_choice, patch_choice("restore its status, if its operator cannot rebuild it"; {status: ($wanted | merge_patch($actual))}; $options)]}
     + if $actual | IN(null, {}) then {line: "lacks its status"} else {line: "has a different status", is_note: true} end;
 
 def finding($details; $live):
@@ -305,7 +309,7 @@ def finding($details; $live):
         # One at a time, because a patch makes the next one out of date.
         first(
             (select(id == "serviceaccount/default") | account_finding($found)),
-            difference_finding($found),
+            difference_finding($found; any($details.owners[]?; $live[kind + "/" + .name] == null)),
             ($found | owner_finding($details.owners; $live))
         ),
         ($found | status_finding($details))
@@ -323,6 +327,7 @@ def refusal_choices:
     (select(has_node_ports) | {purpose: "accept new node ports", command: edit_command(".spec | .ports[].nodePort, .healthCheckNodePort")}),
     {purpose: "leave it out, because it could not be created", command: edit_command(".")};
 
+# Choices are comments, because they exclude each other, and pasting the whole output must overwrite nothing.
 # $refused has the ids of the objects that the API server did not create.
 def comparison_lines($live; $refused):
     findings($live) as $findings | (.objects | length) as $count | ($findings | mismatches | length) as $mismatches
@@ -330,5 +335,6 @@ def comparison_lines($live; $refused):
     | ($findings[] | .id + " " + .line),
         "\($count - $mismatches) of \($count) objects match the copy\(if any($findings[]; .is_note) then ", apart from status" else "" end).",
         ([$findings[].command | values] | select(length > 0) | "", "# Run these commands:", .[]),
-        ($choices[] | "", "# Choice for \(.id): \(.purpose).", .command),
+        (select($choices != []) | "", "# To make a choice, paste its command without the leading #."),
+        ($choices[] | "", "# Choice for \(.id): \(.purpose).", "#   " + .command),
         (select($mismatches > 0) | "", "# To continue, run: restore_objects --yes");

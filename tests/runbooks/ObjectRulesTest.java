@@ -166,4 +166,14 @@ class ObjectRulesTest {
                 """;
         assertEquals("differs in .data.key", jq(program));
     }
+
+    @Test
+    void a_regenerated_password_holds_back_its_missing_owner() throws Exception {
+        String program =
+                """
+        core("Secret") | ([.data.password = "new"] | by_id) as $live
+        | finding({}, {owners: [{apiVersion: "example.com/v1", kind: "Database", name: "pg"}]}; $live).blocks
+        """;
+        assertEquals("false\ntrue", jq(program));
+    }
 }

@@ -45,7 +45,7 @@ must() { "$@" || { echo "FAILED: $*" && exit 1; }; }
 fails() { ! "$@"; }
 has() { must test "$(field "$1" "$2")" = "$3"; }
 printed() { must grep -qF "$1" "$COPY/printed"; }
-command_after() { grep -F -A 1 "$1" "$COPY/printed" | sed -n 2p; }
+command_after() { grep -F -A 1 "$1" "$COPY/printed" | sed -n '2{s/^#//;p;}'; }
 paste_after() { printed "$1" && must eval "$(command_after "$1")"; }
 
 stops_with() { # text, command...
@@ -111,6 +111,7 @@ a_lost_claim_binds_again() (
 a_changed_secret_is_overwritten_only_by_choice() (
     crm patch secret/pg -p '{"stringData": {"password": "new", "extra": "new"}}' && must read_objects crm secret/pg
     stops_with 'differs in .data.extra, .data.password' restore_objects --yes
+    eval "$(sed -n '/^#/,$p' "$COPY/printed")"
     has secret/pg .data.password bmV3
     paste_after OVERWRITE
     has secret/pg .data '{"password":"czNjcjN0"}'
