@@ -234,32 +234,43 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         if (!hasSnapshot()) {
             return false;
         }
-        boolean isStopped = holder().flatMap(node -> node.member(etcd).manager()).isEmpty();
+        if (lead().isPresent()) {
+            return true; // Any write that it has got since came from the serving quorum.
+        }
         VolumeRepair recorded = now.record().of(etcd).volumeRepair(id()).orElseThrow();
+        boolean mayRun =
+                holder().filter(
+                                node ->
+                                        node.failure().isPresent()
+                                                || node.member(etcd).manager().isPresent())
+                        .isPresent();
+        boolean hasStayedStopped = recorded.isUnderWay() && !mayRun;
         boolean hasStayedUnusable =
-                recorded.isLasting()
-                        && repair().isLasting()
-                        && !hasServedSince(snapshot().orElseThrow());
-        boolean hasStayedStopped = recorded.isUnderWay() && isStopped;
-        // Any write that it has got since came from the serving quorum.
-        boolean wasComparedWithQuorum = lead().isPresent();
-        return hasStayedStopped || hasStayedUnusable || wasComparedWithQuorum;
+                recorded.isLasting() && repair().isLasting() && !repair().hasServed();
+        return (hasStayedStopped || hasStayedUnusable) && !hasBackupAfter(snapshot().orElseThrow());
     }
 
     /**
-     * The snapshot that a stop waits for. A rerun takes a new one, but does not wait all over
-     * again.
+     * The snapshot that a stop waits for. A rerun takes a new one, whose contents are fixed when it
+     * starts. While that makes progress, the rerun does not wait all over again.
      */
     public Optional<Snapshot> furthestSnapshot() {
+        boolean isLatestUnderWay =
+                snapshot()
+                        .filter(each -> each.isPending() && !now.record().isStalled(each))
+                        .isPresent();
+        if (!isLatestUnderWay || repair().hasServed()) {
+            return snapshot();
+        }
         return repair().snapshots(now.facts()).stream()
-                .filter(each -> !each.isFailed() && !hasServedSince(each))
+                .filter(each -> !each.isFailed() && !hasBackupAfter(each))
                 .max(Comparator.comparing(Snapshot::isCompleted).thenComparing(Snapshot::progress))
                 .or(this::snapshot);
     }
 
     /** etcd-manager backs up what serves. */
-    private boolean hasServedSince(Snapshot snapshot) {
+    private boolean hasBackupAfter(Snapshot snapshot) {
         Optional<Instant> backup = now.store(etcd).flatMap(BackupStore::newestAt);
-        return repair().hasServed() || backup.filter(snapshot.startAt()::isBefore).isPresent();
+        return backup.filter(snapshot.startAt()::isBefore).isPresent();
     }
 }
