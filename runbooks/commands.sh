@@ -523,17 +523,18 @@ etcd_volumes() {
 }
 
 # A trashcan from over a day before the command is that of an earlier restore or upgrade. The day allows for a wrong clock, and for
-# a command that was issued again. A restore on empty volumes leaves no trashcan, and only writes the state file.
+# a command that was issued again. A restore on empty volumes leaves no trashcan.
 check_nothing_restored() ( # output of pending_restores, output of noted_volumes, volume...
     issued=$(printf '%s\n' "$1" | sed -n 's/.*timestamp: *\([0-9]\{10\}\).*/\1/p' | sort -n | head -n 1)
     noted=$2 && shift 2
     changes=$(printf '%s\n' "$noted" | awk -v issued="${issued:-0}" '
         $2 ~ /^data-trashcan/ && $3 > issued - 86400 { print $1 ": Data was moved to " $2 " at", $4, $5, $6 }
-        $2 == "state" && issued && $3 > issued { print $1 ": The state file was rewritten at", $4, $5, $6 }') || exit
+        $2 == "unfinished" { print $1 ": etcd-manager was forming a new cluster" }') || exit
     if [ -n "$changes" ]; then
-        printf '%s\n' "$changes" "If that happened after the restore command, DO NOT START ETCD: its data is now empty" >&2 && exit 1
+        printf '%s\n' "$changes" "DO NOT START ETCD: its data may be empty now. See runbooks/pending-restore-command.md" >&2 && exit 1
     fi
     unread=$(for volume; do printf '%s\n' "$noted" | grep -qx "$volume read" || echo "$volume"; done)
+    [ -n "$noted$unread" ] || unread='any volume'
     [ -n "$unread" ] || exit 0
     echo "The command is deleted. It is unknown whether the restore had begun, because no node has read" $unread >&2
     echo "DO NOT START ETCD by hand. See runbooks/pending-restore-command.md" >&2 && exit 1
@@ -967,7 +968,7 @@ save_logs() ( # node...
     umask 077
     time=$(date -u +%H%M%S)
     for node; do
-        on_node "$node" 'tail -c 20000000 "$(log_file)"' >"$EVIDENCE/$node-${ETCD:-main}-$time.log" || exit
+        on_node "$node" end_of_log -c 20000000 >"$EVIDENCE/$node-${ETCD:-main}-$time.log" || exit
         journal=$EVIDENCE/$node-kubelet-$time.log
         on_node "$node" journalctl -u kubelet -n 5000 --no-pager >"$journal" 2>/dev/null || rm -f "$journal"
     done

@@ -14,6 +14,7 @@ LOCK=/run/etcd-ops/lock
 PROBES=/run/etcd-ops/probes
 UNMOUNTED=/run/etcd-ops/unmounted
 ETCD=${ETCD:-main}
+KEY_PREFIXES='/registry/|cilium/' # of the API server and of Cilium
 INSTANCE=${INSTANCE:-$(uname -n)}
 
 fail() { # reason
@@ -348,10 +349,11 @@ sys.stdout.buffer.write(aligned)" "$1" >"$2"'
 # show every failure: from Linux 6.12 on, a file system that has become read-only is still listed as rw.
 start_probe() { # device or '', mount point or ''
     LC_ALL=C setsid sh -c 'outcome=succeeded
-        [ -z "$1" ] || sh -c "$3" sh "$1" /dev/null || outcome=unread
+        [ -z "$1" ] || said=$(sh -c "$3" sh "$1" /dev/null 2>&1) || outcome=$said
+        case $outcome in *"Input/output error"*) echo "$outcome" && exit ;; esac
         [ -z "$2" ] || { cd "$2" && touch -c . && sync -d .; } || exit
         [ -z "$2" ] || { ls -lR data pki; cat state; } >/dev/null
-        echo $outcome' sh "$1" "$2" "$READ_DIRECTLY" </dev/null 2>&1 7>&- &
+        echo "$outcome"' sh "$1" "$2" "$READ_DIRECTLY" </dev/null 2>&1 7>&- &
 }
 
 # Succeeds once a probe has had its time. A volume that still completes requests is only slow, or is loading from its snapshot.
@@ -607,7 +609,9 @@ manifests_in() ( # folder, name
     for file in "$1"/*; do
         [ -f "$file" ] || continue
         case $file in "$1/$2"*.manifest) echo "$file" && continue ;; esac
-        grep -lE "(^|[{,]) *\"?name\"?: *[\"']?$pod" "$file" || [ $? = 1 ] || exit
+        # The first name in a manifest is that of its pod.
+        names=$(grep -aoE "(^|[{,]) *\"?name\"?: *[\"']?[a-z0-9-]+" "$file") || [ $? = 1 ] || exit
+        case $(printf '%s\n' "$names" | sed -n '1s/.*[^a-z0-9-]//p') in "$pod"*) echo "$file" ;; esac
     done
 )
 
@@ -688,7 +692,7 @@ remove_pods() {
 # A container that was started after the mount keeps a copy of the mount, and EC2 then never detaches the volume. The etcd-manager
 # of another etcd cluster is such a container, so it is restarted. Other containers keep running.
 release_volume() { # volume
-    note_volume "$1"
+    note_volume "$1" 2>/dev/null # a failed volume must be released all the same
     within 30 unmount_volume "$1" 2>/dev/null || unmount_volume "$1" ||
         report_users "$1" 'is in use and cannot be unmounted' || return
     for other in main events cilium leases; do
@@ -753,15 +757,16 @@ pod_of() ( # process
     [ -z "$container" ] || find /var/log/containers -name "*-$container.log" | sed 's|.*/||; s/_.*//'
 )
 
-# Notes when etcd-manager last changed the data on a volume, because cancel_restore asks after the volume was detached. A restore
-# rewrites the state file, and moves the data to data-trashcan (v3.0.20260707, pkg/etcd/etcdserver.go, StopEtcd).
+# Notes the traces of a restore on a volume, because cancel_restore asks after the volume was detached. A restore empties the state
+# file, moves the data to data-trashcan, and starts a quarantined cluster (v3.0.20260707, pkg/etcd/etcdserver.go).
 note_volume() ( # volume
-    folder=$(mount_points "$1") && [ -n "$folder" ] && mkdir -p "$UNMOUNTED/$ETCD" || exit
-    note=$UNMOUNTED/$ETCD/$1
-    {
-        cd "$folder" && briefly find . -maxdepth 2 '(' -path ./state -o -path './data-trashcan/*' ')' \
-            -printf "$1 %P %Cs %CY-%Cm-%Cd %CH:%CM %CZ\n" && echo "$1 read"
-    } >"$note" 2>/dev/null
+    folder=$(mount_points "$1") && [ -n "$folder" ] && mkdir -p "$UNMOUNTED/$ETCD" && exec >"$UNMOUNTED/$ETCD/$1" && cd "$folder" || exit
+    briefly find . -maxdepth 2 -path './data-trashcan/*' -printf "$1 %P %Cs %CY-%Cm-%Cd %CH:%CM %CZ\n" || exit
+    if [ -e state ]; then
+        state=$(briefly od -An -v -t x1 -w65536 state) || exit
+        case $state in '' | *' 20 01') echo "$1 unfinished" ;; esac # its last field is `quarantined`
+    fi
+    echo "$1 read"
 )
 
 # Prints those notes, for the volumes of $ETCD that were unmounted since its last start.
@@ -910,13 +915,13 @@ describe_trashcan() ( # volume
     done
 )
 
-# Succeeds if this data never held a Kubernetes object. A restore that keeps failing leaves such a directory at each attempt, and
+# Succeeds if this data never held a key of its clients. A restore that keeps failing leaves such a directory at each attempt, and
 # `recover` would copy each. Without a Raft snapshot, the first WAL file begins with the members and then has every write.
 is_unused() ( # data directory
     wal=$1/member/wal/0000000000000000-0000000000000000.wal
-    begins_with() { [ -e "$1" ] && head -c 1048576 "$1" | grep -aF "$2" >/dev/null; }
+    begins_with() { [ -e "$1" ] && head -c 1048576 "$1" | grep -aE "$2" >/dev/null; }
     ! exists "$1"/member/snap/*.snap && begins_with "$wal" peerURLs &&
-        ! begins_with "$wal" /registry/ && ! begins_with "$1/member/snap/db" /registry/
+        ! begins_with "$wal" "$KEY_PREFIXES" && ! begins_with "$1/member/snap/db" "$KEY_PREFIXES"
 )
 
 # Certificates are public, and not every image has openssl, so the caller reads their dates.
@@ -1370,7 +1375,7 @@ is_blank() ( # folder member
     ! exists "$1"/wal/*.wal && ! exists "$1"/snap/*.snap || exit
     [ -s "$1/snap/db" ] || exit 0
     position=$(check_database "$1/snap/db") || exit 1
-    case $position in *applied=[1-9]*) false ;; *) ! grep -aqF /registry/ "$1/snap/db" ;; esac
+    case $position in *applied=[1-9]*) false ;; *) ! grep -aqE "$KEY_PREFIXES" "$1/snap/db" ;; esac
 )
 
 file_times() { # folder
@@ -1581,6 +1586,7 @@ last_entries() ( # volume, token
     [ -z "$applied" ] || echo "committed $applied"
     exists "$member"/wal/*.wal || is_blank "$member" || fail "the WAL is missing" || exit 65
     result=0 newest=newest reached=${applied% *}
+    [ -z "$applied" ] || newest=newest_or_full # only the database shows that no later file is lost
     for file in $(newest_wals_first "$files" | head -n 2); do
         [ ! -e "$file.broken" ] || newest= # etcd has cut off a torn write, and the zeros with it
         records=$(scan_wal "$file" $newest) || result=$?
@@ -1650,7 +1656,7 @@ with_checksums() ( # WAL file
 # would take minutes, so it checks the form of each record, the order of the entries, and that only zeros follow the last one. etcd
 # allocates its newest file in advance, so that one must end in zeros unless it is full: on a full volume, etcd dies before it gets
 # the next file (3.6.12, wal.go, cut). Exits 65 after damage. With `holes`, it does so only if further data follows the damage.
-scan_wal() ( # file, [newest or holes]
+scan_wal() ( # file, [newest, newest_or_full or holes]
     is_strict || { strictly scan_wal "$@"; exit; }
     od -Ad -w8 -t x8 --endian=little "$1" | command awk -v mode="${2:-}" '
         function byte(at, word) {
@@ -1707,7 +1713,8 @@ scan_wal() ( # file, [newest or holes]
             if (is_unfinished && words == 6) is_damaged = !decode()
             has_hole = is_damaged && !is_out_of_order && last_data + 0 >= begin + 6 * 8
             if (mode == "holes") exit has_hole ? 65 : 0
-            is_cut = mode == "newest" ? !has_ended && file_size + 0 < 64000000 : is_unfinished
+            is_full = mode == "newest_or_full" && file_size + 0 >= 64000000
+            is_cut = mode ~ /^newest/ ? !has_ended && !is_full : is_unfinished
             if (is_damaged || is_cut || records < 3) exit 65
         }' || { code=$? && [ $code = 65 ] && exit 65; } || report_failure awk $code
 )

@@ -65,6 +65,7 @@ class FullVolumeTest {
             assertFalse(ran.shown().toLowerCase(Locale.ROOT).contains("damaged"), ran.shown());
             assertHasAcknowledgedWrites(ran.json().at("/exports/0"), etcd);
             onVolume(0, "last_entries any token-1");
+            onVolume(65, "check_database() { false; }; last_entries any token-1");
             // The trial needs room for a copy.
             onVolume(1, "check_files any token-1 any");
             onVolume(0, "rm filler " + WAL + "*.tmp && check_files any token-1 any");

@@ -207,6 +207,7 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                                 + " /var/log/etcd.log'",
                         "pause_etcd $NODES && on_nodes ': >/var/log/etcd.log' $NODES",
                         "cancel_restore $BACKUP 2>&1 | grep 'DO NOT START ETCD: its data'",
+                        "on_nodes noted_volumes $NODES | grep unfinished",
                         "./jbang snapshot-all --quiet --set moved-away",
                         export("moved-away"),
                         RESTORED,

@@ -126,7 +126,8 @@ class RunbookCommandsTest {
 
     /** A leader that finds the data moved away and no command would open an empty etcd to the API servers. */
     @ParameterizedTest
-    @CsvSource({"vol-1 data-trashcan/old 1770000000, DO NOT START ETCD, 1", "'', Nothing was restored, 0"})
+    @CsvSource({"vol-1 data-trashcan/old 1770000000, DO NOT START ETCD, 1", "vol-1 read, Nothing was restored, 0",
+            "'', It is unknown, 1"})
     void a_restore_command_is_deleted_with_etcd_stopped_and_what_it_did_is_said(String log, String said, int code) throws Exception {
         program("kops", "echo '{\"spec\":{\"etcdClusters\":[{\"name\":\"main\",\"backups\":{\"backupStore\":\"s3://b\"}}]}}'");
         program("aws", "case \"$*\" in *volumes*) ;; *i-1*) echo 10.0.1.10 ;; *) echo i-1 ;; esac");

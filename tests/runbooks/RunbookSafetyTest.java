@@ -202,11 +202,11 @@ class RunbookSafetyTest {
 
     @ParameterizedTest
     @CsvSource({
-        "vol-1, state 1769999000, 0, Nothing was restored",
+        "vol-1, read, 0, Nothing was restored",
         "vol-1, data-trashcan/of-an-upgrade 1760000000, 0, Nothing was restored",
         "vol-1, data-trashcan/old 1769999000, 1, Data was moved",
-        "vol-1, state 1770000030, 1, The state file was rewritten",
-        "vol-1 vol-2, state 1769999000, 1, no node has read vol-2"
+        "vol-1, unfinished, 1, forming a new cluster",
+        "vol-1 vol-2, read, 1, no node has read vol-2"
     })
     void the_volumes_show_whether_a_restore_has_begun(
             String volumes, String note, int code, String said) throws Exception {
