@@ -10,7 +10,7 @@ import java.util.List;
  */
 public record VolumeUsers(String node, List<String> processes, List<String> pods) {
     public String description() {
-        String inPods = pods.isEmpty() ? "" : " in pod " + String.join(" and ", pods);
-        return "process " + String.join(" and ", processes) + inPods + " on " + node;
+        String inPods = pods.isEmpty() ? "" : ", in pod " + String.join(" and ", pods);
+        return "process " + String.join(" and ", processes) + " on " + node + inPods;
     }
 }
