@@ -177,9 +177,12 @@ class KubernetesRecoveryTest {
         String removeAgents = "on_nodes '" + MonitoringAgent.REMOVE + "' $(nodes)";
         typed(
                 "remount",
-                "on_nodes 'for file in $MANIFESTS/*; do cp $file $file.bak; done' $(nodes)",
+                // A copy replaces its pod. Ending the pods first keeps that from happening later.
+                "on_nodes 'systemctl stop kubelet && end_pods kube-apiserver etcd-manager' $(nodes)",
+                "on_nodes 'for file in $MANIFESTS/*; do cp $file $file.bak; done; start_kubelet' $(nodes)",
+                "wait_until 600 api_is_ready",
                 startAgents,
-                "create 1 " + IN_THE_SET,
+                "create 1 " + IN_THE_SET + " | grep -x " + IN_THE_SET,
                 "fail_volumes read_only main b c && try_to_write",
                 "./jbang recover -o table --yes --plan $(./jbang recover | jq -r .plan_id)",
                 removeAgents);
