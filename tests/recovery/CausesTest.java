@@ -319,6 +319,16 @@ class CausesTest extends RecoverFixture {
     }
 
     @Test
+    void a_volume_whose_probe_cannot_run_is_named_in_a_warning() {
+        start(HEALTHY);
+        assertFalse(recover().warnings().contains("VOLUME_UNPROBED"));
+
+        nodes.host(NODE_A).reported.add(main("a") + ".probe=unknown");
+
+        assertTrue(recover().mustEnd("healthy", 0).warnings().contains("VOLUME_UNPROBED"));
+    }
+
+    @Test
     void early_warnings_do_not_change_the_exit_code() throws IOException {
         replay("nearly-full");
         edit(NODE_A, "\"dbSize\":\\d+", "\"dbSize\":1800000000");

@@ -52,15 +52,14 @@ class CopyListTest extends ModelFixture {
         assertRecovers(Combination.ALL);
     }
 
-    @Tag("slow")
-    @Test
-    void a_rerun_waits_for_no_second_snapshot_before_it_stops_the_node() {
+    private void snapshotsTake(Duration time, VolumeFailure.Snapshot result) {
+        outage.account.cloud().newSnapshots(new NewSnapshots(time, result, false));
+    }
+
+    /** The snapshot completes after the run has ended. Returns the options that stop the node. */
+    private String[] runUntilSnapshotStalls() {
         begin("FAILED", "hangs");
-        outage.account
-                .cloud()
-                .newSnapshots(
-                        new NewSnapshots(
-                                Duration.ofHours(15), VolumeFailure.Snapshot.WORKS, false));
+        snapshotsTake(Duration.ofHours(15), VolumeFailure.Snapshot.WORKS);
         String[] stop = Session.stopNodes(outage.recover());
         assertFalse(
                 outage.recover(RestoreFixture.with(stop, "-o", "table"))
@@ -68,11 +67,52 @@ class CopyListTest extends ModelFixture {
                         .contains("No node is running"));
         assertTrue(confirm(stop).mustEnd("partial", 21).warnings().contains("VOLUME_NOT_SAVED"));
         outage.account.cloud().clock().advance(Duration.ofHours(15));
+        return stop;
+    }
+
+    @Tag("slow")
+    @Test
+    void a_rerun_waits_for_no_second_snapshot_before_it_stops_the_node() {
+        String[] stop = runUntilSnapshotStalls();
 
         confirm(stop).mustEnd("done", 0);
 
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
         assertEquals(3, snapshotsOfA(), "one of each run, and that of the closing set");
+    }
+
+    @Tag("ci")
+    @Test
+    void a_rerun_whose_snapshot_is_refused_asks_before_it_stops_the_node() {
+        String[] stop = runUntilSnapshotStalls();
+        snapshotsTake(Duration.ZERO, VolumeFailure.Snapshot.REFUSED);
+
+        assertAsksBeforeStop(stop);
+    }
+
+    @Tag("ci")
+    @Test
+    void a_snapshot_that_is_older_than_a_backup_does_not_allow_a_stop() {
+        String[] stop = runUntilSnapshotStalls();
+        backUp(disk("a").current().orElseThrow(), outage.account.cloud().clock().now());
+        outage.account.cloud().clock().advance(Duration.ofMinutes(5));
+
+        assertAsksBeforeStop(stop);
+    }
+
+    private void assertAsksBeforeStop(String[] stop) {
+        Harness.Ran ran = confirm(stop).mustEnd("partial", 21);
+        assertTrue(ran.warnings().contains("VOLUME_NOT_SAVED"), ran.shown());
+        assertFalse(
+                outage.account.cloud().journal().stream()
+                        .anyMatch(
+                                call ->
+                                        call.action().equals("StopInstances")
+                                                && !call.parameters().containsKey("DryRun")));
+
+        confirm(stop);
+
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
 
     @Tag("slow")

@@ -8,6 +8,8 @@ import nodes.Member;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Worlds;
 
@@ -121,13 +123,19 @@ class OtherMethodTest extends ModelFixture {
         assertFalse(ran.next().toString().contains("--to vol-"), ran.shown());
     }
 
-    @Test
-    void a_survivor_that_is_killed_is_not_switched() {
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd process exited", "starting controller iteration"})
+    void a_survivor_that_is_killed_is_not_switched_whatever_its_log_shows(String logLine) {
         start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
+        Member survivor = outage.nodes.member("main", "a");
         outage.nodes
                 .on("write_first_state")
                 .nth(1)
-                .after(call -> outage.nodes.member("main", "a").pod().isCrashing = true);
+                .after(
+                        call -> {
+                            survivor.pod().isCrashing = true;
+                            survivor.host().reported.add("main.log=" + logLine);
+                        });
         confirm().mustEnd("partial", 21);
         assertFalse(screen().contains("formed no quorum with their present ids"));
         assertFalse(outage.nodes.changes.contains("stage_database"));
