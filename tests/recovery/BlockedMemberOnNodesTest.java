@@ -19,6 +19,9 @@ class BlockedMemberOnNodesTest extends OnNodesFixture {
      * The leader cannot connect to c, so it cannot send its database. c still reaches the leader,
      * and asks to join. Once that is applied, the database may go. It contains the request, so no
      * entry follows it.
+     *
+     * <p>etcd also logs "too many requests" while it replays its WAL, so the log is emptied after
+     * the request.
      */
     private static final String START_BLOCKED =
             """
@@ -26,12 +29,15 @@ class BlockedMemberOnNodesTest extends OnNodesFixture {
             c=$(holder c) others="$(holder a) $(holder b)"
             rule="to $(addresses $c) ipproto 6 dport 2380 prohibit"
             applied() { statuses $others | jq 'map(.raftAppliedIndex) | min'; }
+            positions() { statuses $others | jq -c 'map({raftTerm, raftAppliedIndex})'; }
             has_asked() { [ "$(applied)" -gt "$before" ]; }
             on_nodes "ip rule add $rule" $others
-            on_node $c ': >$(log_file)'
             start_etcd $c
             before=$(applied)
             wait_until 120 has_asked
+            on_node $c ': >$(log_file)'
+            echo "Before the transfer: $(positions)"
+            trap 'echo "At the end: $(positions)"' EXIT
             on_nodes "ip rule del $rule" $others
             wait_until 60 on_node $c 'log_here | grep -q too.many.requests'
             ! on_node $c answers_read
