@@ -20,8 +20,7 @@ class BlockedMemberOnNodesTest extends OnNodesFixture {
      * and asks to join. Once that is applied, the database may go. It contains the request, so no
      * entry follows it.
      *
-     * <p>etcd also logs "too many requests" while it replays its WAL, so the log is emptied after
-     * the request.
+     * <p>etcd also logs "too many requests" while it starts, so the log is emptied afterwards.
      */
     private static final String START_BLOCKED =
             """
@@ -32,13 +31,13 @@ class BlockedMemberOnNodesTest extends OnNodesFixture {
             positions() { statuses $others | jq -c 'map({raftTerm, raftAppliedIndex})'; }
             has_asked() { [ "$(applied)" -gt "$before" ]; }
             on_nodes "ip rule add $rule" $others
+            echo "Before the start: $(positions)"
+            trap 'echo "At the end: $(positions)"' EXIT
             start_etcd $c
             before=$(applied)
             wait_until 120 has_asked
-            on_node $c ': >$(log_file)'
-            echo "Before the transfer: $(positions)"
-            trap 'echo "At the end: $(positions)"' EXIT
             on_nodes "ip rule del $rule" $others
+            on_node $c ': >$(log_file)'
             wait_until 60 on_node $c 'log_here | grep -q too.many.requests'
             ! on_node $c answers_read
             """;

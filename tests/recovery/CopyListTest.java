@@ -110,7 +110,7 @@ class CopyListTest extends ModelFixture {
                                         call.action().equals("StopInstances")
                                                 && !call.parameters().containsKey("DryRun")));
 
-        confirm(stop);
+        confirm(stop).mustEnd("done", 0);
 
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
