@@ -321,11 +321,13 @@ class CausesTest extends RecoverFixture {
     @Test
     void a_volume_whose_probe_cannot_run_is_named_in_a_warning() {
         start(HEALTHY);
-        assertFalse(recover().warnings().contains("VOLUME_UNPROBED"));
+        Harness.Ran probed = recover();
+        assertFalse(probed.warnings().contains("VOLUME_UNPROBED"), probed.shown());
 
         nodes.host(NODE_A).reported.add(main("a") + ".probe=unknown");
 
-        assertTrue(recover().mustEnd("healthy", 0).warnings().contains("VOLUME_UNPROBED"));
+        Harness.Ran unprobed = recover().mustEnd("healthy", 0);
+        assertTrue(unprobed.warnings().contains("VOLUME_UNPROBED"), unprobed.shown());
     }
 
     @Test
@@ -458,11 +460,7 @@ class CausesTest extends RecoverFixture {
         killAfter("request_nodes", confirming("--stop-node", NODE_C));
 
         List<String> skips =
-                account.cloud().journal().stream()
-                        .filter(
-                                call ->
-                                        call.action().equals("StopInstances")
-                                                && !call.parameters().containsKey("DryRun"))
+                nodeStops(account.cloud()).stream()
                         .map(call -> call.parameters().getOrDefault("SkipOsShutdown", "false"))
                         .toList();
         assertEquals(List.of("false", "true"), skips);

@@ -103,12 +103,7 @@ class CopyListTest extends ModelFixture {
     private void assertAsksBeforeStop(String[] stop) {
         Harness.Ran ran = confirm(stop).mustEnd("partial", 21);
         assertTrue(ran.warnings().contains("VOLUME_NOT_SAVED"), ran.shown());
-        assertFalse(
-                outage.account.cloud().journal().stream()
-                        .anyMatch(
-                                call ->
-                                        call.action().equals("StopInstances")
-                                                && !call.parameters().containsKey("DryRun")));
+        assertEquals(List.of(), RecoverFixture.nodeStops(outage.account.cloud()));
 
         confirm(stop).mustEnd("done", 0);
 

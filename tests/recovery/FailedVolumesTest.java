@@ -171,16 +171,34 @@ class FailedVolumesTest extends ModelFixture {
     void a_killed_repair_is_finished_by_the_next_run(String failure, String function)
             throws Exception {
         fail(TWO, failure);
+        killRepairAfter(function);
+
+        assertEquals(0, new Session(outage::recover).follow().code());
+
+        assertAllKeys();
+    }
+
+    private void killRepairAfter(String function) {
         outage.nodes
                 .on(call -> call.toString().contains(function))
                 .times(1)
                 .after(call -> outage.nodes.kill());
         String[] confirmed = confirming();
         assertTrue(outage.nodes.unlessKilled(() -> outage.recover(confirmed)).isEmpty());
+    }
 
-        assertEquals(0, new Session(outage::recover).follow().code());
+    @Test
+    void a_rerun_saves_a_volume_again_if_a_backup_shows_that_its_member_has_served() {
+        String saving = "Snapshot the failed volume";
+        fail("FAILED", "read_only");
+        killRepairAfter("release_failed");
+        assertFalse(screen().contains(saving), this::screen);
 
-        assertAllKeys();
+        outage.account.cloud().clock().advance(Duration.ofMinutes(15));
+        backUp(disk("a").current().orElseThrow(), outage.account.cloud().clock().now());
+
+        assertTrue(screen().contains(saving), this::screen);
+        assertRecovers(Combination.ALL);
     }
 
     @Test

@@ -137,8 +137,10 @@ class OtherMethodTest extends ModelFixture {
                             survivor.host().reported.add("main.log=" + logLine);
                         });
         confirm().mustEnd("partial", 21);
-        assertFalse(screen().contains("formed no quorum with their present ids"));
-        assertFalse(outage.nodes.changes.contains("stage_database"));
+        String screen = screen();
+        assertFalse(screen.contains("formed no quorum with their present ids"), screen);
+        assertFalse(
+                outage.nodes.changes.contains("stage_database"), outage.nodes.changes::toString);
     }
 
     @Test

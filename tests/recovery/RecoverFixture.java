@@ -19,6 +19,7 @@ import nodes.Volumes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
+import practice.Cloud;
 import practice.Settings;
 import practice.StateStore;
 import practice.World;
@@ -60,6 +61,14 @@ abstract class RecoverFixture {
     @TempDir Path home;
     RestoreFixture account;
     SimulatedNodes nodes;
+
+    /** Leaves out the dry runs that check the permission. */
+    static List<Cloud.Request> nodeStops(Cloud cloud) {
+        return cloud.journal().stream()
+                .filter(call -> call.action().equals("StopInstances"))
+                .filter(call -> !call.parameters().containsKey("DryRun"))
+                .toList();
+    }
 
     static String main(String member) {
         return Worlds.volumeId(C, "main", member);
