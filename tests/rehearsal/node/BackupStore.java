@@ -3,12 +3,15 @@ package node;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import practice.StateStore;
@@ -17,6 +20,7 @@ import practice.StateStore;
 public final class BackupStore {
 
     private static final Pattern KEY = Pattern.compile("<Key>([^<]+)</Key>");
+    private static final Pattern NEXT_TOKEN = Pattern.compile("<NextContinuationToken>([^<]+)</NextContinuationToken>");
 
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(30)).build();
@@ -35,8 +39,15 @@ public final class BackupStore {
 
     /** The names of all files in the folder. */
     public List<String> names() throws IOException {
-        String reply = ask("GET", "?list-type=2&prefix=" + folder, "");
-        return KEY.matcher(reply).results().map((MatchResult m) -> m.group(1).substring(folder.length())).toList();
+        List<String> names = new ArrayList<>();
+        String continuation = "";
+        do {
+            String reply = ask("GET", "?list-type=2&prefix=" + folder + continuation, "");
+            KEY.matcher(reply).results().forEach(key -> names.add(key.group(1).substring(folder.length())));
+            Matcher next = NEXT_TOKEN.matcher(reply);
+            continuation = next.find() ? "&continuation-token=" + URLEncoder.encode(next.group(1), StandardCharsets.UTF_8) : "";
+        } while (!continuation.isEmpty());
+        return names;
     }
 
     public String read(String name) throws IOException {
