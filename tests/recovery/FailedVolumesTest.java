@@ -21,6 +21,7 @@ import support.RestoreFixture;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** recover, when volumes fail under their nodes. */
 @Tag("ci")
@@ -189,16 +190,22 @@ class FailedVolumesTest extends ModelFixture {
 
     @Test
     void a_rerun_saves_a_volume_again_if_a_backup_shows_that_its_member_has_served() {
-        String saving = "Snapshot the failed volume";
         fail("FAILED", "read_only");
         killRepairAfter("release_failed");
-        assertFalse(screen().contains(saving), this::screen);
-
         outage.account.cloud().clock().advance(Duration.ofMinutes(15));
+        String screen = screen();
+        assertFalse(screen.contains("Snapshot the failed volume"), screen);
+        int before = outage.account.cloud().snapshots().size();
+        AtomicInteger atRemount = new AtomicInteger();
+        outage.nodes
+                .on("start_etcd")
+                .times(1)
+                .before(call -> atRemount.set(outage.account.cloud().snapshots().size()));
+
         backUp(disk("a").current().orElseThrow(), outage.account.cloud().clock().now());
 
-        assertTrue(screen().contains(saving), this::screen);
         assertRecovers(Combination.ALL);
+        assertTrue(atRemount.get() > before, "a new snapshot precedes the remount");
     }
 
     @Test

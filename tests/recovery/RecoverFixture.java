@@ -62,7 +62,7 @@ abstract class RecoverFixture {
     RestoreFixture account;
     SimulatedNodes nodes;
 
-    /** Leaves out the dry runs that check the permission. */
+    /** The StopInstances calls, without dry runs. */
     static List<Cloud.Request> nodeStops(Cloud cloud) {
         return cloud.journal().stream()
                 .filter(call -> call.action().equals("StopInstances"))
