@@ -139,8 +139,10 @@ public final class Ec2Queries implements ClusterSearch {
 
     private EtcdSnapshots search(Predicate<List<Snapshot>> isEnough) {
         Filter candidates = filter("tag-key", EtcdSnapshots.TAG_KEYS);
+        // This filter excludes no candidate. moto 5.2.1 finds nothing for two tag keys, but uses only the last filter of a name.
+        Filter tagged = filter("tag-key", List.of("*"));
         PagedList<Snapshot> list = Pages.read(connection, "searching snapshots in " + region, isEnough, token -> {
-            Page<Snapshot> page = snapshotPage(List.of("self"), token, candidates);
+            Page<Snapshot> page = snapshotPage(List.of("self"), token, candidates, tagged);
             return new Page<>(page.items().stream().filter(EtcdSnapshots::includes).toList(), page.nextToken());
         });
         EtcdSnapshots found = new EtcdSnapshots(list.items());
