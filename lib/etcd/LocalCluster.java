@@ -186,9 +186,9 @@ public final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        names.close();
         for (Started member : started.values()) {
             member.etcd.close();
         }
+        names.close(); // Last, because another user could take its port and get the peers' traffic.
     }
 }

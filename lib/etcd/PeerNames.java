@@ -9,7 +9,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Base64;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,12 +23,18 @@ import javax.net.ssl.SSLContext;
  * A proxy on loopback that leads the names by which members know each other to ports of this
  * machine, and no other name anywhere. So copies of members never reach the cluster that they are
  * copies of.
+ *
+ * <p>It presents the run's certificate for peers without TLS, so it answers only those who know the
+ * password in its {@link #environment}.
  */
 public final class PeerNames implements Closeable {
     private static final Pattern ASKED =
             Pattern.compile("(?:(CONNECT) |\\S+ http://)([^/ ]+)\\S* HTTP/1\\.1\r\n");
+    private static final Pattern AUTHORIZATION =
+            Pattern.compile("\r\nProxy-Authorization: Basic (\\S+)");
     private static final int LONGEST = 8192;
 
+    private final String credentials = "etcd:" + UUID.randomUUID();
     private final ServerSocket socket;
     private final SSLContext context;
     private final Map<String, Integer> ports;
@@ -46,9 +55,12 @@ public final class PeerNames implements Closeable {
                 new byte[] {127, 0, 0, 1}); // etcd listens there, never on ::1
     }
 
-    /** The variables by which an etcd finds this proxy. */
+    /**
+     * The variables by which an etcd finds this proxy. Do not log them or put them on a command
+     * line, which every user can read.
+     */
     public Map<String, String> environment() {
-        String proxy = "http://127.0.0.1:" + socket.getLocalPort();
+        String proxy = "http://" + credentials + "@127.0.0.1:" + socket.getLocalPort();
         return Map.of("HTTPS_PROXY", proxy, "HTTP_PROXY", proxy);
     }
 
@@ -79,7 +91,11 @@ public final class PeerNames implements Closeable {
 
     private void lead(Socket from) {
         try (from) {
-            String head = head(from.getInputStream());
+            Matcher authorization = AUTHORIZATION.matcher(head(from.getInputStream()));
+            if (!authorization.find() || !isOurs(authorization.group(1))) {
+                return;
+            }
+            String head = authorization.replaceAll("");
             Matcher asked = ASKED.matcher(head);
             Integer port = asked.lookingAt() ? ports.get(asked.group(2)) : null;
             if (port == null) {
@@ -103,6 +119,13 @@ public final class PeerNames implements Closeable {
         } catch (IOException gone) {
             return; // etcd asks again
         }
+    }
+
+    /** Go sends the credentials of a proxy's URL in Base64 (net/http, connectMethod.proxyAuth). */
+    private boolean isOurs(String sent) {
+        return MessageDigest.isEqual(
+                Base64.getEncoder().encode(credentials.getBytes(StandardCharsets.US_ASCII)),
+                sent.getBytes(StandardCharsets.US_ASCII));
     }
 
     private static String head(InputStream in) throws IOException {

@@ -1,20 +1,32 @@
 package inspect;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import data.EtcdPrograms;
 import data.MemberFiles;
 import data.WalFile;
+import data.Workplace;
 
 import etcd.EtcdProgram;
 
 import image.Flaw;
+import image.Image;
+import image.ImageFile;
+import image.Inspected;
+import image.Judged;
+import image.MemberReader;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import restoretest.RestoreTestRunner;
 
 import scripts.recovery.observe.Salvaging;
 import scripts.recovery.plan.Readings;
@@ -31,8 +43,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The same damaged files of a real etcd go through the export, the restore test and recover. The
@@ -48,6 +63,7 @@ class DamagedInputsTest {
     @TempDir private static Path folder;
     private static EtcdProgram etcd;
     private static EtcdImages images;
+    private static Path intact;
 
     private enum Damage {
         NONE,
@@ -78,7 +94,7 @@ class DamagedInputsTest {
         }
         images.killAll();
         Processes.run(folder, "sync", "-f", database.toString());
-        images.image("a", "a");
+        intact = images.image("a", "a");
     }
 
     @AfterAll
@@ -94,15 +110,15 @@ class DamagedInputsTest {
             delimiter = '|',
             textBlock =
                     """
-            NONE             | 20 whole | 20      | 20 whole
-            RAFT_INDEX_LOST  | refused  | refused | refused
-            INVALID_REVISION | refused  | refused | refused
-            OTHER_MEMBERS    | refused  | refused | refused
-            NO_META_PAGE     | refused  | refused | refused
-            WAL_CHECKSUM     | 15 part  | refused | 15 part
-            WAL_HOLE         | 15 part  | refused | 15 part
-            WAL_TRUNCATED    | 15 part  | 15      | 15 part
-            WAL_TORN         | 19 whole | 19      | 19 part
+            NONE              | 20 whole | 20      | 20 whole
+            RAFT_INDEX_LOST   | refused  | refused | refused
+            INVALID_REVISION  | refused  | refused | refused
+            OTHER_MEMBERS     | refused  | refused | refused
+            NO_META_PAGE      | refused  | refused | refused
+            WAL_CHECKSUM      | 15 part  | refused | 15 part
+            WAL_HOLE          | 15 part  | refused | 15 part
+            WAL_TRUNCATED     | 15 part  | 15      | 15 part
+            WAL_TORN          | 19 whole | 19      | 19 part
             """)
     void each_reader_keeps_the_same_keys(
             Damage damage, String export, String restoreTest, String recover) throws Exception {
@@ -135,6 +151,46 @@ class DamagedInputsTest {
         assertEquals(
                 String.join(" | ", export, restoreTest, recover),
                 String.join(" | ", export(image, files), restoreTest(image), recover(files)));
+    }
+
+    /** StartedSetTest does the same with three members of each etcd version. */
+    @Test
+    void no_port_of_a_restore_test_answers_another_user() throws Exception {
+        Path temporary = Files.createDirectory(folder.resolve("tmp"));
+        List<Integer> tried = new ArrayList<>();
+        Executable intrude =
+                () -> {
+                    Stranger stranger = new Stranger(temporary);
+                    Set<Integer> ports = stranger.etcdPorts();
+                    ports.add(stranger.proxy().getPort());
+                    stranger.mustGetNoAnswer(ports);
+                    tried.addAll(ports);
+                };
+        try (ImageFile file = new ImageFile(intact)) {
+            MemberReader.Found found = MemberReader.find(new Image(file), false);
+            Inspected member =
+                    new Inspected(
+                            "a",
+                            Optional.empty(),
+                            Optional.empty(),
+                            found.member(),
+                            found.copies(),
+                            false,
+                            0);
+            RestoreTestRunner.run(
+                    Judged.of("main", List.of(member)),
+                    new Workplace(
+                            (any, reading) -> reading.accept(new Image(file)),
+                            new EtcdPrograms(List.of(etcd.file()), ""),
+                            temporary,
+                            () -> false,
+                            step -> {
+                                if (step.contains("is up at revision")) {
+                                    assertDoesNotThrow(intrude);
+                                }
+                            }));
+        }
+        assertEquals(3, tried.size(), "the ports for clients and peers, and the proxy");
     }
 
     private static void apply(Damage damage, Path database, Path wal) throws IOException {

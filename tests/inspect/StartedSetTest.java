@@ -225,6 +225,56 @@ class StartedSetTest {
         return Processes.start(folder, env(), command.toArray(String[]::new));
     }
 
+    /** The last member waits for the test, so that the others are up while it tries their ports. */
+    @ParameterizedTest
+    @MethodSource("etcds")
+    void no_port_answers_another_user_whether_peers_use_tls_or_not(EtcdProgram etcd)
+            throws Exception {
+        Path waiting = Files.createDirectory(folder.resolve("bin")).resolve("etcd");
+        Files.writeString(
+                waiting,
+                """
+                #!/bin/sh
+                case "$*" in *--name=etcd-c*) until rm %s/go; do sleep 0.1; done 2>/dev/null ;; esac
+                exec %s "$@"
+                """
+                        .formatted(folder, etcd.file()));
+        assertTrue(waiting.toFile().setExecutable(true));
+        try (EtcdImages images = new EtcdImages(folder, etcd, "a", "b", "c")) {
+            for (String scheme : List.of("https", "http")) {
+                for (EtcdClient.Member member : images.client("a").members()) {
+                    String url = member.peerUrl().replace("https", scheme);
+                    images.client("a").moveMember(member.id(), url);
+                }
+                images.write("a", 50);
+                images.client("c").commit();
+                Path c = images.image("c", "c-" + scheme);
+                images.write("a", 50);
+                Path a = images.image("a", "a-" + scheme);
+                Path b = images.image("b", "b-" + scheme);
+                Processes.Started run =
+                        begin(
+                                a,
+                                "--start",
+                                "--etcd-program=" + waiting,
+                                "--file=" + b,
+                                "--file=" + c);
+                try {
+                    run.awaitErr("is up at revision", 1);
+                    Stranger stranger = new Stranger(folder.resolve("tmp"));
+                    Set<Integer> ports = stranger.etcdPorts();
+                    ports.addAll(Stranger.portsOf(run.process().toHandle()));
+                    assertEquals(5, ports.size(), "two for each member, and the proxy");
+                    stranger.mustGetNoAnswer(ports);
+                } finally {
+                    Files.createFile(folder.resolve("go"));
+                }
+                Processes.Ended ended = run.end();
+                assertEquals(0, ended.code(), ended.toString());
+            }
+        }
+    }
+
     /** What is left could be read by whoever comes next: it holds every Secret. */
     @Test
     void no_data_and_no_etcd_is_left_after_ctrl_c_or_a_kill() throws Exception {
@@ -321,7 +371,9 @@ class StartedSetTest {
     /** What is there of the data, while files come and go. */
     private List<Path> files() throws Exception {
         try (Stream<Path> files = Files.walk(folder.resolve("tmp"))) {
-            return files.filter(Files::isRegularFile).toList();
+            return files.filter(Files::isRegularFile)
+                    .filter(file -> !file.toString().endsWith(".temporary"))
+                    .toList();
         } catch (UncheckedIOException gone) {
             return List.of();
         }
