@@ -3,7 +3,10 @@ package etcd;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -17,7 +20,7 @@ import java.util.stream.Stream;
  */
 public record PrivateFolder(Path path, Process deleting) implements AutoCloseable {
     private static final String PREFIX = "etcd-ops-";
-    private static final Pattern NAME = Pattern.compile(PREFIX + "(\\d+)-.*");
+    private static final Pattern NAME = Pattern.compile(PREFIX + "(\\d{1,9})-[\\w.]+");
 
     /** Its input ends with the process that holds the other end. */
     private static final String DELETE =
@@ -41,14 +44,51 @@ public record PrivateFolder(Path path, Process deleting) implements AutoCloseabl
         }
         String prefix = PREFIX + ProcessHandle.current().pid() + "-";
         Path path = Files.createTempDirectory(parent, prefix);
-        return new PrivateFolder(path, deleting(path));
+        PrivateFolder made = new PrivateFolder(path, deleting(path));
+        try {
+            Files.createFile(marker(path));
+        } catch (IOException noRoom) {
+            made.close();
+            throw noRoom;
+        }
+        return made;
+    }
+
+    /**
+     * Shows that we made this very folder, so a renamed or copied one is kept. The file is empty,
+     * because contents may not survive a power loss. open_copy in commands.sh creates it too.
+     */
+    private static Path marker(Path folder) {
+        return folder.resolve(folder.getFileName() + ".temporary");
     }
 
     private static boolean isLeftOver(Path folder) {
         Matcher name = NAME.matcher(folder.getFileName().toString());
         return name.matches()
-                && Files.isReadable(folder)
-                && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty();
+                && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty()
+                && Files.exists(marker(folder))
+                && isPrivate(folder);
+    }
+
+    /** Whether this is a folder, not a link, that belongs to this user and has mode 0700. */
+    public static boolean isPrivate(Path folder) {
+        try {
+            PosixFileAttributes found =
+                    Files.readAttributes(
+                            folder, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return found.isDirectory()
+                    && PosixFilePermissions.toString(found.permissions()).equals("rwx------")
+                    && isOwned(folder);
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    /** Java 17 cannot identify a user without an entry in /etc/passwd, as in many containers. */
+    private static boolean isOwned(Path folder) throws IOException {
+        List<String> arguments = List.of(folder.toAbsolutePath().toString());
+        Process test = DetachedProcess.shell("[ -O \"$1\" ]\n", arguments).start();
+        return test.onExit().join().exitValue() == 0;
     }
 
     private static Process deleting(Path folder) throws IOException {

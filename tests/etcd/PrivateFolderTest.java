@@ -1,16 +1,99 @@
 package etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/** A private folder is deleted as soon as the input of its cleanup shell ends. */
+/** A private folder is deleted when its process ends, or by the next run. No other folder is. */
 class PrivateFolderTest {
+    /** Linux and macOS have no such process id. */
+    private static final String OF_DEAD_PROCESS = "etcd-ops-99999999-";
+
+    @TempDir private Path parent;
+
+    private Path folder(String name, String mode) throws IOException {
+        Path folder = Files.createDirectory(parent.resolve(name));
+        Files.writeString(folder.resolve("db"), "data");
+        return Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString(mode));
+    }
+
+    private static Path marked(Path folder, String name) throws IOException {
+        Files.createFile(folder.resolve(name + ".temporary"));
+        return folder;
+    }
+
+    private Path leftover(String name, String mode) throws IOException {
+        return marked(folder(name, mode), name);
+    }
+
+    @Test
+    void a_new_folder_is_private_and_has_its_marker() throws IOException {
+        try (PrivateFolder made = PrivateFolder.in(parent)) {
+            assertEquals(
+                    "rwx------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(made.path())));
+            assertEquals(
+                    List.of(made.path().getFileName() + ".temporary"),
+                    List.of(made.path().toFile().list()));
+        }
+    }
+
+    @Test
+    void what_a_power_loss_has_left_is_deleted() throws IOException {
+        leftover(OF_DEAD_PROCESS + "123", "rwx------");
+        leftover(OF_DEAD_PROCESS + "copy.aB3xYz", "rwx------");
+
+        PrivateFolder.in(parent).close();
+
+        assertEquals(List.of(), List.of(parent.toFile().list()));
+    }
+
+    @Test
+    void a_folder_that_only_looks_like_a_leftover_is_kept() throws IOException {
+        String link = OF_DEAD_PROCESS + "link";
+        List<Path> kept =
+                List.of(
+                        folder("etcd-ops-2026-11-21-export", "rwx------"),
+                        folder(OF_DEAD_PROCESS + "unmarked", "rwx------"),
+                        marked(
+                                folder(OF_DEAD_PROCESS + "renamed", "rwx------"),
+                                OF_DEAD_PROCESS + "123"),
+                        leftover(OF_DEAD_PROCESS + "shared", "rwxr-xr-x"),
+                        leftover("etcd-ops-" + "9".repeat(20) + "-1", "rwx------"),
+                        leftover("etcd-ops-" + ProcessHandle.current().pid() + "-1", "rwx------"),
+                        Files.createSymbolicLink(
+                                parent.resolve(link), marked(folder("target", "rwx------"), link)));
+
+        PrivateFolder.in(parent).close();
+
+        kept.forEach(folder -> assertTrue(Files.exists(folder.resolve("db")), folder.toString()));
+    }
+
+    @Test
+    @Tag("ci")
+    void root_keeps_the_folder_of_another_user() throws IOException {
+        assumeTrue(Files.getAttribute(parent, "unix:uid").equals(0), "chown needs root");
+        Path foreign = leftover(OF_DEAD_PROCESS + "123", "rwx------");
+        Files.setAttribute(foreign, "unix:uid", 65534);
+
+        PrivateFolder.in(parent).close();
+
+        assertTrue(Files.exists(foreign.resolve("db")));
+    }
+
     @Test
     void a_shell_keeps_its_input_on_a_machine_without_setsid() throws Exception {
         Process shell =
