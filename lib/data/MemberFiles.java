@@ -98,7 +98,8 @@ public final class MemberFiles {
         for (String part : List.of("snap", "wal")) {
             Path to = Files.createDirectories(data.resolve("member").resolve(part));
             for (String name : volume.names(copy.folder() + "/" + part)) {
-                if (name.endsWith(".wal") || isWanted.test(name)) {
+                // A forged directory entry can be a whole path. etcd's own names are plain.
+                if (FileName.isPlain(name) && (name.endsWith(".wal") || isWanted.test(name))) {
                     write(volume, copy.folder() + "/" + part + "/" + name, to.resolve(name));
                 }
             }

@@ -2,6 +2,7 @@
 //SOURCES CopiedWal.java
 //SOURCES DatabaseSummary.java
 //SOURCES EtcdPrograms.java
+//SOURCES FileName.java
 //SOURCES JoinedData.java
 //SOURCES KubernetesObject.java
 //SOURCES MemberFiles.java

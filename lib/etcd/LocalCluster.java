@@ -37,6 +37,18 @@ public final class LocalCluster implements AutoCloseable {
      */
     public record Member(
             String name, URI url, EtcdProgram program, Path folder, boolean dropsPeers) {
+        /**
+         * The name and the URL come from the copied data, and go into comma-separated lists.
+         *
+         * @throws IllegalArgumentException if one of them would be more than one item there
+         */
+        public Member {
+            if (!name.matches("[^,=\\p{Cntrl}]*")
+                    || !url.toString().matches("https?://[^,/?#][^,]*")) {
+                throw new IllegalArgumentException("invalid member name or peer URL");
+            }
+        }
+
         /** It has no peers, so nothing connects to its URL. */
         public static Member alone(EtcdProgram program, Path folder) {
             return new Member(

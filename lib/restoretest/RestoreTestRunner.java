@@ -140,15 +140,21 @@ public final class RestoreTestRunner {
                     member.data()
                             .self()
                             .orElseThrow(() -> Flaw.damaged("it has no database that lists it"));
-            return new LocalMember(
-                    member,
-                    new LocalCluster.Member(
-                            self.name(), URI.create(self.url()), program(member), data, false));
+            return new LocalMember(member, process(self, program(member), data));
         } catch (Flaw unfit) {
             LocalMember unstarted =
                     new LocalMember(member, LocalCluster.Member.alone(program(member), data));
             unresponsive.put(unstarted, member.label() + ": " + unfit.getMessage());
             return unstarted;
+        }
+    }
+
+    private static LocalCluster.Member process(Peer self, EtcdProgram program, Path data) {
+        try {
+            return new LocalCluster.Member(
+                    self.name(), URI.create(self.url()), program, data, false);
+        } catch (IllegalArgumentException invalid) {
+            throw Flaw.damaged("its database lists it with an invalid name or peer URL");
         }
     }
 

@@ -347,7 +347,11 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                     report().next(restore(choice.newerBackups().get(copy.etcd())));
                 } else {
                     String from = CommandWords.quoted(store.resolve(name).toString());
-                    report().next("aws s3 cp --recursive " + from + " " + there);
+                    report().next(
+                                    "aws s3 cp --recursive "
+                                            + from
+                                            + " "
+                                            + CommandWords.quoted(there));
                     report().next(restore(copy.etcd(), there));
                 }
             }

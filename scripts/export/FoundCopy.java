@@ -2,6 +2,8 @@ package scripts.export;
 
 import cluster.RaftPosition;
 
+import data.FileName;
+
 import image.Copy;
 import image.Inspected;
 import image.Member;
@@ -40,7 +42,7 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
                 String cluster = copy.data().cluster();
                 if (!cluster.isEmpty()) {
                     clusters.put(place(in, copy), cluster);
-                    in.as(copy).etcd().ifPresent(etcd -> etcds.put(cluster, etcd));
+                    etcdOf(in.as(copy)).ifPresent(etcd -> etcds.put(cluster, etcd));
                 }
             }
         }
@@ -53,7 +55,7 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
                 String other = etcds.getOrDefault(cluster, "unknown");
                 all.add(
                         new FoundCopy(
-                                in.as(copy), copy, in.as(copy).etcd().orElse(other), cluster));
+                                in.as(copy), copy, etcdOf(in.as(copy)).orElse(other), cluster));
             }
         }
         return all.stream()
@@ -65,6 +67,11 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
                                 .thenComparing(found -> found.in.resource())
                                 .thenComparing(found -> found.copy.folder()))
                 .toList();
+    }
+
+    /** The name comes from a tag, and becomes the folder of an export, locally or in S3. */
+    private static Optional<String> etcdOf(Inspected in) {
+        return in.etcd().filter(FileName::isPlain);
     }
 
     /** Orders the copies of this cluster. The newest log has every acknowledged entry. */

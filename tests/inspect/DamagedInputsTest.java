@@ -71,6 +71,8 @@ class DamagedInputsTest {
         RAFT_INDEX_LOST,
         INVALID_REVISION,
         OTHER_MEMBERS,
+        /** It would be two URLs in the options of etcd. */
+        COMMA_IN_PEER_URL,
         NO_META_PAGE,
         WAL_CHECKSUM,
         /** It looks like the end of the WAL. */
@@ -114,6 +116,7 @@ class DamagedInputsTest {
             RAFT_INDEX_LOST   | refused  | refused | refused
             INVALID_REVISION  | refused  | refused | refused
             OTHER_MEMBERS     | refused  | refused | refused
+            COMMA_IN_PEER_URL | 20 whole | refused | 20 whole
             NO_META_PAGE      | refused  | refused | refused
             WAL_CHECKSUM      | 15 part  | refused | 15 part
             WAL_HOLE          | 15 part  | refused | 15 part
@@ -207,6 +210,8 @@ class DamagedInputsTest {
             case RAFT_INDEX_LOST -> replace(database, text, "consistent_index", "consistent_xxxxx");
             case INVALID_REVISION -> replace(database, text, "\0\0\5_\0", "\0\0\5?\0");
             case OTHER_MEMBERS -> replace(database, text, "[0-9a-f](?=\\{\"id\")", "x");
+            case COMMA_IN_PEER_URL ->
+                    replace(database, text, "etcd-a\\.internal", "etcd-a,internal");
             case NO_META_PAGE -> overwrite(database, 0, new byte[8192]);
             case WAL_CHECKSUM -> overwrite(wal, middle, new byte[] {1});
             case WAL_HOLE -> overwrite(wal, middle, new byte[2 * SECTOR]);
