@@ -17,6 +17,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -128,7 +130,7 @@ public final class Scheduled implements Callable<Integer> {
     @Mixin
     private KeepOptions keep;
 
-    /** It stands unquoted in a systemd unit. */
+    /** It has no character that CloudFormation or Kubernetes would expand. */
     static final class KmsKey extends TextForm {
         KmsKey() {
             super("[\\w][\\w:/-]*", "is not the ARN, id or alias of a KMS key");
@@ -185,7 +187,7 @@ public final class Scheduled implements Callable<Integer> {
         }
         if (systemd != null) {
             Files.createDirectories(systemd);
-            for (Map.Entry<String, String> unit : Job.Units.of(target(named), schedule, launcher()).entrySet()) {
+            for (Map.Entry<String, String> unit : Job.Units.of(target(named), schedule, this::launcher).entrySet()) {
                 Files.writeString(systemd.resolve(unit.getKey()), unit.getValue());
             }
         } else {
@@ -260,13 +262,19 @@ public final class Scheduled implements Callable<Integer> {
         return "";
     }
 
-    /** Starts a command from any directory; %s stands for its name. systemd wants an absolute path, and knows our quotes. */
-    private String launcher() {
-        String line = Launcher.of(console.env()).command("%s");
-        int name = line.lastIndexOf(' ');
-        String program = line.substring(0, name).replace("'", "");
-        return (!program.contains("/") ? "/usr/bin/env " + program
-                : CommandWords.quoted(Path.of(program).toAbsolutePath().normalize().toString())) + line.substring(name);
+    /** The words that start a command from any directory. systemd wants an absolute path. */
+    private List<String> launcher(String command) {
+        Launcher launcher = Launcher.of(console.env());
+        // Launcher has the path as a shell needs it. A folder of links has no space behind it, and a program for each command.
+        String typed = launcher.before().strip().replaceFirst("(?s)^'(.*)'$", "$1").replace("'\\''", "'");
+        List<String> words = new ArrayList<>(launcher.before().endsWith(" ") ? List.of(typed, command + launcher.after())
+                : List.of(typed + command));
+        if (words.get(0).contains("/")) {
+            words.set(0, Path.of(words.get(0)).toAbsolutePath().normalize().toString());
+        } else {
+            words.add(0, "/usr/bin/env");
+        }
+        return words;
     }
 
     public static int run(String[] typed, Console around) {
@@ -276,8 +284,10 @@ public final class Scheduled implements Callable<Integer> {
                 Path folder = Path.of(refused.getFile()).toAbsolutePath().getParent();
                 console.error("cannot write " + refused.getFile() + ": " + Objects.requireNonNullElse(refused.getReason(),
                         "its folder is missing or read-only, or a file is in the way"), "ls -la " + CommandWords.quoted(folder.toString()));
-            } else {
+            } else if (failure instanceof IOException) {
                 console.error("cannot write the files: " + failure.getMessage(), "df -h .");
+            } else {
+                throw failure;
             }
             return Outcome.UNKNOWN.exitCode();
         });

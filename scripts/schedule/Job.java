@@ -1,9 +1,11 @@
 package scripts.schedule;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -35,16 +37,20 @@ public record Job(String name, String role, Recurrence when, List<String> words)
         }
 
         /** @param launcher the words that start a command; the first is an absolute path, as systemd wants it */
-        public static Map<String, String> of(Target target, Schedule schedule, String launcher) {
+        public static Map<String, String> of(Target target, Schedule schedule, Function<String, List<String>> launcher) {
             String cluster = target.cluster();
             Map<String, String> units = new TreeMap<>();
             for (Job job : schedule.jobs(cluster)) {
                 String name = "etcd-ops-" + job.name();
                 StringBuilder environment = new StringBuilder();
-                target.of(job).environment().forEach((variable, value) -> environment.append("\nEnvironment=" + variable + "=" + value));
+                target.of(job).environment().forEach((variable, value) -> environment.append("\nEnvironment="
+                        + UnitText.word(variable + "=" + value)));
+                String description = UnitText.text(job.words().get(0) + " for " + cluster);
+                List<String> command = new ArrayList<>(launcher.apply(job.words().get(0)));
+                command.addAll(job.words().subList(1, job.words().size()));
                 units.put(name + ".service", """
                         [Unit]
-                        Description=%s for %s
+                        Description=%s
                         Wants=network-online.target
                         After=network-online.target
 
@@ -52,11 +58,10 @@ public record Job(String name, String role, Recurrence when, List<String> words)
                         Type=oneshot
                         Environment=HOME=%%h%s
                         ExecStart=%s
-                        """.formatted(job.words().get(0), cluster, environment, launcher.formatted(job.words().get(0)) + " "
-                                + String.join(" ", job.words().subList(1, job.words().size()))));
+                        """.formatted(description, environment, UnitText.command(command)));
                 units.put(name + ".timer", """
                         [Unit]
-                        Description=Scheduled %s for %s
+                        Description=Scheduled %s
 
                         [Timer]
                         OnCalendar=*-*-* %s UTC
@@ -64,7 +69,7 @@ public record Job(String name, String role, Recurrence when, List<String> words)
 
                         [Install]
                         WantedBy=timers.target
-                        """.formatted(job.words().get(0), cluster, job.when().calendar()));
+                        """.formatted(description, job.when().calendar()));
             }
             return units;
         }

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import nodes.ControlPlane;
 import practice.Cloud;
 import practice.StateStore;
@@ -281,10 +283,10 @@ class ScheduledTest {
         }
     }
 
-    @Test
-    void systemd_accepts_every_unit() throws Exception {
-        Path units = Files.createDirectory(folder.resolve("units"));
-        Path typed = Files.createSymbolicLink(folder.resolve("a clone"), ROOT).resolve("jbang");
+    @ParameterizedTest
+    @ValueSource(strings = {"a clone", "100%h", "it's \"${HOME}\" \\n=%h\nb"})
+    void systemd_accepts_every_unit(String clone, @TempDir Path units) throws Exception {
+        Path typed = Files.createSymbolicLink(folder.resolve(clone), ROOT).resolve("jbang");
         assertEquals(0, Processes.run(folder, typed.toString(), "scheduled", "--cluster", C, "--systemd", units.toString())
                 .code());
         List<String> command = new ArrayList<>(List.of("systemd-analyze", "verify", "--man=no"));
@@ -293,6 +295,12 @@ class ScheduledTest {
         }
         assertEquals(3 + 8, command.size(), command.toString());
         judged("systemd-analyze", "apt-get install systemd", command.toArray(String[]::new));
+        // systemd shows the words that it has read, quoted for a shell. It turns $$ into $ only when it starts the program.
+        String shown = Processes.run(folder, Map.of("SYSTEMD_LOG_LEVEL", "debug"), "systemd-analyze", "verify", "--man=no",
+                units.resolve("etcd-ops-snapshot.service").toString()).out().lines()
+                .filter(line -> line.contains("Command Line: ") && line.contains("snapshot-all")).findFirst().orElseThrow();
+        String read = Processes.run(folder, "sh", "-c", "printf '%s|' " + shown.split("Command Line: ")[1]).out();
+        assertTrue(read.replace("$$", "$").endsWith(typed.toString().replace("\n", "\\n") + "|snapshot-all|--cluster|" + C + "|"), read);
     }
 
     @Test
