@@ -36,6 +36,8 @@ public final class Permissions {
     private static final String VIA_SUFFIX = ".amazonaws.com";
     /** No option: the profile names the roles. */
     public static final String ROLE = "role_arn";
+    /** The cluster of a template. Its tasks are not escaped: CloudFormation fills this in, and scheduled checks the other values. */
+    public static final String CLUSTER_PARAMETER = "${Cluster}";
 
     /**
      * What a command line is to do, as far as its permissions depend on that.
@@ -65,6 +67,13 @@ public final class Permissions {
         /** The partition of AWS: China and the sovereign clouds are apart. A template names its own region and partition. */
         String partition() {
             return region.startsWith("$") ? "${AWS::Partition}" : PartitionMetadata.of(Region.of(region)).id();
+        }
+
+        /** The task as the rows see it, so that every wildcard in a policy is our own. A region's name has no special character. */
+        private Task escaped() {
+            Map<String, List<String>> values = new TreeMap<>(given);
+            values.replaceAll((option, texts) -> texts.stream().map(Permissions::literal).toList());
+            return new Task(command, region, literal(cluster), values);
         }
     }
 
@@ -296,8 +305,8 @@ public final class Permissions {
     }
 
     private static String bucket(Task t) {
-        String url = t.values(STORE).isEmpty() ? t.values("--export").get(0).replaceFirst("^(s3://[^/]+).*", "$1")
-                : t.values(STORE).get(0);
+        String url = t.values(STORE).stream().filter(store -> store.startsWith("s3://")).findFirst()
+                .orElseGet(() -> t.values("--export").get(0).replaceFirst("^(s3://[^/]+).*", "$1"));
         return "arn:" + t.partition() + ":s3:::" + url.substring("s3://".length()).replaceFirst("/$", "");
     }
 
@@ -325,7 +334,7 @@ public final class Permissions {
 
     /** The least policy for a task, as IAM reads it. The policy has no statement when the task asks AWS for nothing. */
     public static Map<String, Object> policy(Task task) {
-        return policy(task.is(RECOVER) ? stepsOf(task) : List.of(task));
+        return allowing(task.is(RECOVER) ? stepsOf(task.escaped()) : List.of(task.escaped()));
     }
 
     /** recover runs the other commands. Its dry runs need the same permissions, so --yes makes no difference. */
@@ -343,6 +352,10 @@ public final class Permissions {
 
     /** The same for several tasks, which mean one region and one cluster and name no single resource. */
     public static Map<String, Object> policy(List<Task> tasks) {
+        return allowing(tasks.stream().map(task -> task.cluster().equals(CLUSTER_PARAMETER) ? task : task.escaped()).toList());
+    }
+
+    private static Map<String, Object> allowing(List<Task> tasks) {
         Map<String, List<Row>> byName = new LinkedHashMap<>();
         for (Row row : TABLE) {
             if (tasks.stream().anyMatch(row.when)) {
@@ -382,12 +395,17 @@ public final class Permissions {
         return values.size() == 1 ? values.get(0) : values;
     }
 
+    /** A name that matches only itself, in an ARN's resource and in a condition (IAM User Guide, "Variables and tags"). */
+    private static String literal(String name) {
+        return name.replaceAll("[*?$]", "\\${$0}");
+    }
+
     /** Texts are compared with wildcards only where there are any. */
     private static String operator(If condition, List<String> values) {
         if (!condition.operator.endsWith("String")) {
             return condition.operator;
         }
-        boolean hasWildcard = values.stream().anyMatch(value -> value.contains(ANY));
+        boolean hasWildcard = values.stream().anyMatch(value -> value.replace(literal(ANY), "").contains(ANY));
         return condition.operator + (hasWildcard ? "Like" : "Equals");
     }
 }

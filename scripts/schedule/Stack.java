@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
+import aws.Permissions;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
@@ -23,7 +24,7 @@ public final class Stack {
     private static final Map<String, Object> FAILURES = arn("Failures");
 
     /** The cluster is a parameter, so that one template serves every cluster of every account. */
-    private static final String CLUSTER = "${Cluster}";
+    private static final String CLUSTER = Permissions.CLUSTER_PARAMETER;
     private static final String BOUNDARY = "PermissionsBoundary";
     private static final Map<String, Object> BOUNDARY_PARAMETER = map("Type", "String", "Default", "",
             "AllowedPattern", "^(arn:[a-z-]+:iam::(aws|[0-9]{12}):policy/.+)?$",
@@ -77,7 +78,7 @@ public final class Stack {
                                 "Prefix for the function names (default: the stack name). Required in a CloudFormation StackSet, because"
                                         + " its stack names are too long"),
                         BOUNDARY, BOUNDARY_PARAMETER,
-                        "Fleet", map("Type", "String", "Default", "", "Description",
+                        "Fleet", map("Type", "String", "Default", "", "AllowedPattern", "^([0-9]{12})?$", "Description",
                                 "Optional id of another account that may also invoke the functions")),
                 "Conditions", map("HasFleet", isGiven("Fleet"), "HasName", isGiven("Name"), "HasBoundary", isGiven(BOUNDARY),
                         "HasRegionalBucket", map("Fn::Equals", List.of(ref("BucketPerRegion"), "yes"))),
@@ -241,6 +242,7 @@ public final class Stack {
             return map("AWSTemplateFormatVersion", "2010-09-09",
                     "Description", "Invokes the etcd-ops functions in multiple accounts in parallel",
                     "Parameters", map("Stack", map("Type", "String", "Default", "etcd-ops",
+                            "AllowedPattern", "^[a-zA-Z][a-zA-Z0-9-]*$", // It is part of an ARN in the role's policy.
                             "Description", "Name parameter of the stacks in the target accounts, or their stack name if it is not set"),
                             BOUNDARY, BOUNDARY_PARAMETER),
                     "Conditions", map("HasBoundary", isGiven(BOUNDARY)),

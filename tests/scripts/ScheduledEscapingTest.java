@@ -1,10 +1,13 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import static scripts.ScheduledSettingsTest.scheduled;
+
+import com.fasterxml.jackson.databind.JsonNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,5 +100,31 @@ class ScheduledEscapingTest {
                             assertEquals(2, ran.code(), ran.shown());
                             assertTrue(ran.err().contains("'" + option + "'"), ran.err());
                         });
+    }
+
+    @Test
+    void the_parameters_of_a_template_are_not_escaped_in_its_policies() {
+        String template = scheduled(Map.of(), "--template", "--to-region", "eu-west-1").out();
+        assertTrue(template.contains("${Cluster}"), template);
+        assertFalse(template.contains("${$}"), template);
+    }
+
+    @Test
+    void a_parameter_that_ends_in_a_policy_takes_no_wildcard() {
+        JsonNode stack = scheduled(Map.of(), "--template").json().get("Parameters");
+        JsonNode fleet = scheduled(Map.of(), "--fleet").json().get("Parameters");
+        assertAllowsOnlyPlain(stack.get("Cluster"), Worlds.CLUSTER);
+        assertAllowsOnlyPlain(stack.get("Name"), "etcd-ops");
+        assertAllowsOnlyPlain(stack.get("Fleet"), "123456789012");
+        assertAllowsOnlyPlain(fleet.get("Stack"), "Etcd-ops-2");
+    }
+
+    private static void assertAllowsOnlyPlain(JsonNode parameter, String value) {
+        String pattern = parameter.path("AllowedPattern").asText(".*");
+        assertTrue(value.matches(pattern), pattern);
+        assertTrue(parameter.get("Default").asText().matches(pattern), pattern);
+        for (String wide : List.of("*", value + "?", "${aws:username}")) {
+            assertFalse(wide.matches(pattern), parameter.toString());
+        }
     }
 }

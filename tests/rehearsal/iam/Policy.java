@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * An identity policy, evaluated as IAM does (IAM User Guide, "Policy evaluation logic" and "IAM JSON policy elements:
@@ -20,6 +19,9 @@ public final class Policy {
     private static final Pattern KEY = Pattern.compile("aws:(RequestTag|ResourceTag)/.+|aws:TagKeys|aws:RequestedRegion"
             + "|ec2:CreateAction|ec2:SnapshotLockDuration|kms:ViaService|kms:GrantIsForAWSResource"
             + "|kms:EncryptionContext:aws:s3:arn");
+    /** A character that stands for itself (IAM User Guide, "Variables and tags", "Special characters"). */
+    private static final Pattern SPECIAL = Pattern.compile("\\$\\{([*?$])}");
+    private static final Pattern PART = Pattern.compile(SPECIAL + "|[*?]|[^*?$]+|\\$");
 
     private record Condition(String set, String operator, String key, List<String> values) {
 
@@ -30,7 +32,6 @@ public final class Policy {
             String set = parts.group(1) == null ? "" : parts.group(1);
             // Only a set operator compares a key that has several values.
             require(!set.isEmpty() == key.equals("aws:TagKeys") || parts.group(2).equals("Null"), operator + " on " + key);
-            values.forEach(value -> require(!value.contains("${"), "the policy variable in " + value));
             return new Condition(set, parts.group(2), key, values);
         }
 
@@ -47,7 +48,7 @@ public final class Policy {
                 case "StringLike" -> isLike(value, found);
                 case "NumericEquals" -> Double.parseDouble(found) == Double.parseDouble(value);
                 case "NumericLessThanEquals" -> Double.parseDouble(found) <= Double.parseDouble(value);
-                default -> value.equals(found);
+                default -> SPECIAL.matcher(value).replaceAll("$1").equals(found);
             });
         }
     }
@@ -93,8 +94,11 @@ public final class Policy {
     }
 
     private static boolean isLike(String pattern, String text) {
-        return text.matches(Stream.of(pattern.split("(?<=[*?])|(?=[*?])")).map(part ->
-                part.equals("*") ? "(?s:.*)" : part.equals("?") ? "(?s:.)" : Pattern.quote(part)).collect(Collectors.joining()));
+        return text.matches(PART.matcher(pattern).results().map(part -> switch (part.group()) {
+            case "*" -> "(?s:.*)";
+            case "?" -> "(?s:.)";
+            default -> Pattern.quote(part.group(1) == null ? part.group() : part.group(1));
+        }).collect(Collectors.joining()));
     }
 
     private static void require(boolean modelled, String what) {
@@ -118,6 +122,7 @@ public final class Policy {
         require(value != null, "a statement without an action or a resource");
         return list(value).stream().map(text -> {
             require(text instanceof String, "this value instead of a string: " + text);
+            require(!SPECIAL.matcher((String) text).replaceAll("_").contains("${"), "the policy variable in " + text);
             return (String) text;
         }).toList();
     }

@@ -1,0 +1,98 @@
+package aws;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import iam.Policy;
+import iam.Question;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.Worlds;
+
+import support.Harness;
+
+import java.util.List;
+import java.util.Map;
+
+/** What a printed policy does not allow, whatever names it is given. */
+class PolicyLimitsTest {
+    private static final String C = Worlds.CLUSTER;
+    private static final String SNAPSHOT = "arn:aws:ec2:eu-central-1::snapshot/snap-1";
+
+    private final Harness tool = new Harness(null);
+
+    private static Policy policy(Harness.Ran ran) {
+        assertEquals(0, ran.code(), ran.shown());
+        return Policy.of(ran.out());
+    }
+
+    private static Question onSnapshot(String action, String cluster) {
+        return new Question(
+                action,
+                SNAPSHOT,
+                Map.of(
+                        "aws:ResourceTag/etcd-ops/cluster", List.of(cluster),
+                        "aws:ResourceTag/etcd-ops/set", List.of("s1"),
+                        "aws:ResourceTag/etcd-ops/state", List.of("pruning")));
+    }
+
+    private static Question onObject(String action, String path) {
+        return new Question(action, "arn:aws:s3:::" + path, Map.of());
+    }
+
+    private static Question onClusterTag(String cluster) {
+        return new Question(
+                "ec2:DeleteTags",
+                "arn:aws:ec2:eu-central-1:123456789012:volume/vol-1",
+                Map.of("aws:TagKeys", List.of("kubernetes.io/cluster/" + cluster)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*", "*.mycompany.tld", "k?s.mycompany.tld", "${aws:username}", "${*}"})
+    void a_cluster_name_matches_only_itself(String name) {
+        Harness named = tool.with(Map.of("KOPS_CLUSTER_NAME", name, "KOPS_STATE_STORE", "s3://b"));
+        Policy prune = policy(named.prune("--keep-last", "1", "--yes", "--iam-policy"));
+        Policy fix = policy(named.fixTags("--yes", "--iam-policy"));
+        for (String cluster : List.of(name, C)) {
+            boolean isNamed = cluster.equals(name);
+            assertEquals(isNamed, prune.allows(onSnapshot("ec2:DeleteSnapshot", cluster)));
+            assertEquals(isNamed, fix.allows(onClusterTag(cluster)));
+            assertEquals(isNamed, fix.allows(onObject("s3:GetObject", "b/" + cluster + "/config")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"s3://*", "s3://stat?", "s3://${aws:username}"})
+    void a_bucket_matches_only_itself(String url) {
+        Harness.Ran read =
+                tool.with(Map.of("KOPS_STATE_STORE", url)).verify("--cluster", C, "--iam-policy");
+        for (Policy policy : List.of(policy(read), policy(export(tool, url)))) {
+            assertFalse(policy.allows(onObject("s3:ListBucket", "state")));
+            assertTrue(policy.allows(onObject("s3:ListBucket", url.substring("s3://".length()))));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "gs://other"})
+    void an_export_names_its_own_bucket_if_the_state_store_is_not_in_s3(String store) {
+        Policy policy = policy(export(tool.with(Map.of("KOPS_STATE_STORE", store)), "s3://state"));
+        assertTrue(policy.allows(onObject("s3:ListBucket", "state")));
+    }
+
+    private static Harness.Ran export(Harness tool, String url) {
+        return tool.inspect("--cluster", C, "--set", "s1", "--export", url, "--iam-policy");
+    }
+
+    @Test
+    void a_role_matches_only_itself() {
+        Map<String, List<String>> given =
+                Map.of(Permissions.ROLE, List.of("arn:aws:iam::123456789012:role/*/ops"));
+        String policy =
+                Permissions.policy(new Permissions.Task("fix-tags", "*", C, given)).toString();
+        assertTrue(policy.contains("arn:aws:iam::123456789012:role/${*}/ops"), policy);
+    }
+}
