@@ -146,6 +146,7 @@ public final class Permissions {
                     new If("String", "aws:ResourceTag/" + OwnTags.STATE, t -> List.of(OwnTags.PRUNING))), "ec2:DeleteSnapshot"),
 
             // A snapshot that is being made has no id yet. So this allows to copy from one, and not to make one.
+            // The Service Authorization Reference lists no aws:ResourceTag for CopySnapshot, so the source may be any snapshot.
             row("CopySnapshots", t -> changes(t, COPY), t -> List.of(t.arn("ec2", ":snapshot/snap-*")), List.of(),
                     "ec2:CopySnapshot"),
             row("MakeCopies", t -> changes(t, COPY), Permissions::copies, List.of(TO_BE_OURS), "ec2:CopySnapshot"),
@@ -201,10 +202,16 @@ public final class Permissions {
             row("ReadSnapshots", t -> t.is(INSPECT) && !t.has("--file"), Permissions::snapshots,
                     List.of(new If("String", "aws:ResourceTag/" + OwnTags.CLUSTER, t -> t.has("--set") ? cluster(t) : List.of()),
                             OF_SET), "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
-            // With --inspect, the newest snapshot of each volume is read, whoever took it.
-            row("ReadSnapshots", Permissions::readsData, t -> List.of(t.arn("ec2", ":snapshot/*")), List.of(),
+            // The tags by which Ec2Queries.snapshotsOfSets searches (EBS User Guide, "Control access to EBS direct APIs using IAM").
+            row("ReadSnapshotSets", t -> t.is(VERIFY_SETS) && readsData(t), Permissions::snapshots,
+                    List.of(new If("String", "aws:ResourceTag/" + OwnTags.CLUSTER, t -> t.cluster().isEmpty() ? List.of() : cluster(t)),
+                            new If("String", "aws:ResourceTag/" + OwnTags.SET, t -> List.of(ANY))),
                     "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
-            row("DecryptSnapshots", Permissions::decrypts, Permissions::keys, List.of(),
+            // With --inspect, the newest snapshot of each volume is read, whoever took it.
+            row("ReadSnapshots", t -> !t.is(VERIFY_SETS) && readsData(t), t -> List.of(t.arn("ec2", ":snapshot/*")), List.of(),
+                    "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
+            // The EBS direct APIs reach KMS as EC2 (AWS Managed Policy Reference, AmazonInspector2AgentlessServiceRolePolicy).
+            row("DecryptSnapshots", Permissions::decrypts, Permissions::keys, List.of(BY_EC2),
                     "kms:Decrypt"));
 
     private Permissions() {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import iam.Policy;
 import iam.Question;
 
@@ -22,6 +24,7 @@ import java.util.Map;
 class PolicyLimitsTest {
     private static final String C = Worlds.CLUSTER;
     private static final String SNAPSHOT = "arn:aws:ec2:eu-central-1::snapshot/snap-1";
+    private static final String KEY = "arn:aws:kms:eu-central-1:123456789012:key/1";
 
     private final Harness tool = new Harness(null);
 
@@ -94,5 +97,39 @@ class PolicyLimitsTest {
         String policy =
                 Permissions.policy(new Permissions.Task("fix-tags", "*", C, given)).toString();
         assertTrue(policy.contains("arn:aws:iam::123456789012:role/${*}/ops"), policy);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--inspect", "--start"})
+    void verify_snapshots_reads_only_the_snapshot_sets_of_its_cluster(String option) {
+        Policy one = policy(tool.verifySnapshots("--cluster", C, option, "--iam-policy"));
+        Policy all = policy(tool.verifySnapshots(option, "--iam-policy"));
+        for (String action : List.of("ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock")) {
+            assertTrue(one.allows(onSnapshot(action, C)));
+            assertFalse(one.allows(onSnapshot(action, "other.tld")));
+            assertTrue(all.allows(onSnapshot(action, "other.tld")));
+            assertFalse(all.allows(new Question(action, SNAPSHOT, Map.of())));
+        }
+    }
+
+    @Test
+    void a_recovery_reads_the_snapshots_of_other_tools() {
+        Permissions.Task recover = new Permissions.Task("recover", Worlds.REGION, C, Map.of());
+        Policy policy =
+                Policy.of(new ObjectMapper().valueToTree(Permissions.policy(recover)).toString());
+        assertTrue(policy.allows(new Question("ebs:GetSnapshotBlock", SNAPSHOT, Map.of())));
+    }
+
+    @Test
+    void a_reader_of_snapshots_decrypts_only_through_ec2() {
+        Policy policy = policy(tool.verify("--cluster", C, "--inspect", "--iam-policy"));
+        assertTrue(policy.allows(decryptVia("ec2")));
+        assertFalse(policy.allows(decryptVia("secretsmanager")));
+        assertFalse(policy.allows(new Question("kms:Decrypt", KEY, Map.of())));
+    }
+
+    private static Question decryptVia(String service) {
+        String via = service + ".eu-central-1.amazonaws.com";
+        return new Question("kms:Decrypt", KEY, Map.of("kms:ViaService", List.of(via)));
     }
 }

@@ -183,7 +183,7 @@ final class Access {
         }
         ask("ebs:" + action, arn(snapshot.id()), tags(snapshot.id()));
         if (action.equals("GetSnapshotBlock") && isOfCustomer(snapshot.kmsKeyId())) {
-            ask("kms:Decrypt", snapshot.kmsKeyId(), Map.of());
+            ask("kms:Decrypt", snapshot.kmsKeyId(), viaEc2());
         }
     }
 
@@ -203,7 +203,12 @@ final class Access {
 
     private boolean may(Stream<String> actions, String key) {
         return !isOfCustomer(key) || actions.allMatch(action -> denial(question(
-                "kms:" + action, key, Map.of("kms:ViaService", List.of("ec2." + account.region + ".amazonaws.com")))).isEmpty());
+                "kms:" + action, key, viaEc2())).isEmpty());
+    }
+
+    /** Also for the EBS direct APIs (AWS Managed Policy Reference, AmazonInspector2AgentlessServiceRolePolicy). */
+    private Map<String, List<String>> viaEc2() {
+        return Map.of("kms:ViaService", List.of("ec2." + account.region + ".amazonaws.com"));
     }
 
     /** The policy of the account's own key for EBS lets everybody in who may use EBS. */
