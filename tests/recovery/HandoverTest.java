@@ -1,5 +1,6 @@
 package recovery;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -73,6 +74,33 @@ class HandoverTest extends ModelFixture {
         outage.recover(command).mustEnd("done", 0);
 
         assertEquals(Combination.keys(Combination.ALL + 1), outage.keys());
+    }
+
+    /** Another user can create it first, if $EVIDENCE is a shared folder. */
+    @Test
+    void a_folder_that_others_can_enter_is_not_read_written_or_deleted() throws IOException {
+        List<Path> before = kept();
+        Files.setPosixFilePermissions(before.get(0), PosixFilePermissions.fromString("rwxrwxrwx"));
+
+        assertTrue(outage.recover().err().contains("Reading"));
+
+        assertEquals(before, kept().stream().filter(f -> f.startsWith(before.get(0))).toList());
+    }
+
+    @Test
+    void a_link_from_a_node_does_not_lead_to_files_of_this_machine() {
+        change("a", data -> data.with(Combination.keys(Combination.ALL + 1)));
+        outage.nodes
+                .on("fetch_member")
+                .after(
+                        call -> {
+                            Path link = Path.of(call.argument(0), "data", "link");
+                            assertDoesNotThrow(() -> Files.createSymbolicLink(link, home));
+                        });
+
+        Harness.Ran ran = outage.recover();
+
+        assertTrue(ran.shown().contains("the node sent a link or a special file"), ran.shown());
     }
 
     @Test

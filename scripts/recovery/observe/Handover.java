@@ -6,6 +6,8 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import etcd.PrivateFolder;
+
 import report.Report;
 
 import java.io.IOException;
@@ -27,7 +29,8 @@ import java.util.zip.CheckedOutputStream;
 /**
  * Passes what a plan has read to the next run, through the evidence folder. An entry is a JSON
  * value and perhaps files, under a key that changes whenever its source does. An entry that is
- * missing, damaged or from another release is simply read again.
+ * missing, damaged or from another release is simply read again. Other users may be able to write
+ * to the evidence folder, so only a private folder in it is read, written or deleted.
  */
 final class Handover {
     private static final ObjectMapper JSON =
@@ -54,7 +57,7 @@ final class Handover {
         earlier =
                 folders.all().stream()
                         .map(folder -> folder.resolve(name))
-                        .filter(Files::isDirectory)
+                        .filter(PrivateFolder::isPrivate)
                         .toList();
     }
 
@@ -92,6 +95,9 @@ final class Handover {
     /** Moves all entries into the evidence folder. Returns their folder if it has a database. */
     Optional<Path> store(Path evidence) throws IOException {
         Path folder = evidence.resolve(name);
+        if (entries.isEmpty() || !createPrivate(folder)) {
+            return Optional.empty();
+        }
         try {
             for (Map.Entry<String, Entry<?>> entry : entries.entrySet()) {
                 store(entry.getValue(), folder.resolve(nameOf(entry.getKey())));
@@ -107,10 +113,20 @@ final class Handover {
                                         .anyMatch(entry -> entry.files.isPresent()));
     }
 
+    private static boolean createPrivate(Path folder) {
+        try {
+            Files.createDirectories(
+                    folder,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
+            return PrivateFolder.isPrivate(folder);
+        } catch (IOException noRoom) {
+            return false;
+        }
+    }
+
     private static void store(Entry<?> entry, Path stored) throws IOException {
-        Files.createDirectories(
-                stored,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(stored);
         JSON.writeValue(stored.resolve(FACTS).toFile(), entry.facts);
         if (entry.files.isPresent()) {
             move(entry.files.get(), stored.resolve(FILES));

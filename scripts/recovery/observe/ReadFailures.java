@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Decides whether a failed read counts against the copy, or only against this attempt. */
 public final class ReadFailures {
@@ -60,6 +61,22 @@ public final class ReadFailures {
                     ProblemCode.COPY_UNREAD,
                     "Cannot copy " + location + ": " + failure.get() + "." + hint);
         }
+        if (!hasOnlyFiles(folder)) {
+            throw new Halt(
+                    ProblemCode.COPY_UNREAD,
+                    "Cannot copy " + location + ": the node sent a link or a special file.");
+        }
         return folder;
+    }
+
+    /** member_files sends only regular files. A link would lead to the files of this machine. */
+    private static boolean hasOnlyFiles(Path folder) throws IOException {
+        try (Stream<Path> others =
+                Files.find(
+                        folder,
+                        Integer.MAX_VALUE,
+                        (path, found) -> found.isSymbolicLink() || found.isOther())) {
+            return others.findAny().isEmpty();
+        }
     }
 }
