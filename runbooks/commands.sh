@@ -43,11 +43,29 @@ run_aws() ( # service, argument...
     aws "$@" ${url:+"--endpoint-url=$url"}
 )
 
+# Prints a name for a filter or a query of the AWS CLI. A wildcard, a comma or a quote would widen the search, so each becomes a
+# character that is in no name of kops or AWS.
+search_term() { # name
+    printf %s "$1" | sed 's/[][{}*?,="'\''\\]/~/g'
+}
+
+cluster_filter() {
+    echo "Name=tag:KubernetesCluster,Values=$(search_term "$KOPS_CLUSTER_NAME")"
+}
+
+zone_filter() { # zone
+    echo "Name=availability-zone,Values=$(search_term "$1")"
+}
+
+etcd_tag() {
+    echo "k8s.io/etcd/$(search_term "${ETCD:-main}")"
+}
+
 # Prints the control-plane nodes, of all zones or of one. A node that somebody stopped counts too: it may start again.
 nodes() { # [zone]
     run_aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
-        "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master \
-        Name=instance-state-name,Values=pending,running,stopping,stopped ${1:+"Name=availability-zone,Values=$1"}
+        "$(cluster_filter)" Name=tag-key,Values=k8s.io/role/master \
+        Name=instance-state-name,Values=pending,running,stopping,stopped ${1:+"$(zone_filter "$1")"}
 }
 
 # Prints the nodes that run only an API server (kops v1.36.2, pkg/model/context.go), but only if the given nodes are the whole running
@@ -57,7 +75,7 @@ dedicated_api_nodes() ( # node...
     [ -z "${NO_API_NODES:-}" ] || exit 0
     roles=$(run_aws ec2 describe-instances --output text \
         --query "Reservations[].Instances[].[InstanceId, Tags[?Key=='k8s.io/role/apiserver'].Key | [0]]" --filters \
-        "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master,k8s.io/role/apiserver \
+        "$(cluster_filter)" Name=tag-key,Values=k8s.io/role/master,k8s.io/role/apiserver \
         Name=instance-state-name,Values=running) || exit
     printf '%s\n' "$roles" | awk -v named=" $* " '
         index(named, " " $1 " ") { next }
@@ -127,6 +145,8 @@ select_link() { # node
 
 # Ensures that there is a connection to a node. Otherwise it lists what was tried, and exits 255 like ssh.
 connect() ( # node
+    # The name becomes part of a path, and ssh puts it into a ProxyCommand unquoted.
+    case $1 in '' | -* | *[!A-Za-z0-9@:._-]*) printf '%s\n' "$(shell_words "$1") is not an instance ID" >&2 && exit 255 ;; esac
     node=$1 && select_link "$1" && (umask 077 && mkdir -p "$ETCD_OPS_SSH") || exit 255
     if [ -s "$link.route" ] && read -r host user <"$link.route"; then
         [ ! -e "$link.unshared" ] || exit 0
@@ -204,8 +224,8 @@ log_in() ( # host, user of a temporary key or '', ssh option...
     esac
     close_socket "$link.socket"
     # The connection outlives this function, so it must not inherit a pipe that somebody reads to its end.
-    (is_login=yes && node_script "$node" echo logged-in) | ssh "$host" "$@" -oConnectTimeout=$seconds -oServerAliveInterval=10 -oServerAliveCountMax=3 \
-        -oUpdateHostKeys=no -oControlMaster=auto -oControlPersist=10m -oControlPath="$link.socket" sudo sh >"$link.log" 2>&1
+    (is_login=yes && node_script "$node" echo logged-in) | node_ssh "$host" "$@" -oConnectTimeout=$seconds -oServerAliveInterval=10 \
+        -oServerAliveCountMax=3 -oUpdateHostKeys=no -oControlMaster=auto -oControlPersist=10m -oControlPath="$link.socket" sudo sh >"$link.log" 2>&1
     code=$?
     if [ $code = 0 ] && grep -q logged-in "$link.log"; then
         [ -S "$link.socket" ] || : >"$link.unshared" # this ssh cannot share a connection
@@ -222,6 +242,29 @@ log_in() ( # host, user of a temporary key or '', ssh option...
     case $said in *'Permission denied'*) exit 2 ;; *) exit 1 ;; esac
 )
 
+# Root on a node could use a forwarded agent to log in elsewhere as you.
+node_ssh() ( # host, argument...
+    host=$1 && shift
+    exec ssh "$host" -oForwardAgent=no -oForwardX11=no "$@"
+)
+
+# Prints shell text in which each argument is one word, whatever it contains.
+shell_words() ( # word...
+    quote="'" separator=
+    for word; do
+        case $word in
+            '' | '='* | *[!A-Za-z0-9_@%+=:,./-]*)
+                rest=$word word=
+                while [ "${rest#*"$quote"}" != "$rest" ]; do
+                    word="$word${rest%%"$quote"*}'\\''" rest=${rest#*"$quote"}
+                done
+                word="'$word$rest'"
+                ;;
+        esac
+        printf %s "$separator$word" && separator=' '
+    done
+)
+
 one_line() { # text
     printf %s "$1" | tr -s '\r\n' '  ' | sed 's/^ //; s/ $//'
 }
@@ -229,8 +272,9 @@ one_line() { # text
 # A login leaves the functions in the node's /run, and prints their path. Later commands on that connection only name it. `recover` sets
 # ETCD_OPS_FRAMED for a question whose answer must be complete.
 node_script() ( # instance, command...
-    case $1 in i-*) echo "EXPECTED_INSTANCE=$1" ;; esac
-    echo "INSTANCE=$1 KEEP_OTHER_ETCDS=${keep_other_etcds:-} RUN=${ETCD_OPS_RUN:-}" && shift
+    case $1 in i-*) printf 'EXPECTED_INSTANCE=%s\n' "$(shell_words "$1")" ;; esac
+    printf 'INSTANCE=%s KEEP_OTHER_ETCDS=%s RUN=%s\n' "$(shell_words "$1")" "${keep_other_etcds:+yes}" "$(shell_words "${ETCD_OPS_RUN:-}")"
+    shift
     stored=/run/etcd-ops/functions-$(cksum <"$etcd_ops_folder/runbooks/on-a-node.sh" | cut -d ' ' -f 1)
     if [ -z "${is_login:-}" ] && [ -S "$link.socket" ] && grep -qsx "$stored" "$link.log"; then
         echo ". $stored"
@@ -242,17 +286,33 @@ node_script() ( # instance, command...
         echo "(umask 077 && mkdir -p ${stored%/*} && cat >$stored.\$\$ && mv $stored.\$\$ $stored && echo $stored) 2>/dev/null <<'FUNCTIONS'"
         cat "$etcd_ops_folder/runbooks/on-a-node.sh" && echo FUNCTIONS
     fi
-    printf '%s\n' "ETCD=${ETCD:-main}; ${ETCD_OPS_FRAMED:+framed }$*"
+    printf '%s\n' "ETCD=$(shell_words "${ETCD:-main}"); ${ETCD_OPS_FRAMED:+framed }$*"
 )
 
-# Runs a command of on-a-node.sh, or any other command, as root on a node.
+# `recover` and the functions in this file reach a node through these three, so that no value from a tag, a backup or another node is
+# read as shell text there. They correspond to on_node, repeatably_on_node and on_nodes.
+call_node() { # node, program, argument...
+    on_node "$1" "$(shift && shell_words "$@")"
+}
+
+call_node_repeatably() { # node, program, argument...
+    repeatably_on_node "$1" "$(shift && shell_words "$@")"
+}
+
+call_nodes() { # node..., --, program, argument...
+    called_nodes=
+    while [ "$1" != -- ]; do called_nodes="$called_nodes $1" && shift; done
+    on_nodes "$(shift && shell_words "$@")" $called_nodes
+}
+
+# Runs shell text that a person has written as root on a node. The text can use the functions of on-a-node.sh.
 on_node() ( # node, command...
     connect "$1" && on_connected_node "$@"
 )
 
 on_connected_node() ( # node, command...
     select_link "$1" && read -r host user <"$link.route" || exit
-    node_script "$@" | ssh "$host" -oControlMaster=no -oControlPath="$link.socket" -oBatchMode=yes -oConnectTimeout=30 sudo sh
+    node_script "$@" | node_ssh "$host" -oControlMaster=no -oControlPath="$link.socket" -oBatchMode=yes -oConnectTimeout=30 sudo sh
 )
 
 # Like on_node, but repeats the command if the connection drops. Only for commands that are safe to run twice.
@@ -302,7 +362,7 @@ at_address() ( # [instance=]address, command...
     if [ "$address" = None ] || grep -qsF "$address " "$link.route"; then
         on_node "$instance" "$@"
     else
-        node_script "$instance" "$@" | ssh "$address" -oConnectTimeout=30 sudo sh
+        node_script "$instance" "$@" | node_ssh "$address" -oConnectTimeout=30 sudo sh
     fi
 )
 
@@ -316,7 +376,7 @@ on_any_node() { # command...
 # Checks that ssh and sudo work on all these nodes. It changes nothing.
 check_access() ( # node...
     are_named "$@" || exit
-    on_nodes 'echo logged-in' "$@" >/dev/null || [ -n "$failed_jobs" ] || exit
+    call_nodes "$@" -- echo logged-in >/dev/null || [ -n "$failed_jobs" ] || exit
     for node; do
         case $failed_jobs in *" $node:"*) ;; *) echo "$node: ssh and sudo work" ;; esac
     done
@@ -328,14 +388,14 @@ check_access() ( # node...
 # Prints the state of a node for `recover`, and how it was reached.
 describe_node() ( # node, [--no-wait], etcd cluster...
     node=$1 && shift
-    repeatably_on_node "$node" describe_here "$@" && select_link "$node" && read -r host user <"$link.route" || exit
+    call_node_repeatably "$node" describe_here "$@" && select_link "$node" && read -r host user <"$link.route" || exit
     echo "temporary_key_user=$user"
 )
 
 # Prints the hanging etcd volumes of those nodes to which a connection is open.
 hanging_volumes() ( # node...
     connected=$(for node; do select_link "$node" && [ ! -s "$link.route" ] || echo "$node"; done)
-    on_nodes probe_volumes $connected 2>/dev/null | sed -n 's/ hangs$//p'
+    call_nodes $connected -- probe_volumes 2>/dev/null | sed -n 's/ hangs$//p'
 )
 
 # Fails if this machine lacks a program that these commands need.
@@ -354,7 +414,7 @@ can_detach() ( # volume
 nodes_have_booted() ( # [node...]
     all=$*
     [ -n "$all" ] || all=$(runs_node '*') || exit
-    on_nodes 'check_manifest etcd-main' $all
+    call_nodes $all -- check_manifest etcd-main
 )
 
 # A folder that exists keeps its mode: it may be one that others use.
@@ -368,7 +428,7 @@ save_members() ( # node...
     umask 077
     failed=0 saved=
     for node; do
-        if ! process=$(on_node "$node" etcd_process); then
+        if ! process=$(call_node "$node" etcd_process); then
             echo "$node: ${ETCD:-main} was NOT saved because the node could not be queried. See runbooks/node-access.md" >&2 && failed=1
         elif [ -z "$process" ]; then
             echo "$node: etcd ${ETCD:-main} is not running, so there is nothing to copy"
@@ -384,13 +444,15 @@ save_members() ( # node...
 )
 
 # An earlier copy is never replaced: it may hold writes that the member has lost since.
-save_copy() { # node, command, extension
-    part=$(mktemp "$EVIDENCE/.part.XXXXXX") || return
-    on_node "$1" "$2" >"$part" && [ -s "$part" ] || { rm -f "$part" && return 1; }
+save_copy() ( # node, command, extension
+    part=$(mktemp "$EVIDENCE/incomplete-copy.XXXXXX") || exit
+    trap 'rm -f "$part"' EXIT
+    trap 'rm -f "$part"; exit 130' INT TERM HUP
+    call_node "$1" "$2" >"$part" && [ -s "$part" ] || exit 1
     copy=$EVIDENCE/$1-${ETCD:-main}.$3
     [ ! -e "$copy" ] || copy=${copy%.*}-$(date -u +%H%M%S)-${part##*.}.$3
     mv "$part" "$copy" && echo "saved $copy"
-}
+)
 
 # Without a node, AWS was not asked or has none. Then a command must not look as if it had done its work.
 are_named() { # [node...]
@@ -482,7 +544,7 @@ check_backup() ( # backup store, backup, node...
     version=$(run_aws s3 cp "$backup/_etcd_backup.meta" - | jq -r .etcdVersion) && [ -n "$version" ] &&
         run_aws s3 cp "$backup/etcd.backup.gz" - | gzip -t || { echo "Cannot read the backup $backup" >&2 && exit 1; }
     case $version in 3.[0-5].*) ;; *) check_kops_version "$store" "$version" || exit ;; esac
-    for node; do on_node "$node" can_restore "${version%.*}" || exit; done
+    for node; do call_node "$node" can_restore "${version%.*}" || exit; done
 )
 
 # These versions of kops have etcd 3.6, and an etcd-manager that restores with `etcdctl snapshot restore`, which etcd 3.6 has
@@ -500,7 +562,7 @@ check_kops_version() { # backup store, etcd version
 
 # A leader reads commands only when it starts.
 reload_managers() ( # node...
-    for node; do on_node "$node" "end_pods etcd-manager-${ETCD:-main} >/dev/null && start_here etcd" || exit; done
+    for node; do call_node "$node" end_pods "etcd-manager-${ETCD:-main}" >/dev/null && call_node "$node" start_here etcd || exit; done
 )
 
 # Deletes a restore command of etcd-manager. Its leader may have begun: the data of all members is moved away then, and the next
@@ -508,7 +570,7 @@ reload_managers() ( # node...
 cancel_restore() { # backup
     store=$(backup_store) && all=$(nodes) && stop_etcd $all || return
     # Only now are the volumes final: a leader can begin the restore until it is stopped.
-    noted=$(on_nodes noted_volumes $all) && volumes=$(etcd_volumes) && cancelled=$(pending_restores "$store") ||
+    noted=$(call_nodes $all -- noted_volumes) && volumes=$(etcd_volumes) && cancelled=$(pending_restores "$store") ||
         { echo "It is unknown whether the restore has begun. Do not start etcd. Run cancel_restore again" >&2 && return 1; }
     etcd-manager-ctl --backup-store="$store" delete-command "$1" || return
     # A wrong name deletes nothing, and is no error.
@@ -519,7 +581,7 @@ cancel_restore() { # backup
 
 etcd_volumes() {
     run_aws ec2 describe-volumes --output text --query 'Volumes[].[VolumeId]' \
-        --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}"
+        --filters "$(cluster_filter)" "Name=tag-key,Values=$(etcd_tag)"
 }
 
 # A trashcan from over a day before the command is that of an earlier restore or upgrade. The day allows for a wrong clock, and for
@@ -573,7 +635,7 @@ wait_for_etcd() ( # seconds, check, node...
     seconds=$1 check=$2 && shift 2
     until wait_until "$seconds" $check "$@"; do
         [ $? = 1 ] || exit 75
-        progress=$(on_nodes report_loading "$@")
+        progress=$(call_nodes "$@" -- report_loading)
         case $progress in *'still loading'*) printf '%s\n' "$progress" >&2 ;; *) exit 1 ;; esac
     done
 )
@@ -583,11 +645,11 @@ wait_for_etcd() ( # seconds, check, node...
 stop_etcd() { # node...
     are_named "$@" && volumes=$(attached_volumes "$@") && dedicated=$(dedicated_api_nodes "$@") || return
     check_access "$@" $dedicated >/dev/null || return
-    on_nodes stop_api_server $dedicated || report_failures 'was NOT stopped' || return
+    call_nodes $dedicated -- stop_api_server || report_failures 'was NOT stopped' || return
     # etcd-manager attaches a free volume at any time until it is stopped, so the list is read again afterwards.
     in_error=
     for _round in 1 2 3; do
-        stop_nodes "$(one_line "stop_here $volumes")" "$@" || return
+        stop_nodes "$(shell_words stop_here $volumes)" "$@" || return
         for volume in $volumes; do
             # EC2 refuses to detach a volume that an earlier run has detached already.
             run_aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' || is_free_or_in_error "$volume" || return
@@ -607,27 +669,27 @@ stop_etcd() { # node...
 # Stops the API servers of these nodes. etcd keeps running.
 stop_api_servers() { # node...
     are_named "$@" && dedicated=$(dedicated_api_nodes "$@") || return
-    on_nodes stop_api_server "$@" $dedicated || report_failures 'was NOT stopped'
+    call_nodes "$@" $dedicated -- stop_api_server || report_failures 'was NOT stopped'
 }
 
 # Stops etcd and the API server on these nodes. Unlike stop_etcd, it leaves the volumes mounted.
 pause_etcd() { # node...
     are_named "$@" || return
-    on_nodes stop_here "$@" || report_failures 'was NOT stopped'
+    call_nodes "$@" -- stop_here || report_failures 'was NOT stopped'
 }
 
 # Succeeds if each of these nodes has mounted a volume of etcd $ETCD.
 have_mounted() ( # node...
     are_named "$@" && volumes=$(attached_volumes "$@") || exit
-    on_nodes "has_mounted $(printf '%s\n' "$volumes" | xargs)" "$@" || exit
+    call_nodes "$@" -- has_mounted $volumes || exit
     echo "The volumes of ${ETCD:-main} are mounted"
 )
 
-# Runs a command in the inbox on a node's volume, with this function's input. on_node cannot, because its input is the script.
+# Runs a command in the inbox on a node's volume, with this function's input. call_node cannot, because its input is the script.
 pipe_to_inbox() ( # node, volume, command
-    inbox=$(on_node "$1" open_inbox "$2" </dev/null) && select_link "$1" && read -r host user <"$link.route" || exit
-    ssh "$host" -oControlMaster=no -oControlPath="$link.socket" -oBatchMode=yes -oConnectTimeout=30 \
-        "sudo sh -c 'umask 077 && cd $inbox && $3'"
+    inbox=$(call_node "$1" open_inbox "$2" </dev/null) && select_link "$1" && read -r host user <"$link.route" || exit
+    node_ssh "$host" -oControlMaster=no -oControlPath="$link.socket" -oBatchMode=yes -oConnectTimeout=30 \
+        "$(shell_words sudo sh -c "umask 077 && cd $(shell_words "$inbox") && $3")"
 )
 
 # Not every shell of a workstation can read all of on-a-node.sh.
@@ -643,7 +705,7 @@ send_back() ( # node, volume, folder, database in it, other paths in it...
     { head -c $start "$folder/$database" && tail -c 32 "$folder/$database"; } >"$folder/ends" || exit
     COPYFILE_DISABLE=1 tar -czf "$folder/rest.tgz" --exclude "$database" -C "$folder" ends "$@" &&
         pipe_to_inbox "$node" "$volume" 'tar -xzf -' <"$folder/rest.tgz" &&
-        on_node "$node" assemble_database "$volume" "$database" $start "$sum"
+        call_node "$node" assemble_database "$volume" "$database" $start $sum
 )
 
 # Sends a compressed etcd snapshot to a node, and restores it next to the member's data. `recover` sets ETCD_OPS_ORIGIN if the database
@@ -655,7 +717,7 @@ stage_database() ( # file, node, volume, the other arguments of stage_member...
         member) send_back_unpacked "$node" "$1" "$file" ;;
         *) false ;;
     esac || { size=$(wc -c <"$file") && metered_to "$node" $size <"$file" | pipe_to_inbox "$node" "$1" 'gzip -dc >db'; } || exit
-    on_node "$node" stage_member "$@"
+    call_node "$node" stage_member "$@"
 )
 
 send_back_unpacked() ( # node, volume, file
@@ -673,23 +735,23 @@ replay_member() ( # folder, file, node, volume, version
         { COPYFILE_DISABLE=1 tar -b 128 -cf - -C "$1" data || : >"$1/failed"; } | { metered_to "$3" $((kib * 1024)) || : >"$1/failed"; } |
             gzip -1 | pipe_to_inbox "$3" "$4" 'tar -xzf -' && [ ! -e "$1/failed" ] || exit
     fi
-    on_node "$3" replay_inbox "$4" "$5" >"$2"
+    call_node "$3" replay_inbox "$4" "$5" >"$2"
 )
 
 # Writes a compressed etcd snapshot of a running member.
 fetch_database() { # file, node
-    on_node "$2" save_data gzip -1 >"$1"
+    call_node "$2" save_data gzip -1 >"$1"
 }
 
 # Writes a member's last two WAL files to FOLDER/2.gz and FOLDER/1.gz. The newest one may have no entry yet.
 fetch_wal() ( # folder, node, volume, token
-    for number in 2 1; do on_node "$2" wal_file "$3" "$4" $number >"$1/$number.gz" || exit; done
+    for number in 2 1; do call_node "$2" wal_file "$3" "$4" $number >"$1/$number.gz" || exit; done
 )
 
 # Copies a member's files to FOLDER/data.
 fetch_member() { # folder, node, volume, token, [wal or snap]
     mkdir "$1/data" || return
-    { on_node "$2" member_files "$3" "$4" ${5:-} && : >"$1/complete"; } | tar -xzf - -C "$1/data" && rm "$1/complete" 2>/dev/null
+    { call_node "$2" member_files "$3" "$4" ${5:-} && : >"$1/complete"; } | tar -xzf - -C "$1/data" && rm "$1/complete" 2>/dev/null
 }
 
 # Stops all nodes at once. Those on which another etcd cluster must be restarted, to release the volume, then follow one at a time.
@@ -712,10 +774,11 @@ report_failures() ( # what happened to the nodes in $failed_jobs
     exit 1
 )
 
-# Prints the volumes of etcd $ETCD that are attached to these nodes.
+# Prints the volumes of etcd $ETCD that are attached to these nodes. ETCD='*' means all etcd clusters.
 attached_volumes() { # node...
+    if [ "${ETCD:-}" = '*' ]; then tag_pattern='k8s.io/etcd/*'; else tag_pattern=$(etcd_tag); fi
     run_aws ec2 describe-volumes --output text --query 'Volumes[].[VolumeId]' --filters \
-        "Name=attachment.instance-id,Values=$(printf %s "$*" | tr ' ' ,)" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}"
+        "Name=attachment.instance-id,Values=$(printf %s "$*" | tr ' ' ,)" "Name=tag-key,Values=$tag_pattern"
 }
 
 volume_field() { # volume, field
@@ -762,7 +825,7 @@ start_api_servers() { # node...
 
 # Succeeds if the API server of each of these nodes reports ready. Otherwise it names the checks that fail.
 api_servers_ready() ( # node...
-    are_named "$@" && on_nodes api_ready "$@" && echo "$#/$# API servers are ready"
+    are_named "$@" && call_nodes "$@" -- api_ready && echo "$#/$# API servers are ready"
 )
 
 # Restarts the API servers of these nodes, one after the other.
@@ -774,7 +837,7 @@ restart_api_servers() { # node...
 restart_kubelets() ( # node...
     are_named "$@" || exit
     failed_jobs=
-    for node; do on_node "$node" restart_kubelet || failed_jobs="$failed_jobs $node:$?"; done
+    for node; do call_node "$node" restart_kubelet || failed_jobs="$failed_jobs $node:$?"; done
     [ -z "$failed_jobs" ] || report_failures 'did NOT restart its kubelet'
 )
 
@@ -790,8 +853,8 @@ start_and_join() { # node...
 
 # Fails if these nodes cannot form a quorum, even together with the other nodes that hold a volume. The members are listed in the tags.
 check_quorum() ( # node...
-    tags=$(run_aws ec2 describe-volumes --output text --query "Volumes[].Tags[?Key=='k8s.io/etcd/${ETCD:-main}'][].[Value]" \
-        --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" "Name=tag-key,Values=k8s.io/etcd/${ETCD:-main}") || exit
+    tags=$(run_aws ec2 describe-volumes --output text --query "Volumes[].Tags[?Key=='$(etcd_tag)'][].[Value]" \
+        --filters "$(cluster_filter)" "Name=tag-key,Values=$(etcd_tag)") || exit
     members=$(printf '%s\n' "$tags" | awk -F , '{ print NF }' | sort -n | head -n 1) # if the tags disagree, refuse the least
     named=$(printf '%s\n' "$@" | sort -u)
     count=$(($(printf '%s\n' "$named" | wc -l))) quorum=$((members / 2 + 1))
@@ -817,7 +880,7 @@ explain_failed_wait() { # exit status of wait_for_etcd, node...
 }
 
 report_no_leader() { # node...
-    for node; do echo "Last log lines on $node:" && on_node "$node" log_here 3; done >&2
+    for node; do echo "Last log lines on $node:" && call_node "$node" log_here 3; done >&2
     echo "${ETCD:-main} has no leader. Do NOT run restore-backup, even if the log tells you to. See runbooks/restore-troubleshooting.md, No leader" >&2
     return 1
 }
@@ -825,10 +888,10 @@ report_no_leader() { # node...
 # Commits a request if a member on these nodes waits for one; see report_blocked. It changes no key. The member that can do so may be
 # on another node. Every check for a member calls this when it fails, so that a wait needs only to repeat the check.
 unblock_members() ( # node...
-    blocked=$(on_nodes report_blocked "$@" 2>/dev/null) || :
+    blocked=$(call_nodes "$@" -- report_blocked 2>/dev/null) || :
     [ -n "$blocked" ] || exit 0
     all=$(printf '%s\n' "$@" "$(runs_node '*')" | sort -u)
-    on_nodes 'commits 2s' $all >/dev/null 2>&1 || :
+    call_nodes $all -- commits 2s >/dev/null 2>&1 || :
 )
 
 # Succeeds when one of these nodes answers a read. etcd does so only when it has a leader.
@@ -836,7 +899,7 @@ has_leader() ( # node...
     are_named "$@" || exit
     errors=
     for node; do
-        if answer=$(on_node "$node" answers_read 2>&1); then
+        if answer=$(call_node "$node" answers_read 2>&1); then
             echo "${ETCD:-main} has a leader: $(printf '%s\n' "$answer" | tail -n 1) is serving reads" && exit
         fi
         errors=$(printf '%s\n' ${errors:+"$errors"} "$answer")
@@ -890,7 +953,7 @@ check_or_replace() ( # check, node...
     "$@" && exit
     [ -z "${ETCD_OPS_RUN:-}" ] || exit 1
     shift
-    [ -n "$(on_nodes empty_volumes "$@" 2>/dev/null)" ] || exit 1
+    [ -n "$(call_nodes "$@" -- empty_volumes 2>/dev/null)" ] || exit 1
     for node; do remove_lost_member "$node"; done
     sleep 5 # etcd-manager acts only every 10 s
     exit 1
@@ -912,7 +975,7 @@ remove_lost_member() ( # node
         *"(member $member)"*) keep "is serving from another one" ;;
     esac
     healthy=${serving%% *}
-    listed=$(on_node "$healthy" etcdctl member list) || exit
+    listed=$(call_node "$healthy" etcdctl member list) || exit
     # A member has no name until it has started, so this never finds one that etcd-manager is adding.
     id=$(printf '%s\n' "$listed" | member_id "$name")
     [ -n "$id" ] || { echo "$etcd: waiting for etcd-manager to add member $member" && exit; }
@@ -926,7 +989,7 @@ remove_lost_member() ( # node
 
     # If the volume is still empty after the id was read, the id cannot be that of a member which has joined on it.
     [ "$(empty_member "$1")" = "$member_tag" ] || exit 0
-    on_node "$healthy" etcdctl member remove "$id" >/dev/null && listed=$(on_node "$healthy" etcdctl member list) || exit
+    call_node "$healthy" etcdctl member remove "$id" >/dev/null && listed=$(call_node "$healthy" etcdctl member list) || exit
     case $listed in *"$id, "*) keep "etcd still lists $id after its removal" ;; esac
     echo "$etcd: removed the lost member $member ($id)"
 )
@@ -934,7 +997,7 @@ remove_lost_member() ( # node
 # Prints the configured etcd version if this node is known to lack it. The etcd-manager with the lowest member name leads, and adds
 # no member without that version (v3.0.20260707, pkg/controller/controller.go, verifyEtcdVersion).
 missing_version() ( # node
-    versions=$(on_node "$1" etcd_versions) && [ -n "$versions" ] && store=$(on_node "$1" manager_flag backup-store) || exit 0
+    versions=$(call_node "$1" etcd_versions) && [ -n "$versions" ] && store=$(call_node "$1" manager_flag backup-store) || exit 0
     version=$(run_aws s3 cp "${store%/}/control/etcd-cluster-spec" - | jq -r '.etcdVersion // empty')
     printf '%s\n' "$versions" | grep -qxF -e "$version" || echo "$version"
 )
@@ -942,9 +1005,9 @@ missing_version() ( # node
 # Removes a member from etcd, if it is listed. Its own etcd-manager must be stopped, or it may have joined again under this name.
 # A member that has never started is listed without a name, so only its peer URL finds it.
 remove_member() ( # serving node, member name such as etcd-a, [peer URL]
-    listed=$(on_node "$1" etcdctl member list) || exit
+    listed=$(call_node "$1" etcdctl member list) || exit
     id=$(printf '%s\n' "$listed" | member_id "$2" "${3:-}")
-    [ -z "$id" ] || on_node "$1" etcdctl member remove "$id"
+    [ -z "$id" ] || call_node "$1" etcdctl member remove "$id"
 )
 
 member_id() { # member name, [peer URL]; reads the output of etcdctl member list
@@ -954,12 +1017,12 @@ member_id() { # member name, [peer URL]; reads the output of etcdctl member list
 # Defragments these members one at a time, each only while all of them serve.
 defragment() ( # node...
     are_named "$@" || exit
-    for node; do wait_until 300 are_serving "$@" >/dev/null && on_node "$node" defragment_here || exit; done
+    for node; do wait_until 300 are_serving "$@" >/dev/null && call_node "$node" defragment_here || exit; done
     wait_until 300 are_serving "$@" >/dev/null
 )
 
 are_serving() { # node...
-    on_nodes answers_read "$@" || { unblock_members "$@" && return 1; }
+    call_nodes "$@" -- answers_read || { unblock_members "$@" && return 1; }
 }
 
 # Copies the end of each node's etcd log, and the kubelet's journal, to $EVIDENCE.
@@ -968,20 +1031,20 @@ save_logs() ( # node...
     umask 077
     time=$(date -u +%H%M%S)
     for node; do
-        on_node "$node" end_of_log -c 20000000 >"$EVIDENCE/$node-${ETCD:-main}-$time.log" || exit
+        call_node "$node" end_of_log -c 20000000 >"$EVIDENCE/$node-${ETCD:-main}-$time.log" || exit
         journal=$EVIDENCE/$node-kubelet-$time.log
-        on_node "$node" journalctl -u kubelet -n 5000 --no-pager >"$journal" 2>/dev/null || rm -f "$journal"
+        call_node "$node" journalctl -u kubelet -n 5000 --no-pager >"$journal" 2>/dev/null || rm -f "$journal"
     done
 )
 
 # Prints the etcd tag, such as c/a,b,c, if this node holds exactly one volume of etcd $ETCD and that volume is empty.
 empty_member() ( # node
-    empty=$(on_node "$1" empty_volumes) || exit
+    empty=$(call_node "$1" empty_volumes) || exit
     [ -n "$empty" ] || exit 0
     held=$(attached_volumes "$1") || exit
     for volume in $empty; do
         [ "$volume" = "$held" ] || continue
-        run_aws ec2 describe-volumes --output text --volume-ids "$volume" --query "Volumes[].Tags[?Key=='k8s.io/etcd/${ETCD:-main}'][].[Value]"
+        run_aws ec2 describe-volumes --output text --volume-ids "$volume" --query "Volumes[].Tags[?Key=='$(etcd_tag)'][].[Value]"
         exit
     done
 )
@@ -989,7 +1052,7 @@ empty_member() ( # node
 # Prints "INSTANCE (member NAME)" for each node on which etcd answers a read.
 serving_members() (
     all=$(runs_node '*') || exit
-    on_nodes answers_read $all 2>/dev/null | sed -n '/^i-/p'
+    call_nodes $all -- answers_read 2>/dev/null | sed -n '/^i-/p'
 )
 
 # etcd-manager reads the tags of its volume when it starts, and keeps a wrong member name until then. So it starts anew on these nodes.
@@ -1024,8 +1087,8 @@ request_nodes() { # zone...
     [ $# -gt 0 ] || { echo "No availability zone specified" >&2 && return 1; }
     for zone; do
         stopped=$(run_aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
-            "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master \
-            Name=instance-state-name,Values=stopped "Name=availability-zone,Values=$zone") || return
+            "$(cluster_filter)" Name=tag-key,Values=k8s.io/role/master \
+            Name=instance-state-name,Values=stopped "$(zone_filter "$zone")") || return
         startable=
         [ -z "$stopped" ] || startable=$(without_terminating $stopped)
         for node in $stopped; do
@@ -1042,7 +1105,7 @@ request_nodes() { # zone...
 # lifecycle hook can keep it in Terminating:Wait until then.
 without_terminating() ( # node...
     terminating=$(run_aws autoscaling describe-auto-scaling-groups --output text \
-        --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" \
+        --filters "$(cluster_filter)" \
         --query "[AutoScalingGroups[].Instances[?starts_with(LifecycleState, 'Terminat')][].InstanceId,
             AutoScalingGroups[?!(SuspendedProcesses[?ProcessName=='ReplaceUnhealthy' || ProcessName=='Terminate'])].Instances[] |
             [?HealthStatus=='Unhealthy' || HealthStatus=='UNHEALTHY'].InstanceId][]") ||
@@ -1073,8 +1136,8 @@ hold_no_volumes() ( # node...
 
 # Prints each control-plane Auto Scaling group of a zone, and the number of its instances.
 groups_in() { # zone
-    run_aws autoscaling describe-auto-scaling-groups --output text --filters "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" \
-        --query "AutoScalingGroups[?contains(AvailabilityZones, '$1') && Tags[?Key=='k8s.io/role/master']].[AutoScalingGroupName,
+    run_aws autoscaling describe-auto-scaling-groups --output text --filters "$(cluster_filter)" \
+        --query "AutoScalingGroups[?contains(AvailabilityZones, '$(search_term "$1")') && Tags[?Key=='k8s.io/role/master']].[AutoScalingGroupName,
         length(Instances[?starts_with(LifecycleState, 'Terminat') == \`false\`])]"
 }
 
@@ -1098,10 +1161,11 @@ launch_node() { # zone
         echo "Every Auto Scaling group in $1 has a running node. If verify-quorum-volumes still asks for nodes there, see $page" >&2
 }
 
-runs_node() { # zone
+runs_node() { # zone, or * for all
+    if [ "$1" = '*' ]; then set --; else set -- "$(zone_filter "$1")"; fi
     running=$(run_aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
-        "Name=tag:KubernetesCluster,Values=$KOPS_CLUSTER_NAME" Name=tag-key,Values=k8s.io/role/master \
-        Name=instance-state-name,Values=running "Name=availability-zone,Values=$1") && [ -n "$running" ] && echo "$running"
+        "$(cluster_filter)" Name=tag-key,Values=k8s.io/role/master \
+        Name=instance-state-name,Values=running "$@") && [ -n "$running" ] && echo "$running"
 }
 
 # A node runs one member of an etcd cluster, whatever it holds. Detaches the volumes that this node holds and does not use, so that
@@ -1109,7 +1173,7 @@ runs_node() { # zone
 detach_unused() { # node
     are_named "$@" || return
     held=$(attached_volumes "$1") || return
-    mounts=$(on_node "$1" cat /proc/mounts) || return
+    mounts=$(call_node "$1" cat /proc/mounts) || return
     for volume in $held; do
         case $mounts in *"master-$volume "*) echo "$volume is in use" && continue ;; esac
         run_aws ec2 detach-volume --volume-id "$volume" --output text --query '[VolumeId,State]' && wait_until 300 is_free "$volume" || return
@@ -1120,20 +1184,20 @@ detach_unused() { # node
 start_there() { # etcd or kube-apiserver, node...
     program=$1 && shift
     are_named "$@" || return
-    on_nodes "start_here $program${ETCD_OPS_NO_WAIT:+ --no-wait}" "$@" || report_failures "did NOT start $program"
+    call_nodes "$@" -- start_here "$program" ${ETCD_OPS_NO_WAIT:+--no-wait} || report_failures "did NOT start $program"
 }
 
 # It ends at the first failure, so that the other nodes keep running.
 restart_there() { # etcd or kube-apiserver, node...
     program=$1 && shift
     check_access "$@" >/dev/null || return
-    for node; do on_node "$node" restart_here "$program" || return; done
+    for node; do call_node "$node" restart_here "$program" || return; done
 }
 
 # Prints what the members on these nodes say of themselves, as a list in JSON. Those that do not answer are missing.
 # etcdctl 3.6 prints null for a member that does not answer.
 statuses() { # node...
-    on_nodes 'etcdctl endpoint status --write-out json' "$@" | jq -s 'map(.[]?.Status)'
+    call_nodes "$@" -- etcdctl endpoint status --write-out json | jq -s 'map(.[]?.Status)'
 }
 
 statuses_at() { # address...
@@ -1164,7 +1228,7 @@ same_data() { # node...
         else "\($etcd): \(length) members have the same data at revision \($revision)" end' || return
     printf '%s\n' "$members" | jq -r --arg etcd "${ETCD:-main}" '[.[].errors[]? | capture("alarm:(?<name>[A-Z]+)").name] | unique[]
         | "WARNING: \($etcd) has the alarm \(.), so it refuses writes. Run recover"' >&2
-    on_nodes node_name "$@" | sed 's/^/  /'
+    call_nodes "$@" -- node_name | sed 's/^/  /'
 }
 
 # Prints each node, the hash of its member's data at this revision, and the revision of its last compaction. A member applies no
@@ -1172,11 +1236,11 @@ same_data() { # node...
 data_hashes() ( # revision, node...
     revision=$1 && shift
     hashes=$(for node; do
-        repeatably_on_node "$node" hash_data "$revision" </dev/null |
+        call_node_repeatably "$node" hash_data "$revision" </dev/null |
             jq -r --arg node "$node" '.[]?.HashKV | select(.hash) | "\($node) \(.hash) \(.compact_revision)"'
     done)
     if [ "$(printf '%s\n' "$hashes" | cut -d ' ' -f 3 | sort -u | wc -l)" -gt 1 ]; then
-        hashes=$(on_nodes "sum=\$(hash_pages $revision) && echo \"\$INSTANCE \$sum 0\"" "$@")
+        hashes=$(call_nodes "$@" -- report_hash_pages "$revision")
     fi
     [ -z "$hashes" ] || printf '%s\n' "$hashes"
 )
@@ -1205,6 +1269,7 @@ use_profile() { # profile
 # Serves a recovery point of main on a private API server, for restore-objects.md. Sets $COPY to a folder with a kubectl for it.
 open_copy() { # recovery point, [encryption configuration]
     close_copy && COPY=$(mktemp -d "${TMPDIR:-/tmp}/etcd-ops-$$-copy.XXXXXX") && : >"$COPY/open" || return
+    : >"$COPY/${COPY##*/}.temporary" # After a power loss, this lets a later command delete the folder.
     # The folder has every Secret. This process deletes it however the shell ends.
     ( (
         trap '' INT TERM HUP
@@ -1312,7 +1377,7 @@ read_objects() ( # namespace, [kind/name...]
             + {$unread, $namespace, named: ($named | split("\n"))}' -s --argjson is_whole $is_whole \
             --rawfile definitions "$COPY/definitions" --slurpfile volumes "$COPY/volumes.json" --arg unread "$unread" \
             --arg namespace "$namespace" --arg named "$(printf '%s\n' "$@")" >"$COPY/objects.json" || exit
-    rules 'left_out_lines, "To restore:", "  " + (.objects[] | id)' -r "$COPY/objects.json" || exit
+    rules 'left_out_lines, "To restore:", "  " + (.objects[] | id | shell_word)' -r "$COPY/objects.json" || exit
     [ -z "$unread" ] || fail "$(rules unread_lines -r "$COPY/objects.json")"
 )
 
@@ -1337,7 +1402,7 @@ restore_objects() ( # [--yes]
     }
     # Without --raw, kubectl would rewrite last-applied-configuration, and the next apply would remove what its file lacks.
     create() { # condition
-        rules ".objects[] | select($1)"' | select($live[id] == null) | id, collection($resources), del(.metadata.managedFields)' |
+        rules ".objects[] | select($1)"' | select($live[id] == null) | (id, collection($resources) | one_line), del(.metadata.managedFields)' |
             sed -E "$UNQUOTE_INTEGERS" | while read -r id && read -r url && read -r object; do
             if printf '%s\n' "$object" | kubectl create --raw "$url?fieldManager=etcd-ops" -f - >/dev/null 2>"$COPY/errors"; then
                 printf '%s created\n' "$id"
@@ -1348,7 +1413,7 @@ restore_objects() ( # [--yes]
         read_live
     }
     restore_owners() {
-        rules '.objects[] | select($live[id] | awaits_owners) | id, .metadata.namespace // "default", owners_patch' |
+        rules '.objects[] | select($live[id] | awaits_owners) | (id, .metadata.namespace // "default" | one_line), owners_patch' |
             while read -r id && read -r namespace && read -r patch; do
                 printf '%s\n' "$patch" | kubectl patch -n "$namespace" "$id" --type merge --patch-file /dev/stdin >/dev/null
             done

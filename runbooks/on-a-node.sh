@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Commands that run on a control-plane node, as root. `on_node` of commands.sh sends this file to the node with one command.
+# Commands that run on a control-plane node, as root. commands.sh sends this file to the node with one command.
 # Without ssh, log in to the node another way, become root, paste this file, and run the functions there.
 # The functions act on etcd main. For another etcd cluster, set ETCD first: ETCD=events
 # A command succeeds only after it has checked its result on the node. Otherwise it prints the reason and fails.
@@ -210,6 +210,7 @@ commits() { # timeout
 save_data() ( # [filter, such as gzip]
     folder=$(mktemp -d /var/tmp/etcd.XXXXXX) || exit
     trap 'rm -r "$folder"' EXIT # the copy contains every Secret
+    trap 'exit 130' INT TERM HUP PIPE
     { etcdctl endpoint status && etcdctl snapshot save "$folder/db"; } >"$folder/log" 2>&1 || { cat "$folder/log" >&2 && exit 1; }
     [ $# != 0 ] || set -- cat
     send_file "$folder/db" "$@"
@@ -266,6 +267,11 @@ page_checksums() ( # revision
 hash_pages() ( # revision
     is_strict || { strictly hash_pages "$@"; exit; }
     pages=$(page_checksums "$1") && sum=$(printf %s "$pages" | sha256sum) && echo "${sum%% *}"
+)
+
+# Prints that checksum as a line of data_hashes in commands.sh.
+report_hash_pages() ( # revision
+    sum=$(hash_pages "$1") && echo "$INSTANCE $sum 0"
 )
 
 # Prints each key of one such page, in Base64, and a checksum of its value.
@@ -1571,8 +1577,9 @@ wal_file() ( # volume, token, 1 for the newest file
     send_file "${file:-/dev/null}" gzip -1
 )
 
+# find_entries computes with the numbers in these names, and bash would run a substitution there.
 newest_wals_first() { # output of data_files
-    printf '%s\n' "$1" | grep '/wal/[^/]*\.wal$' | LC_ALL=C sort -r
+    printf '%s\n' "$1" | grep '/wal/[0-9a-f-]*\.wal$' | LC_ALL=C sort -r
 }
 
 # Prints the last entries that a stopped member holds, as "committed" or "logged", the index, the term, and a checksum: that of its

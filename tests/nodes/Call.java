@@ -62,10 +62,9 @@ public record Call(
         List<String> words =
                 new ArrayList<>(
                         line.subList(line.get(0).equals("wait_until") ? 2 : 0, line.size()));
-        words.removeAll(List.of("on_node", "on_nodes", "repeatably_on_node"));
+        words.removeAll(List.of("call_node", "call_node_repeatably", "call_nodes", "--"));
         List<String> nodes = words.stream().filter(word -> word.startsWith("i-")).toList();
         words.removeAll(nodes);
-        words.addAll(0, List.of(words.remove(0).split(" ")));
         return new Call(words.remove(0), nodes, words, variables, output, messages);
     }
 

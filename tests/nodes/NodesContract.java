@@ -66,7 +66,7 @@ abstract class NodesContract {
     }
 
     private static String onVolume(String member, String function) {
-        return "on_node " + node(member) + " " + function + " " + volume(member);
+        return "call_node " + node(member) + " " + function + " " + volume(member);
     }
 
     private NodeCommands.Output call(Map<String, String> more, List<String> words) {
@@ -177,17 +177,19 @@ abstract class NodesContract {
                 hashes.stream().map(line -> line.split(" ")[0]).sorted().toList());
         assertEquals(1, hashes.stream().map(line -> line.split(" ", 2)[1]).distinct().count());
         assertEquals(
-                run("on_node", A, "page_checksums", revision),
-                run("on_node", B, "page_checksums", revision));
+                run("call_node", A, "page_checksums", revision),
+                run("call_node", B, "page_checksums", revision));
         assertEquals(
-                run("on_node", A, "key_checksums", revision, "/"),
-                run("on_node", B, "key_checksums", revision, "/"));
-        ListedKeys listed = Answers.keys(run("on_node", A, "list_keys", "''")).orElseThrow();
+                run("call_node", A, "key_checksums", revision, "/"),
+                run("call_node", B, "key_checksums", revision, "/"));
+        ListedKeys listed =
+                Answers.keys(call(Map.of(), NodeCommands.onNode(A, "list_keys", "")).data())
+                        .orElseThrow();
         assertEquals(revision, listed.revision());
         assertEquals("/compared", listed.writes().get(listed.writes().size() - 1).key());
         String known = run(onVolume("a", "known_members"), state.token(), 2380).toString();
         urls().forEach(member -> assertTrue(known.contains('"' + member.peer() + '"'), known));
-        assertEquals(List.of("bump"), run("on_node", A, "restore_support", state.version()));
+        assertEquals(List.of("bump"), run("call_node", A, "restore_support", state.version()));
     }
 
     @Test
@@ -201,12 +203,12 @@ abstract class NodesContract {
                         "have_mounted " + A,
                         "save_logs " + A,
                         "save_members " + A,
-                        "on_node " + A + " log_here 3",
-                        "on_nodes sync " + A,
-                        "on_nodes remove_empty_keys " + A,
-                        "on_node " + A + " compact_here " + revision(),
+                        "call_node " + A + " log_here 3",
+                        "call_nodes " + A + " -- sync",
+                        "call_nodes " + A + " -- remove_empty_keys",
+                        "call_node " + A + " compact_here " + revision(),
                         "defragment " + A,
-                        "on_node " + A + " disarm_here")) {
+                        "call_node " + A + " disarm_here")) {
             run(line);
         }
         assertTrue(keysOf("a").contains("/maintained"));
@@ -216,7 +218,8 @@ abstract class NodesContract {
     void a_locked_node_stores_the_record_and_refuses_other_runs() {
         assertEquals(Exit.SUCCESS, lock(600, RUN, "laptop-1"));
         assertEquals(
-                Exit.SUCCESS, call(Map.of(), List.of("on_nodes", "write_record e30=", A)).exit());
+                Exit.SUCCESS,
+                call(Map.of(), NodeCommands.onNodes(List.of(A), "write_record", "e30=")).exit());
         UnaryOperator<String> node = describe("a");
         assertTrue(node.apply("lock").matches("\\d+ run-1 laptop-1 7 ann@one"), node.apply("lock"));
         assertEquals(
@@ -232,8 +235,9 @@ abstract class NodesContract {
     }
 
     private Exit lock(int seconds, String run, String machine) {
-        String function = "take_lock %d %s %s 7 ann@one".formatted(seconds, run, machine);
-        return call(Map.of("ETCD_OPS_RUN", ""), List.of("on_nodes", function, A)).exit();
+        String[] holder = {Integer.toString(seconds), run, machine, "7", "ann@one"};
+        List<String> words = NodeCommands.onNodes(List.of(A), "take_lock", holder);
+        return call(Map.of("ETCD_OPS_RUN", ""), words).exit();
     }
 
     @Test

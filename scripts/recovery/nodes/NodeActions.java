@@ -1,12 +1,12 @@
 package scripts.recovery.nodes;
 
 import static scripts.recovery.nodes.NodeCommands.call;
+import static scripts.recovery.nodes.NodeCommands.onNode;
+import static scripts.recovery.nodes.NodeCommands.onNodes;
 
 import aws.Connection;
 
 import cluster.ProblemCode;
-
-import report.CommandWords;
 
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.ManagerState;
@@ -33,7 +33,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * What a confirmed recovery does on the nodes. Each action shows its progress, and halts the
@@ -97,15 +96,14 @@ public record NodeActions(
 
     /** Stops etcd and unmounts its failed volume. The API server keeps running. */
     public void releaseFailed(String etcd, String node, String volume) throws Halt {
-        run(List.of(etcd), List.of("on_node", node, "release_failed", volume));
+        run(List.of(etcd), onNode(node, "release_failed", volume));
     }
 
     /** The processes that keep a volume mounted. Throws if the node cannot be asked. */
     public VolumeUsers usersOf(String volume, String node) throws Halt {
         NodeCommands.Output answer =
                 commands.run(
-                        Map.of(NodeCommands.FRAMED, "yes"),
-                        List.of("on_node", node, "volume_users", volume));
+                        Map.of(NodeCommands.FRAMED, "yes"), onNode(node, "volume_users", volume));
         answer.haltIfFailed();
         Fields fields = Fields.of(answer.data());
         return new VolumeUsers(node, fields.all("process"), fields.all("pod"));
@@ -149,7 +147,7 @@ public record NodeActions(
     }
 
     public void removeEmptyKeys(List<String> nodes) throws Halt {
-        run(List.of(), call(nodes, "on_nodes", "remove_empty_keys"));
+        run(List.of(), onNodes(nodes, "remove_empty_keys"));
     }
 
     /**
@@ -199,7 +197,7 @@ public record NodeActions(
 
     public void writeRecord(List<String> nodes, byte[] file) throws Halt {
         String encoded = Base64.getEncoder().encodeToString(file);
-        run(List.of(), call(nodes, "on_nodes", "write_record " + encoded));
+        run(List.of(), onNodes(nodes, "write_record", encoded));
     }
 
     /** Fails if the stopped member has a write after this revision. */
@@ -230,7 +228,7 @@ public record NodeActions(
     }
 
     public void compact(String etcd, String node, long revision) throws Halt {
-        run(List.of(etcd), List.of("on_node", node, "compact_here", Long.toString(revision)));
+        run(List.of(etcd), onNode(node, "compact_here", Long.toString(revision)));
     }
 
     public void defragment(String etcd, List<String> nodesInOrder) throws Halt {
@@ -238,15 +236,15 @@ public record NodeActions(
     }
 
     public void disarm(String etcd, String node) throws Halt {
-        run(List.of(etcd), List.of("on_node", node, "disarm_here"));
+        run(List.of(etcd), onNode(node, "disarm_here"));
     }
 
     public void disarmCorrupt(String etcd, String node) throws Halt {
-        run(List.of(etcd), List.of("on_node", node, "disarm_corrupt"));
+        run(List.of(etcd), onNode(node, "disarm_corrupt"));
     }
 
     public void acceptData(List<String> nodes) throws Halt {
-        run(List.of(), call(nodes, "on_nodes", "set_trashcan_aside"));
+        run(List.of(), onNodes(nodes, "set_trashcan_aside"));
     }
 
     public void fetchDatabase(String etcd, String node, Path to) throws Halt {
@@ -257,7 +255,7 @@ public record NodeActions(
     public void replay(
             String etcd, MemberDisk on, Origin origin, String version, Path files, Path to)
             throws Halt, UnusableCopy {
-        List<String> where = List.of(on.nodeId(), on.volumeId(), CommandWords.quoted(version));
+        List<String> where = List.of(on.nodeId(), on.volumeId(), version);
         NodeCommands.Output result =
                 run(
                         List.of(etcd),
@@ -292,7 +290,7 @@ public record NodeActions(
         List<Supplier<NodeCommands.Output>> results = new ArrayList<>();
         for (Recipient member : members) {
             List<String> arguments =
-                    quoted(
+                    List.of(
                             member.disk.volumeId(),
                             state.version(),
                             state.token(),
@@ -316,12 +314,9 @@ public record NodeActions(
     }
 
     private static List<String> onVolume(MemberDisk member, String function, String... arguments) {
-        return call(quoted(arguments), "on_node", member.nodeId(), function, member.volumeId());
-    }
-
-    /** The shell on the node reads these words, and some come from tags or from a volume. */
-    private static List<String> quoted(String... words) {
-        return Stream.of(words).map(CommandWords::quoted).toList();
+        List<String> call = onNode(member.nodeId(), function, member.volumeId());
+        call.addAll(List.of(arguments));
+        return call;
     }
 
     public void saveMember(String etcd, String node) throws Halt {
@@ -374,7 +369,7 @@ public record NodeActions(
     }
 
     public void syncFiles(List<String> nodes) throws Halt {
-        run(List.of(), call(nodes, "on_nodes", "sync"));
+        run(List.of(), onNodes(nodes, "sync"));
     }
 
     private void run(List<String> etcds, List<String> call) throws Halt {

@@ -126,6 +126,23 @@ public interface NodeCommands {
         run(variables, call);
     }
 
+    /** Calls a function of {@code runbooks/on-a-node.sh}. Each argument arrives as it is. */
+    static List<String> onNode(String node, String function, String... arguments) {
+        return call(List.of(arguments), "call_node", node, function);
+    }
+
+    /** The same, repeated if the connection drops. */
+    static List<String> repeatablyOnNode(String node, String function, String... arguments) {
+        return call(List.of(arguments), "call_node_repeatably", node, function);
+    }
+
+    /** The same, on all these nodes at once. */
+    static List<String> onNodes(List<String> nodes, String function, String... arguments) {
+        List<String> words = call(nodes, "call_nodes");
+        words.addAll(call(List.of(arguments), "--", function));
+        return words;
+    }
+
     /** The words of a call that ends with a list, such as nodes. */
     static List<String> call(Collection<String> last, String... first) {
         List<String> words = new ArrayList<>(List.of(first));

@@ -57,8 +57,8 @@ public final class NodeLocks {
     }
 
     private List<String> call(List<String> nodes, Duration validFor) {
-        String holder = String.join(" ", run, machine, "" + since.getEpochSecond(), operator);
-        return NodeCommands.call(
-                nodes, "on_nodes", "take_lock " + validFor.toSeconds() + " " + holder);
+        String seconds = Long.toString(validFor.toSeconds());
+        String start = Long.toString(since.getEpochSecond());
+        return NodeCommands.onNodes(nodes, "take_lock", seconds, run, machine, start, operator);
     }
 }

@@ -1,6 +1,8 @@
 package scripts.recovery.nodes;
 
 import static scripts.recovery.nodes.NodeCommands.call;
+import static scripts.recovery.nodes.NodeCommands.onNode;
+import static scripts.recovery.nodes.NodeCommands.repeatablyOnNode;
 
 import aws.Connection;
 
@@ -10,8 +12,6 @@ import cluster.ProblemCode;
 import cluster.Volume;
 
 import ec2.Ec2Queries;
-
-import report.CommandWords;
 
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.FileCheck;
@@ -109,7 +109,7 @@ public final class NodeQueries {
     }
 
     private RestoreSupport restoreSupport(String etcd, String version, Node node) {
-        List<String> call = List.of("on_node", node.id(), "restore_support", version);
+        List<String> call = onNode(node.id(), "restore_support", version);
         if (!support.containsKey(call)
                 && node.member(etcd).manager().isPresent()
                 && !version.isEmpty()) {
@@ -219,13 +219,12 @@ public final class NodeQueries {
         NodeCommands.Output answer =
                 ask(
                         etcd,
-                        List.of(
-                                "repeatably_on_node",
+                        repeatablyOnNode(
                                 member.nodeId(),
                                 "check_files",
                                 member.volumeId(),
-                                CommandWords.quoted(member.state().token()),
-                                CommandWords.quoted(member.state().version())));
+                                member.state().token(),
+                                member.state().version()));
         return Answers.fileCheck(answer, member.nodeId());
     }
 
@@ -242,18 +241,10 @@ public final class NodeQueries {
     }
 
     private WalScan entries(String etcd, MemberDisk member, String function, List<String> indexes) {
-        String token = CommandWords.quoted(member.token());
-        NodeCommands.Output answer =
-                ask(
-                        etcd,
-                        call(
-                                indexes,
-                                "repeatably_on_node",
-                                member.nodeId(),
-                                function,
-                                member.volumeId(),
-                                token));
-        return Answers.scan(answer);
+        List<String> call =
+                repeatablyOnNode(member.nodeId(), function, member.volumeId(), member.token());
+        call.addAll(indexes);
+        return Answers.scan(ask(etcd, call));
     }
 
     /** The end of a member's log. */
@@ -265,7 +256,7 @@ public final class NodeQueries {
         for (EtcdCluster etcd : now.silent()) {
             for (Node node : now.nodes()) {
                 if (node.failure().isEmpty()) {
-                    List<String> call = List.of("on_node", node.id(), "log_here", "3");
+                    List<String> call = onNode(node.id(), "log_here", "3");
                     NodeCommands.Output answer = commands.run(Map.of("ETCD", etcd.etcd()), call);
                     logs.add(
                             new LogTail(
@@ -312,7 +303,7 @@ public final class NodeQueries {
                         folder.toString(),
                         member.nodeId(),
                         member.volumeId(),
-                        CommandWords.quoted(token));
+                        token);
         return transfer(etcd, call);
     }
 
@@ -322,16 +313,9 @@ public final class NodeQueries {
 
     /** A value that changes whenever one of these files does. */
     public Reported<String> stamp(String etcd, MemberDisk member, String token, Part part) {
-        NodeCommands.Output answer =
-                ask(
-                        etcd,
-                        call(
-                                part.arguments(),
-                                "on_node",
-                                member.nodeId(),
-                                "file_stamp",
-                                member.volumeId(),
-                                CommandWords.quoted(token)));
+        List<String> call = onNode(member.nodeId(), "file_stamp", member.volumeId(), token);
+        call.addAll(part.arguments());
+        NodeCommands.Output answer = ask(etcd, call);
         return answer.isSuccess() && answer.data().size() == 1
                 ? Reported.read(answer.data().get(0))
                 : Reported.unread(answer.failure().orElse("The answer is malformed."));
@@ -361,19 +345,21 @@ public final class NodeQueries {
      * checksums leave the nodes. Empty if they cannot be listed.
      */
     public List<String> differingKeys(String etcd, String one, String other, long revision) {
-        List<String> pages = differingNames(etcd, one, other, "page_checksums " + revision);
+        List<String> nodes = List.of(one, other);
+        String at = Long.toString(revision);
+        List<String> pages = differingNames(etcd, nodes, "page_checksums", at);
         if (pages.isEmpty()) {
             return List.of();
         }
-        String call = "key_checksums " + revision + " " + CommandWords.quoted(pages.get(0));
-        return differingNames(etcd, one, other, call);
+        return differingNames(etcd, nodes, "key_checksums", at, pages.get(0));
     }
 
     /** Each line of the function's output has a name in Base64, and a checksum. */
-    private List<String> differingNames(String etcd, String one, String other, String function) {
+    private List<String> differingNames(
+            String etcd, List<String> nodes, String function, String... arguments) {
         Map<String, Integer> counts = new HashMap<>();
-        for (String node : List.of(one, other)) {
-            NodeCommands.Output answer = ask(etcd, List.of("on_node", node, function));
+        for (String node : nodes) {
+            NodeCommands.Output answer = ask(etcd, onNode(node, function, arguments));
             if (!answer.isSuccess()) {
                 return List.of();
             }
@@ -392,8 +378,7 @@ public final class NodeQueries {
 
     /** The keys of main from this one on. Only their names and revisions leave the node. */
     public ListedKeys keys(String node, String first) throws Halt {
-        NodeCommands.Output answer =
-                ask("main", List.of("on_node", node, "list_keys", CommandWords.quoted(first)));
+        NodeCommands.Output answer = ask("main", onNode(node, "list_keys", first));
         String why = answer.failure().orElse("The list is incomplete.");
         return Answers.keys(answer.data())
                 .filter(any -> answer.isSuccess())
@@ -407,7 +392,7 @@ public final class NodeQueries {
     /** The Node objects. Empty if no API server lists them. */
     public Optional<List<Registration>> registrations(Observation now) {
         for (String node : now.nodeIds()) {
-            NodeCommands.Output answer = ask("main", List.of("on_node", node, "registered_nodes"));
+            NodeCommands.Output answer = ask("main", onNode(node, "registered_nodes"));
             if (answer.isSuccess()) {
                 return Optional.of(Answers.registrations(answer.data()));
             }
@@ -440,7 +425,7 @@ public final class NodeQueries {
     }
 
     private NodeCommands.Output ask(String etcd, List<String> call) {
-        boolean isOneAnswer = Set.of("on_node", "repeatably_on_node").contains(call.get(0));
+        boolean isOneAnswer = Set.of("call_node", "call_node_repeatably").contains(call.get(0));
         return commands.run(
                 isOneAnswer
                         ? Map.of("ETCD", etcd, NodeCommands.FRAMED, "yes")
