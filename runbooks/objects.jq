@@ -7,6 +7,10 @@ def kind: [(.kind | ascii_downcase), (.apiVersion | split("/")[:-1][])] | join("
 def id: kind + "/" + .metadata.name;
 def by_id: map({key: id, value: .}) | from_entries;
 
+# Kubernetes allows almost any character in the name of a role, and in a claim's volumeName. A newline would end a comment.
+def one_line: gsub("[[:cntrl:]]"; "?");
+def shell_word: if test("\\A[\\w./:-]+\\z") then . else one_line | @sh end;
+
 def is_token: kind == "secret" and .type == "kubernetes.io/service-account-token";
 def is_claim: kind == "persistentvolumeclaim";
 def volume_id: "persistentvolume/" + .spec.volumeName;
@@ -100,7 +104,7 @@ def leave_out($name):
     if any(.objects[]; id == $name) then del(.objects[] | select(id == $name))
     else "\($name) is not in the list. Try: restore_objects\n" | halt_error(1) end;
 
-def left_out_lines: .left_out | group_by(.reason)[] | "Left out, because \(.[0].reason):", "  " + .[].id;
+def left_out_lines: .left_out | group_by(.reason)[] | "Left out, because \(.[0].reason):", "  " + (.[].id | shell_word);
 
 # Whether one of these objects would create this Secret or claim again, with other contents.
 def is_generated_by($named):
@@ -111,7 +115,7 @@ def is_generated_by($named):
 # The copy calls no webhook, so it serves such a kind only in the version that the error names.
 def conversion_lines($namespace):
     [capture("conversion webhook for (?<group>[^ /]+)/(?<version>\\w+), Kind=(?<kind>\\w+)"; "g")] | unique[]
-    | "Try, separately: read_objects \($namespace | @sh) \(.kind).\(.version).\(.group)";
+    | "Try, separately: read_objects \($namespace | @sh) \("\(.kind).\(.version).\(.group)" | shell_word)";
 
 def unread_lines: .namespace as $namespace | .unread | select(. != "") | "Some kinds could not be read: " + ., conversion_lines($namespace);
 
@@ -123,8 +127,8 @@ def containers:
     | unique;
 
 def container_lines($live):
-    (containers - ($live | keys) - [.objects[] | select(kind == "namespace") | id] | join(" ")) as $missing
-    | ([$live[] | select(.metadata.deletionTimestamp) | id] | join(" ")) as $terminating
+    (containers - ($live | keys) - [.objects[] | select(kind == "namespace") | id] | map(shell_word) | join(" ")) as $missing
+    | ([$live[] | select(.metadata.deletionTimestamp) | id | shell_word] | join(" ")) as $terminating
     | if $terminating != "" then
         "Still being deleted: \($terminating). Wait for that, and repeat this step:",
         "kubectl wait --for delete --timeout 10m \($terminating)"
@@ -169,9 +173,7 @@ def comparable_to($wanted):
     elif has_node_ports and ($wanted | has_node_ports | not) then del(.spec.ports[].nodePort, .spec.healthCheckNodePort)
     else . end;
 
-# The names of roles may have characters that a shell would interpret.
-def shell_word: if test("\\A[\\w./:-]+\\z") then . else @sh end;
-def target: (id | shell_word) + (if .metadata.namespace then " -n " + .metadata.namespace else "" end);
+def target: (id | shell_word) + (if .metadata.namespace then " -n " + (.metadata.namespace | shell_word) else "" end);
 
 # The patch fails if the object has changed since.
 def guarded($patch): $patch * {metadata: {resourceVersion: .metadata.resourceVersion}};
@@ -227,8 +229,8 @@ def old_volume_choices($volume; $claim):
     }) // {purpose: "use its old storage, if that still exists", command: "jq \($template | @sh) \($create)"};
 
 def gone_volume_finding($volume; $claim): {
-    line: ("waits for its volume \(.spec.volumeName), which is gone"
-        + ($volume | (". It was the EBS volume " + ebs_id + ((" in " + zone) // "")) // "")),
+    line: ("waits for its volume \(.spec.volumeName | shell_word), which is gone"
+        + ($volume | (". It was the EBS volume " + ebs_id + ((" in " + (zone | shell_word)) // "")) // "")),
     blocks: ($claim == null),
     choices: [(select($volume) | old_volume_choices($volume; $claim)), {
         purpose: "accept an EMPTY volume from its StorageClass",
@@ -244,14 +246,14 @@ def unbound_finding($claim; $volume):
         line: "waits for its retained volume",
         command: ($volume | patch_command({spec: {claimRef: {uid: null, resourceVersion: null}}}))
     } else {
-        line: "is not bound to \(.spec.volumeName) yet",
+        line: "is not bound to \(.spec.volumeName | shell_word) yet",
         command: "kubectl wait \(target) --for 'jsonpath={.status.phase}=Bound' || kubectl describe \(target)"
     } end;
 
-def retain_command: "kubectl patch \(volume_id) -p \({spec: {persistentVolumeReclaimPolicy: "Retain"}} | tojson | @sh)";
+def retain_command: "kubectl patch \(volume_id | shell_word) -p \({spec: {persistentVolumeReclaimPolicy: "Retain"}} | tojson | @sh)";
 
 def recreated_claim_finding($claim; $live): {
-    line: "was recreated, and does not have its volume \(.spec.volumeName)\(if is_volume_gone($live) then ", which is gone" else "" end)",
+    line: "was recreated, and does not have its volume \(.spec.volumeName | shell_word)\(if is_volume_gone($live) then ", which is gone" else "" end)",
     blocks: true,
     choices: [{purpose: "keep the new claim", command: edit_command(".")}, {
         purpose: "DELETE the new claim, and retain its volume. First stop what uses or recreates it",
@@ -267,7 +269,7 @@ def difference_finding($found; $lacks_owner):
     | ($found.immutable or (kind == "secret" and .type != $found.type)) as $is_immutable
     | select($wanted != $actual)
     | {
-        line: ("differs in " + ([$wanted | differing_paths($actual)] | join(", "))),
+        line: ("differs in " + ([$wanted | differing_paths($actual) | shell_word] | join(", "))),
         blocks: $lacks_owner,
         choices: [
             keep_choice,
@@ -321,7 +323,7 @@ def mismatches: map(select(.is_note | not).id) | unique;
 def blocker_lines($live):
     select(any(.objects[]; (is_prerequisite | not) and $live[id] == null))
     | [findings($live)[] | select(.blocks).id] | select(length > 0)
-    | "No workload is created until these are right:", "  " + .[];
+    | "No workload is created until these are right:", "  " + (.[] | shell_word);
 
 def refusal_choices:
     (select(has_node_ports) | {purpose: "accept new node ports", command: edit_command(".spec | .ports[].nodePort, .healthCheckNodePort")}),
@@ -332,9 +334,9 @@ def refusal_choices:
 def comparison_lines($live; $refused):
     findings($live) as $findings | (.objects | length) as $count | ($findings | mismatches | length) as $mismatches
     | [($findings[] | {id} + .choices[]?), (.objects[] | select(id | IN($refused[])) | {id: id} + refusal_choices)] as $choices
-    | ($findings[] | .id + " " + .line),
+    | ($findings[] | (.id | shell_word) + " " + .line),
         "\($count - $mismatches) of \($count) objects match the copy\(if any($findings[]; .is_note) then ", apart from status" else "" end).",
         ([$findings[].command | values] | select(length > 0) | "", "# Run these commands:", .[]),
         (select($choices != []) | "", "# To make a choice, paste its command without the leading #."),
-        ($choices[] | "", "# Choice for \(.id): \(.purpose).", "#   " + .command),
+        ($choices[] | "", "# Choice for \(.id | shell_word): \(.purpose).", "#   " + .command),
         (select($mismatches > 0) | "", "# To continue, run: restore_objects --yes");

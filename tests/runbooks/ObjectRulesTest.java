@@ -8,11 +8,17 @@ import node.Programs;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import support.Checkout;
+import support.MarkerShell;
 import support.Processes;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 
 /** Checks the rules of objects.jq that protect data, and those that RestoreObjectsTest omits. */
 @Tag("ci")
@@ -62,6 +68,30 @@ class ObjectRulesTest {
         String selection = "[%s] | selection(true)".formatted(object);
         assertEquals(reason, jq(selection + ".left_out[].reason"));
         assertEquals(reason.isEmpty() ? "1" : "0", jq(selection + ".objects | length"));
+    }
+
+    /** Kubernetes accepts any volumeName in a claim, and almost any name for a role. */
+    @Test
+    void no_line_about_an_object_runs_one_of_its_values(@TempDir Path folder) throws Exception {
+        String program =
+                """
+                "z$(beacon)'$(beacon)'\\nbeacon #" as $marker
+                | (object("rbac.authorization.k8s.io/v1"; "Role") | .metadata.name = $marker) as $role
+                | (core("ConfigMap") | .metadata.namespace = $marker) as $map
+                | [claim($marker), $role, $map] | selection(false) + {namespace: "shop", named: []}
+                | comparison_lines({}; []), blocker_lines({}), container_lines({}),
+                    comparison_lines([claim($marker + "2"), $role + {($marker): 1}, $map + {data: 1}] | by_id; [])
+                """;
+        MarkerShell shell = new MarkerShell(folder);
+
+        List<String> lines = jq(program).lines().filter(line -> line.contains("beacon")).toList();
+
+        assertTrue(lines.size() > 8, lines.toString());
+        for (String line : lines) {
+            String chosen = line.replaceFirst("^#   ", "");
+            String all = "kubectl() { :; }; read_objects() { :; }; COPY=.; " + chosen;
+            assertEquals(List.of(), shell.paste("sh", Map.of(), all).faults(), line);
+        }
     }
 
     @Test
