@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -67,6 +68,8 @@ public final class Ec2Queries implements ClusterSearch {
     private static final int MOST_VALUES = 200;
     /** A volume has the status warning if it is degraded or severely degraded (EBS User Guide, "Volume status checks"). */
     private static final List<String> UNHEALTHY = List.of("impaired", "warning");
+
+    private static final Pattern WILDCARD = Pattern.compile("[*?\\\\]");
 
     private final Ec2Client ec2;
     private final Connection connection;
@@ -138,9 +141,9 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     private EtcdSnapshots search(Predicate<List<Snapshot>> isEnough) {
-        Filter candidates = filter("tag-key", EtcdSnapshots.TAG_KEYS);
+        Filter candidates = wildcards("tag-key", EtcdSnapshots.TAG_KEYS);
         // This filter excludes no candidate. moto 5.2.1 finds nothing for two tag keys, but uses only the last filter of a name.
-        Filter tagged = filter("tag-key", List.of("*"));
+        Filter tagged = wildcards("tag-key", List.of("*"));
         PagedList<Snapshot> list = Pages.read(connection, "searching snapshots in " + region, isEnough, token -> {
             Page<Snapshot> page = snapshotPage(List.of("self"), token, candidates, tagged);
             return new Page<>(page.items().stream().filter(EtcdSnapshots::includes).toList(), page.nextToken());
@@ -176,7 +179,7 @@ public final class Ec2Queries implements ClusterSearch {
      */
     public Facts again(Facts before, Set<String> ids) {
         List<Volume> volumes = new ArrayList<>(volumes("rechecking the etcd volumes in " + region,
-                filter("tag-key", List.of("*etcd*"))));
+                wildcards("tag-key", List.of("*etcd*"))));
         Set<String> others = new TreeSet<>(ids);
         volumes.forEach(v -> others.remove(v.id()));
         volumes.addAll(volumes(others));
@@ -219,8 +222,8 @@ public final class Ec2Queries implements ClusterSearch {
         List<Snapshot> records = new ArrayList<>((isOfFleet ? sample : etcdSnapshots()).records());
         if (isOfFleet) {
             Instant newest = empty.stream().map(Volume::createdAt).max(Comparator.naturalOrder()).orElseThrow();
-            records.addAll(described(doing, List.of("self"), filter("tag-key", List.of("*etcd*")),
-                    filter("start-time", TimePrefixes.before(newest))));
+            records.addAll(described(doing, List.of("self"), wildcards("tag-key", List.of("*etcd*")),
+                    wildcards("start-time", TimePrefixes.before(newest))));
         }
         Map<String, Volume> younger = byId(youngerThanTheirCluster(empty, records), Volume::id);
         records.addAll(inBatches(younger.keySet(), MOST_VALUES - TimePrefixes.MOST, batch -> untilSeenInUse(doing, batch, younger)));
@@ -260,7 +263,7 @@ public final class Ec2Queries implements ClusterSearch {
             return unseen.isEmpty();
         };
         return described(doing, List.of("self"), isEnough, filter("volume-id", ids),
-                filter("start-time", TimePrefixes.after(from.plus(SnapshotRecord.SETTLED))));
+                wildcards("start-time", TimePrefixes.after(from.plus(SnapshotRecord.SETTLED))));
     }
 
     private List<Volume> volumes() {
@@ -423,14 +426,18 @@ public final class Ec2Queries implements ClusterSearch {
 
     /** The running nodes that have an API server and no etcd (kops v1.36.2, pkg/model/context.go). */
     public List<Instance> apiServerNodes(String cluster) {
-        return instances("describing API server nodes in " + region, filter("tag-key", List.of("k8s.io/role/apiserver")),
-                filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)), filter("instance-state-name", List.of("running")));
+        return running("describing API server nodes in " + region, "k8s.io/role/apiserver", cluster);
     }
 
     /** The running worker nodes (kops v1.36.2, pkg/model/context.go). */
     public List<Instance> workers(String cluster) {
-        return instances("describing worker nodes in " + region, filter("tag-key", List.of("k8s.io/role/node")),
+        return running("describing worker nodes in " + region, "k8s.io/role/node", cluster);
+    }
+
+    private List<Instance> running(String doing, String role, String cluster) {
+        List<Instance> found = instances(doing, filter("tag-key", List.of(role)),
                 filter("tag:" + LiveTags.KUBERNETES_CLUSTER, List.of(cluster)), filter("instance-state-name", List.of("running")));
+        return found.stream().filter(node -> cluster.equals(node.tags().get(LiveTags.KUBERNETES_CLUSTER))).toList();
     }
 
     /** What ssh needs to know about a running node. */
@@ -465,8 +472,9 @@ public final class Ec2Queries implements ClusterSearch {
 
     /** The snapshots of one set of one cluster, in whatever state. */
     public List<Snapshot> snapshotsOfSet(String set, String cluster) {
-        return described("describing snapshot set " + set, List.of("self"),
+        List<Snapshot> found = described("describing snapshot set " + set, List.of("self"),
                 filter("tag:" + OwnTags.SET, List.of(set)), filter("tag:" + OwnTags.CLUSTER, List.of(cluster)));
+        return found.stream().filter(s -> SnapshotRecord.isOfSet(s, set, cluster)).toList();
     }
 
     /** The same among the snapshots of these volumes, which needs no search of the region. */
@@ -496,8 +504,8 @@ public final class Ec2Queries implements ClusterSearch {
         if (searched.isPresent()) {
             return searched.get().recordedFor(cluster);
         }
-        return described("describing the snapshots of " + cluster, List.of("self"),
-                filter("tag:" + OwnTags.CLUSTER, List.of(cluster)));
+        return new EtcdSnapshots(described("describing the snapshots of " + cluster, List.of("self"),
+                filter("tag:" + OwnTags.CLUSTER, List.of(cluster)))).recordedFor(cluster);
     }
 
     /** The facts with all that EC2 can tell of these clusters: their nodes, and their snapshots. */
@@ -578,7 +586,8 @@ public final class Ec2Queries implements ClusterSearch {
                 cluster.stream().map(c -> filter("tag:" + OwnTags.CLUSTER, List.of(c)))).toArray(Filter[]::new);
         return paged("describing all snapshot sets", token -> {
             Page<Snapshot> page = snapshotPage(List.of("self"), token, filters);
-            List<Snapshot> records = page.items().stream().map(SnapshotRecord::only).toList();
+            List<Snapshot> records = cluster.map(new EtcdSnapshots(page.items())::recordedFor).orElse(page.items())
+                    .stream().map(SnapshotRecord::only).toList();
             if (page.nextToken() != null) {
                 System.gc(); // the SDK leaves 140 MB of objects per full page, and the JVM would rather grow than clear them
             }
@@ -660,7 +669,13 @@ public final class Ec2Queries implements ClusterSearch {
         return list.stream().collect(Collectors.toMap(id, t -> t, (first, again) -> again));
     }
 
+    /** Matches exactly these values. A backslash turns a wildcard into text (EC2 User Guide, "Filter using the CLI or API"). */
     private static Filter filter(String name, List<String> values) {
+        return wildcards(name, values.stream().map(value -> WILDCARD.matcher(value).replaceAll("\\\\$0")).toList());
+    }
+
+    /** Only for patterns of our own. */
+    private static Filter wildcards(String name, List<String> values) {
         return Filter.builder().name(name).values(values).build();
     }
 
