@@ -29,6 +29,7 @@ public final class NameOptions {
 
     /** The options that name a member, for a hint. */
     public static String ofMember(String etcd, String member) {
-        return String.join(" ", joined(List.of("--etcd", etcd, "--member", member)));
+        List<String> words = joined(List.of("--etcd", etcd, "--member", member));
+        return String.join(" ", words.stream().map(ShellWord::of).toList());
     }
 }

@@ -86,9 +86,7 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
         }
         List<String> words = new ArrayList<>();
         variables.forEach((name, value) -> words.add(name + "=" + CommandWords.quoted(value)));
-        words.add("sh " + CommandWords.quoted(Launcher.pathOf("runbooks/commands.sh", env)));
-        words.add(CommandWords.quoted(function));
-        return String.join(" ", words);
+        return Launcher.functionCall(String.join(" ", words), CommandWords.quoted(function), env);
     }
 
     /** The typed command with its cluster named, and these words instead of --yes and --plan. */

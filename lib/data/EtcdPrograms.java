@@ -1,5 +1,7 @@
 package data;
 
+import cluster.ShellWord;
+
 import etcd.EtcdProgram;
 
 import image.EtcdVersion;
@@ -83,7 +85,7 @@ public final class EtcdPrograms {
 
         /** Brings it from a control-plane node, where it runs. */
         public String remedy() {
-            String file = "etcd-" + version;
+            String file = ShellWord.of("etcd-" + version);
             String running = "/proc/$(pgrep -xo etcd)/exe";
             return "ssh NODE 'sudo cat "
                     + running
@@ -91,9 +93,8 @@ public final class EtcdPrograms {
                     + file
                     + " && chmod +x "
                     + file
-                    + " && echo 'now name it: --etcd-program ./"
-                    + file
-                    + "'";
+                    + " && echo 'now name it: --etcd-program' ./"
+                    + file;
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 import cluster.NameOptions;
+import cluster.ShellWord;
 
 /**
  * Words as a POSIX shell takes them back: names come from tags, which anybody who may tag could have written, and a command
@@ -23,6 +24,6 @@ public final class CommandWords {
     }
 
     public static String quoted(String word) {
-        return word.matches("[A-Za-z0-9_@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        return ShellWord.of(word);
     }
 }

@@ -197,7 +197,7 @@ public record Console(
         });
         int code = HelpFooter.installIn(command).execute(args);
         out.print(launcher.inWords(help.toString()));
-        return ended(code, name + " " + String.join(" ", args));
+        return ended(code, name + " " + CommandWords.quoted(List.of(args)));
     }
 
     /** The exit code of a command that only printed a text for people: not 0 where nobody can have read the text. */

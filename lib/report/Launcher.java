@@ -31,8 +31,7 @@ public record Launcher(String before, String after, String jar) {
     private static final String JBANG = "JBANG_LAUNCH_CMD";
 
     private static final Pattern SHOWN = Pattern.compile("\\./jbang ([a-z][a-z-]*)");
-    private static final Pattern REMOTE =
-            Pattern.compile("(.*\\b)sh (https?://\\S+/)runbooks/commands\\.sh\\b(.*)");
+    private static final String FUNCTIONS = "runbooks/commands.sh";
 
     public static Launcher of(Map<String, String> env) {
         String ours = env.getOrDefault(OURS, "");
@@ -78,20 +77,22 @@ public record Launcher(String before, String after, String jar) {
         return "# Read " + pathOf(page, env) + ", " + heading;
     }
 
-    /** A line for the nodes, which fetches the files that it needs where they are at a URL. */
-    static String runnable(String line) {
-        Matcher remote = REMOTE.matcher(line);
-        if (!remote.matches()) {
-            return line;
+    /**
+     * A command that runs a shell function. It fetches the functions first if they are at a URL.
+     *
+     * @param variables quoted assignments
+     * @param function its name and arguments, quoted
+     */
+    public static String functionCall(String variables, String function, Map<String, String> env) {
+        String path = pathOf(FUNCTIONS, env);
+        if (!path.matches("https?://.*")) {
+            return variables + " sh " + CommandWords.quoted(path) + " " + function;
         }
         String files =
-                remote.group(2).replace("/blob/", "/raw/") + "runbooks/{commands,on-a-node}.sh";
-        return "curl -fsSL --create-dirs -o 'etcd-ops/runbooks/#1.sh' '"
-                + files
-                + "' && "
-                + remote.group(1)
-                + "sh etcd-ops/runbooks/commands.sh"
-                + remote.group(3);
+                path.replace("/blob/", "/raw/")
+                        .replace(FUNCTIONS, "runbooks/{commands,on-a-node}.sh");
+        return "curl -fsSL --create-dirs -o 'etcd-ops/runbooks/#1.sh' %s && %s sh etcd-ops/%s %s"
+                .formatted(CommandWords.quoted(files), variables, FUNCTIONS, function);
     }
 
     /** The words that start a command of ours. */

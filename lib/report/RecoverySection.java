@@ -61,7 +61,7 @@ public final class RecoverySection {
         for (WayStep step : more) {
             WayStep runnable =
                     new WayStep(
-                            Launcher.runnable(step.line()),
+                            Report.pastable(step.line()),
                             step.does(),
                             step.takes(),
                             step.recovery(),
@@ -125,7 +125,7 @@ public final class RecoverySection {
 
     /** Adds the verify command to re-run after each recovery step of a cluster. */
     public synchronized void recheck(String line) {
-        rechecks.add(Launcher.runnable(line));
+        rechecks.add(line);
     }
 
     synchronized List<String> rechecks() {

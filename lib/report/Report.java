@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
  */
 public final class Report {
     public static final String FORMAT_VERSION = "1.0";
-    public static final String TOOL_VERSION = "0.6.0";
+    public static final String TOOL_VERSION = "0.7.0";
     public static final DateTimeFormatter RUN_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
@@ -138,10 +138,15 @@ public final class Report {
     }
 
     public synchronized void next(String commandLine) {
-        String line = Launcher.runnable(commandLine);
+        String line = pastable(commandLine);
         if (!next.contains(line)) {
             next.add(line);
         }
+    }
+
+    /** A comment can contain other people's text, in which a newline would begin a command. */
+    static String pastable(String line) {
+        return line.startsWith("# ") ? TerminalText.line(line) : line;
     }
 
     /**
@@ -149,7 +154,7 @@ public final class Report {
      */
     public synchronized void undo(String commandLine) {
         next(commandLine);
-        String line = Launcher.runnable(commandLine);
+        String line = pastable(commandLine);
         if (!undo.contains(line)) {
             undo.add(line);
         }

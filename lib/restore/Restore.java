@@ -11,6 +11,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.Restores;
+import cluster.ShellWord;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
@@ -274,7 +275,7 @@ public final class Restore {
                         + " spec first, or the next terraform apply replaces it with a blank one";
         String cluster = plans.get(0).request().cluster();
         VolumeName name = new VolumeName(change.member(), change.etcd(), cluster);
-        String address = name.inTerraform();
+        String address = ShellWord.of(name.inTerraform());
         return Problem.note(
                 ProblemCode.TERRAFORM,
                 change.resource(),

@@ -14,6 +14,7 @@ import cluster.Reason;
 import cluster.ReportCode;
 import cluster.Restores;
 import cluster.RunningQuorum;
+import cluster.ShellWord;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Trace;
@@ -207,7 +208,7 @@ final class RestoreGuards {
                 request.etcd(),
                 "the remaining volumes may belong to removed members",
                 "check the members in the cluster spec: kops get cluster "
-                        + request.cluster()
+                        + ShellWord.of(request.cluster())
                         + " -o yaml. Delete the volumes of members that it does not list. To"
                         + " discard the surviving data, add --discard-survivors");
     }

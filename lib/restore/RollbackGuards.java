@@ -14,6 +14,7 @@ import cluster.Reason;
 import cluster.Reason.Code;
 import cluster.ReportCode;
 import cluster.Restores;
+import cluster.ShellWord;
 import cluster.Times;
 import cluster.Trace;
 import cluster.Volume;
@@ -81,8 +82,8 @@ final class RollbackGuards {
         String untagIt =
                 "remove its etcd tag first: aws ec2 delete-tags --resources "
                         + id
-                        + " --tags Key="
-                        + EtcdTag.key(trace.of().etcd());
+                        + " --tags "
+                        + ShellWord.of("Key=" + EtcdTag.key(trace.of().etcd()));
         refuse(
                 ProblemCode.MADE_SINCE,
                 id,

@@ -9,6 +9,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.ReportCode;
+import cluster.ShellWord;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
@@ -71,7 +72,7 @@ final class VolumeGuards {
                             key,
                             "the volumes' KMS key is " + unusable.get(key),
                             "make it usable: aws kms enable-key or cancel-key-deletion --key-id "
-                                    + key
+                                    + ShellWord.of(key)
                                     + ". Or use a snapshot set that was copied with another key"));
         }
         return problems;

@@ -7,6 +7,7 @@ import cluster.Plural;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
+import cluster.ShellWord;
 
 import store.Lifecycles.LifecycleRule.StoredObject;
 
@@ -175,7 +176,7 @@ public record Lifecycles(
                         : "; to postpone it by "
                                 + Plural.of(rule.days(), "day")
                                 + ": echo '{\"timestamp\":1}' | aws s3 cp - "
-                                + url;
+                                + ShellWord.of(url);
         return new Problem(
                 ProblemCode.MARKER_EXPIRES.word(),
                 at.isAfter(now.plus(IMMINENT)) ? Severity.WARNING : ifImminent,

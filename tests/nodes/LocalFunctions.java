@@ -2,6 +2,8 @@ package nodes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import cluster.ShellWord;
+
 import node.EtcdClient;
 
 import scripts.recovery.nodes.NodeCommands.Exit;
@@ -148,15 +150,8 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
     }
 
     private Exit onVolume(String script) throws Exception {
-        // Words that name a file are not quoted yet, and the others are.
         String arguments =
-                call.arguments().stream()
-                        .map(
-                                word ->
-                                        word.startsWith("/") && !word.contains("'")
-                                                ? "'" + word + "'"
-                                                : word)
-                        .collect(Collectors.joining(" "));
+                call.arguments().stream().map(ShellWord::of).collect(Collectors.joining(" "));
         Processes.Ended ended =
                 members().get(0).shell("set -- " + LocalMember.local(arguments) + "; " + script);
         ended.out().lines().forEach(call.output());

@@ -6,6 +6,7 @@ import cluster.Ledger;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Restores;
+import cluster.ShellWord;
 
 import command.AwsErrors;
 import command.CommandLines;
@@ -547,8 +548,9 @@ public record Advice(
     private void suggestEnding(VolumeUsers users) {
         report.next("# End this first: " + users.description());
         for (String pod : users.pods()) {
+            String word = ShellWord.of(pod); // on_node hands its arguments to the node's shell.
             report.next(
-                    commands.onNodes(cluster(), "main", "on_node", users.node(), "end_pods", pod));
+                    commands.onNodes(cluster(), "main", "on_node", users.node(), "end_pods", word));
         }
     }
 }
