@@ -12,6 +12,7 @@ public record MemberSnapshot(Snapshot snapshot, String cluster, Membership membe
         }
         return Optional.ofNullable(snapshot.tags().get(LiveTags.NAME))
                 .flatMap(VolumeName::parse)
+                .filter(name -> ValueForms.isEtcdName(name.etcd()))
                 .map(name -> new MemberSnapshot(snapshot, name.cluster(), name.membership()));
     }
 }

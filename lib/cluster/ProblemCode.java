@@ -15,6 +15,8 @@ public enum ProblemCode implements ReportCode {
     UNTOLD("AWS did not return volume status, KMS key state, snapshot locks or AMI snapshot usage; that check is skipped",
             "allow ec2:DescribeVolumeStatus, kms:DescribeKey, ec2:DescribeLockedSnapshots and ec2:DescribeImages"),
     UNKNOWN_ETCD("kops does not support this etcd cluster name", ""),
+    VALUE_IGNORED("a tag or a file in the state store has a name or version that kops, etcd and etcd-ops do not write; it is ignored",
+            "find out who wrote it, then correct or remove it"),
     EVEN_MEMBERS("the etcd cluster has an even number of members; kops requires an odd number", ""),
     EVIDENCE("how the member and the member list were identified for a tag change", ""),
     IN_USE_UNTIL_RESTART("the volume is attached to a node; tag changes take effect when etcd-manager restarts", ""),

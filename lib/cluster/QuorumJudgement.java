@@ -162,6 +162,7 @@ public final class QuorumJudgement {
                 }
             }
         }
+        etcds.removeIf(etcd -> !ValueForms.isEtcdName(etcd));
         if (ledger.suggestsAnotherEtcd(etcds)) {
             etcds.add("events"); // kops makes events beside main
         }

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +28,6 @@ public record SnapshotRecord(
             OwnTags.ZONE, OwnTags.SOURCE_VOLUME);
     private static final Set<String> BESIDE = Set.of(OwnTags.STATE, OwnTags.SOURCE_START_AT, OwnTags.MAYBE_EMPTY, OwnTags.AT_REST,
             OwnTags.KEEP_UNTIL, OwnTags.COPY_OF);
-    private static final Predicate<String> IS_SET_NAME = Pattern.compile(SET_NAME).asMatchPredicate();
 
     public static SnapshotRecord of(Snapshot snapshot) {
         return of(snapshot.tags());
@@ -39,7 +36,7 @@ public record SnapshotRecord(
     public static SnapshotRecord of(Map<String, String> tags) {
         Optional<String> live = isOurs(tags) ? Optional.empty() : etcdKey(tags);
         return new SnapshotRecord(
-                tag(tags, OwnTags.SET).filter(IS_SET_NAME),
+                tag(tags, OwnTags.SET),
                 tag(tags, OwnTags.CLUSTER).or(() -> tag(tags, LiveTags.KUBERNETES_CLUSTER)),
                 tag(tags, OwnTags.ETCD).or(() -> live.map(EtcdTag::etcdOfKey)),
                 tag(tags, OwnTags.MEMBER).or(() -> copiedMember(tags, live)),
@@ -71,7 +68,7 @@ public record SnapshotRecord(
 
     /** The key of the one etcd tag that was copied from the volume. Two of them tell nothing. */
     private static Optional<String> etcdKey(Map<String, String> tags) {
-        List<String> keys = tags.keySet().stream().filter(EtcdTag::isKey).toList();
+        List<String> keys = tags.keySet().stream().filter(key -> EtcdTag.isKey(key) && ValueForms.isEtcdName(EtcdTag.etcdOfKey(key))).toList();
         return keys.size() == 1 ? Optional.of(keys.get(0)) : Optional.empty();
     }
 
@@ -87,7 +84,7 @@ public record SnapshotRecord(
     /** The snapshot with no other tags than those that a record is read from, and with words that many snapshots share. */
     public static Snapshot only(Snapshot s) {
         Map<String, String> kept = new HashMap<>();
-        boolean isWhole = s.tags().keySet().containsAll(WHOLE);
+        boolean isWhole = s.tags().keySet().containsAll(WHOLE) && QuorumJudgement.KNOWN_ETCDS.contains(s.tags().get(OwnTags.ETCD));
         for (Map.Entry<String, String> tag : s.tags().entrySet()) {
             String key = tag.getKey();
             boolean isRead = key.startsWith(OwnTags.PREFIX) || LiveTags.isLive(key);
@@ -101,7 +98,7 @@ public record SnapshotRecord(
 
     /** The record comes first: a copied snapshot names no volume of ours (CopySnapshot: "an arbitrary volume ID"). */
     public static String sourceVolume(Snapshot snapshot) {
-        return snapshot.tags().getOrDefault(OwnTags.SOURCE_VOLUME, snapshot.volume());
+        return tag(snapshot.tags(), OwnTags.SOURCE_VOLUME).orElse(snapshot.volume());
     }
 
     /** A copy records the zone that copy-snapshots chose, not one in which the member has run. */
@@ -109,9 +106,9 @@ public record SnapshotRecord(
         return snapshot.tags().containsKey(OwnTags.COPY_OF);
     }
 
-    /** Of the data, by what was recorded. The version stands in commands that we print, so it must look like one. */
+    /** Of the data, by what was recorded. */
     public static Optional<String> etcdVersion(Snapshot snapshot) {
-        return tag(snapshot.tags(), OwnTags.ETCD_VERSION).filter(version -> version.matches("\\d[\\w.+-]*"));
+        return tag(snapshot.tags(), OwnTags.ETCD_VERSION);
     }
 
     /** Whether the snapshot shows that the volume is in use, since it was taken so long after the volume was made. */
@@ -168,6 +165,6 @@ public record SnapshotRecord(
     }
 
     private static Optional<String> tag(Map<String, String> tags, String key) {
-        return Optional.ofNullable(tags.get(key)).filter(v -> !v.isEmpty());
+        return Optional.ofNullable(tags.get(key)).filter(v -> !v.isEmpty() && !ValueForms.isIgnored(tags, key));
     }
 }

@@ -14,6 +14,7 @@ import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
+import cluster.ValueForms;
 import cluster.Volume;
 import cluster.VolumeHealth;
 
@@ -310,6 +311,7 @@ public record ClusterStateLoader(
         List<EtcdCluster> statuses =
                 QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
         Findings.of(statuses, scope.etcds(), index.facts()).forEach(report::add);
+        ValueForms.ignoredTags(index, cluster).forEach(report::add);
         report.status().add(statuses);
         return statuses;
     }

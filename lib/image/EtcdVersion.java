@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * @param text as it was written down, such as 3.5.35; empty where nobody did
  */
 public record EtcdVersion(String text) {
-    private static final Pattern FORM = Pattern.compile("v?(\\d{1,4})\\.(\\d{1,4})(\\..*)?");
+    private static final Pattern FORM = Pattern.compile("v?(\\d{1,4})\\.(\\d{1,4})(\\.[\\w.+-]*)?");
 
     /** Its files were compared with what this reader knows, up to here. */
     private static final int NEWEST = 8;

@@ -1,5 +1,7 @@
 package image;
 
+import cluster.ValueForms;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -135,7 +137,12 @@ public final class PackedDatabase {
     /** The etcd version that a backup's meta file names. */
     public static String version(Path meta) throws IOException {
         try {
-            return new ObjectMapper().readTree(meta.toFile()).path("etcdVersion").asText();
+            String version =
+                    new ObjectMapper().readTree(meta.toFile()).path("etcdVersion").asText();
+            if (!version.isEmpty() && !ValueForms.isVersion(version)) {
+                throw Flaw.damaged(meta.getFileName() + " has an invalid etcdVersion");
+            }
+            return version;
         } catch (JsonProcessingException malformed) {
             throw Flaw.damaged(meta.getFileName() + " is not valid JSON");
         }

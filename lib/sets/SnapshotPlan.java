@@ -8,9 +8,11 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
+import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Instance;
 import cluster.Snapshot;
+import cluster.ValueForms;
 import cluster.Volume;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
@@ -106,6 +108,15 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
                 } else if (index.isHome(volume, etcd.cluster())) {
                     sources.putIfAbsent(volume.id(), new Source(volume, etcd.etcd(), claim.member(), etcd.membersExpected(),
                             !etcd.hasData(claim.member()) && claim.has(Reason.Code.BLANK_SUSPECT)));
+                }
+            }
+        }
+        for (String cluster : judged.stream().map(EtcdCluster::cluster).distinct().toList()) {
+            for (Volume volume : index.volumes(cluster)) {
+                // No etcd cluster claims it, but its key may be a member's, mistyped.
+                boolean hasIgnoredKey = ValueForms.ignoredKeys(volume.tags()).stream().anyMatch(EtcdTag::isKey);
+                if (hasIgnoredKey && index.isHome(volume, cluster)) {
+                    sources.putIfAbsent(volume.id(), new Source(volume, "", "", List.of(), false));
                 }
             }
         }

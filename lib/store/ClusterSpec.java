@@ -1,6 +1,7 @@
 package store;
 
 import cluster.MemberSpec;
+import cluster.ValueForms;
 import cluster.VolumeSettings;
 
 import org.yaml.snakeyaml.Yaml;
@@ -15,6 +16,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 import java.io.StringReader;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,15 +34,17 @@ import java.util.regex.Pattern;
  * @param members by etcd cluster
  * @param backupIntervals for each etcd cluster that sets one
  * @param unmanaged the etcd clusters that run without etcd-manager, and so without S3 backups
+ * @param ignored the names of etcd clusters that kops cannot have written
  */
 public record ClusterSpec(
         Optional<String> configBase,
         Map<String, String> backupStores,
         Map<String, List<MemberSpec>> members,
         Map<String, Duration> backupIntervals,
-        Set<String> unmanaged) {
+        Set<String> unmanaged,
+        List<String> ignored) {
     static final ClusterSpec EMPTY =
-            new ClusterSpec(Optional.empty(), Map.of(), Map.of(), Map.of(), Set.of());
+            new ClusterSpec(Optional.empty(), Map.of(), Map.of(), Map.of(), Set.of(), List.of());
 
     /** A duration as Go writes it, such as 1h30m0s. */
     private static final Pattern DURATION_PART =
@@ -52,7 +56,12 @@ public record ClusterSpec(
         Map<String, List<MemberSpec>> members = new HashMap<>();
         Map<String, Duration> intervals = new HashMap<>();
         Set<String> unmanaged = new HashSet<>();
+        List<String> ignored = new ArrayList<>();
         for (Mapping etcd : spec.list("etcdClusters")) {
+            if (!ValueForms.isEtcdName(etcd.name())) {
+                ignored.add(etcd.name());
+                continue;
+            }
             etcd.mapping("manager")
                     .text("backupInterval")
                     .ifPresent(text -> intervals.put(etcd.name(), duration(text)));
@@ -71,7 +80,8 @@ public record ClusterSpec(
                 Map.copyOf(stores),
                 Map.copyOf(members),
                 Map.copyOf(intervals),
-                Set.copyOf(unmanaged));
+                Set.copyOf(unmanaged),
+                List.copyOf(ignored));
     }
 
     /** The default of the provider is that of kops 1.12.0 (pkg/model/components/etcd.go). */

@@ -1,5 +1,7 @@
 package store;
 
+import cluster.ValueForms;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -42,14 +44,21 @@ record ControlFile(Map<String, String> values) {
     }
 
     String etcdVersion() {
-        return value("/etcdVersion", "[\\w.+-]+").orElse("");
+        return writtenVersion().filter(ValueForms::isVersion).orElse("");
+    }
+
+    Optional<String> ignoredVersion() {
+        return writtenVersion().filter(version -> !ValueForms.isVersion(version));
+    }
+
+    private Optional<String> writtenVersion() {
+        return value("/etcdVersion", "(?s).+");
     }
 
     Optional<String> backupToRestore() {
         return value("/restoreBackup/backup", "[\\w.:+-]+");
     }
 
-    /** The form is restricted because values appear in commands that the operator pastes. */
     private Optional<String> value(String pointer, String form) {
         return Optional.ofNullable(values.get(pointer)).filter(value -> value.matches(form));
     }

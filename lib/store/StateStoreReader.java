@@ -6,6 +6,7 @@ import aws.Connection;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
+import cluster.ValueForms;
 
 import store.StoreContents.Entry;
 
@@ -51,7 +52,11 @@ public final class StateStoreReader implements AutoCloseable {
     String kopsVersion(StoreContents contents, Consumer<Problem> notes) {
         String file = contents.base() + "/kops-version.txt";
         try {
-            return text(file).orElse("").strip();
+            String version = text(file).orElse("").strip();
+            if (version.isEmpty() || ValueForms.isVersion(version)) {
+                return version;
+            }
+            notes.accept(ValueForms.ignoredIn(file, version));
         } catch (AwsFailure failure) {
             notes.accept(unread(file, failure, true));
         } catch (DamagedFile defect) {
@@ -208,7 +213,11 @@ public final class StateStoreReader implements AutoCloseable {
          */
         private Optional<ClusterSpec> spec(String file) {
             try {
-                return text(file).map(ClusterSpec::parse);
+                Optional<ClusterSpec> spec = text(file).map(ClusterSpec::parse);
+                for (String name : spec.map(ClusterSpec::ignored).orElse(List.of())) {
+                    damage.add(ValueForms.ignoredIn(file, name));
+                }
+                return spec;
             } catch (DamagedFile defect) {
                 damage.add(damaged(file, defect));
                 isSpecDamaged = true;
@@ -249,7 +258,10 @@ public final class StateStoreReader implements AutoCloseable {
          */
         private ControlFile controlFile(String file) {
             try {
-                return text(file).map(ControlFile::parse).orElse(ControlFile.EMPTY);
+                ControlFile read = text(file).map(ControlFile::parse).orElse(ControlFile.EMPTY);
+                read.ignoredVersion()
+                        .ifPresent(version -> damage.add(ValueForms.ignoredIn(file, version)));
+                return read;
             } catch (DamagedFile defect) {
                 damage.add(damaged(file, defect));
                 return ControlFile.EMPTY;

@@ -2,6 +2,7 @@ package scripts.recovery.view;
 
 import cluster.EtcdCluster;
 import cluster.Problem;
+import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.VolumeHealth;
 import cluster.VolumeSummary;
@@ -81,6 +82,9 @@ public record RecoverReport(RecoveryRun run) {
             doubt.notes().forEach(report::add);
         }
         plan.causes().problems().forEach(report::add);
+        now.problems().stream()
+                .filter(problem -> problem.is(ProblemCode.VALUE_IGNORED))
+                .forEach(report::add);
         for (FailedVolume failed : FailedVolume.in(now)) {
             if (failed.isIoDisabled()) {
                 report.add(
