@@ -65,7 +65,7 @@ etcd_tag() {
 nodes() { # [zone]
     run_aws ec2 describe-instances --output text --query 'Reservations[].Instances[].[InstanceId]' --filters \
         "$(cluster_filter)" Name=tag-key,Values=k8s.io/role/master \
-        Name=instance-state-name,Values=pending,running,stopping,stopped ${1:+"$(zone_filter "$1")"}
+        Name=instance-state-name,Values=pending,running,stopping,stopped ${1:+"Name=availability-zone,Values=$1"}
 }
 
 # Prints the nodes that run only an API server (kops v1.36.2, pkg/model/context.go), but only if the given nodes are the whole running
@@ -245,7 +245,7 @@ log_in() ( # host, user of a temporary key or '', ssh option...
 # Root on a node could use a forwarded agent to log in elsewhere as you.
 node_ssh() ( # host, argument...
     host=$1 && shift
-    exec ssh "$host" -oForwardAgent=no -oForwardX11=no "$@"
+    ssh "$host" -oForwardAgent=no -oForwardX11=no "$@"
 )
 
 # Prints shell text in which each argument is one word, whatever it contains.
@@ -300,9 +300,13 @@ call_node_repeatably() { # node, program, argument...
 }
 
 call_nodes() { # node..., --, program, argument...
-    called_nodes=
-    while [ "$1" != -- ]; do called_nodes="$called_nodes $1" && shift; done
-    on_nodes "$(shift && shell_words "$@")" $called_nodes
+    node_call=$(while [ "$1" != -- ]; do shift; done && shift && shell_words "$@") is_node=yes
+    for call_word; do
+        shift
+        [ "$call_word" != -- ] || is_node=
+        [ -z "$is_node" ] || set -- "$@" "$call_word"
+    done
+    on_nodes "$node_call" "$@"
 }
 
 # Runs shell text that a person has written as root on a node. The text can use the functions of on-a-node.sh.
@@ -456,7 +460,7 @@ save_copy() ( # node, command, extension
 
 # Without a node, AWS was not asked or has none. Then a command must not look as if it had done its work.
 are_named() { # [node...]
-    [ $# -gt 0 ] || { echo "No nodes specified" >&2 && return 1; }
+    [ $# -gt 0 ] && [ "$1" != -- ] || { echo "No nodes specified" >&2 && return 1; }
 }
 
 # Prints the options with which a command carries out the plan of this report, and no other. "--plan none" is refused.
@@ -471,7 +475,7 @@ read_plan() { # report of verify-quorum-volumes, report with the plan
     LOST=$(jq -er "$made | map(.etcd) | unique | join(\" \") | select(. != \"\")" "$2") &&
         LIVING=$(jq -r --arg lost "$LOST" '[.etcd_clusters[] | select(.etcd | IN($lost | split(" ")[])).members[]
             | select(.counted).claims[].attached_to // empty] | unique[]' "$1") &&
-        found=$(nodes "$(jq -r "${made}[0].after.zone" "$2")") || return
+        found=$(nodes "$(search_term "$(jq -r "${made}[0].after.zone" "$2")")") || return
     NODE=$(printf '%s\n' "$found" | grep -v -x -F "$LIVING") && echo "$NODE is waiting for volumes: $LOST"
 }
 
@@ -483,7 +487,8 @@ cluster_spec() {
 # Prints where etcd-manager keeps its backups, as the cluster's spec says.
 backup_store() {
     store_spec=$(cluster_spec) || { echo "Cannot look up the backup store, because kops is missing or has failed." >&2 && return 1; }
-    printf '%s\n' "$store_spec" | jq -ner --arg etcd "${ETCD:-main}" 'input.spec.etcdClusters[] | select(.name == $etcd).backups.backupStore'
+    printf '%s\n' "$store_spec" | jq -ner --arg etcd "${ETCD:-main}" 'input.spec.etcdClusters[] | select(.name == $etcd).backups.backupStore
+        | if . and startswith("-") then "The backupStore of \($etcd) in the cluster spec is not a URL.\n" | halt_error else . end'
 }
 
 # Copies the newest backup to a name without a time. etcd-manager deletes all but the first backup of each hour, and after a week all
@@ -551,7 +556,7 @@ check_backup() ( # backup store, backup, node...
 # removed (etcd-manager v3.0.20260227, pkg/etcd/etcdprocess.go).
 check_kops_version() { # backup store, etcd version
     kops_version=$(run_aws s3 cp "${1%/backups/etcd/*}/kops-version.txt" - 2>/dev/null) ||
-        kops_version=$(base=$(cluster_spec | jq -ner input.spec.configBase) && run_aws s3 cp "$base/kops-version.txt" -)
+        kops_version=$(base=$(cluster_spec | jq -ner 'input.spec.configBase | select(startswith("-") | not)') && run_aws s3 cp "$base/kops-version.txt" -)
     case ${kops_version%%[-+]*} in
         '') echo "Cannot read kops-version.txt, so it is unknown whether the nodes can restore etcd $2" >&2 ;;
         1.34.[012] | 1.35.0) echo "kops $kops_version cannot restore a backup of etcd $2. Restore from snapshots instead" >&2 ;;
@@ -998,6 +1003,7 @@ remove_lost_member() ( # node
 # no member without that version (v3.0.20260707, pkg/controller/controller.go, verifyEtcdVersion).
 missing_version() ( # node
     versions=$(call_node "$1" etcd_versions) && [ -n "$versions" ] && store=$(call_node "$1" manager_flag backup-store) || exit 0
+    case $store in -*) exit 0 ;; esac # The AWS CLI would take it for an option.
     version=$(run_aws s3 cp "${store%/}/control/etcd-cluster-spec" - | jq -r '.etcdVersion // empty')
     printf '%s\n' "$versions" | grep -qxF -e "$version" || echo "$version"
 )
@@ -1249,7 +1255,7 @@ data_hashes() ( # revision, node...
 run_on() { # command, node or zone...
     command=$1 named= && shift
     for node; do
-        case $node in i-*) ;; *) node=$(nodes "$node") || return ;; esac
+        case $node in i-*) ;; *) node=$(nodes "$(search_term "$node")") || return ;; esac
         named="$named $node"
     done
     named=$(printf '%s\n' $named | sort -u)

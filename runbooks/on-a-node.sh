@@ -1577,9 +1577,8 @@ wal_file() ( # volume, token, 1 for the newest file
     send_file "${file:-/dev/null}" gzip -1
 )
 
-# find_entries computes with the numbers in these names, and bash would run a substitution there.
 newest_wals_first() { # output of data_files
-    printf '%s\n' "$1" | grep '/wal/[0-9a-f-]*\.wal$' | LC_ALL=C sort -r
+    printf '%s\n' "$1" | grep '/wal/[^/]*\.wal$' | LC_ALL=C sort -r
 }
 
 # Prints the last entries that a stopped member holds, as "committed" or "logged", the index, the term, and a checksum: that of its
@@ -1731,10 +1730,12 @@ data_folder() { # token
 }
 
 # Missing files are a fact about the data, so that is no failure. A volume that cannot be read is one.
+# etcd's names are plain. Others are left out, because the callers pass names to tar and compute with them.
 data_files() ( # token, [wal or snap]
     folder=$(data_folder "$1")
     ls . >/dev/null || exit
-    [ ! -e "$folder/member/${2:-}" ] || find "$folder/member/${2:-}" -type f '(' -name db -o -name '*.snap' -o -name '*.wal' ')'
+    [ ! -e "$folder/member/${2:-}" ] ||
+        find "$folder/member/${2:-}" -type f ! -path '*[!A-Za-z0-9_./=-]*' '(' -name db -o -name '*.snap' -o -name '*.wal' ')'
 )
 
 # Prints a value that changes whenever one of these files does. No program can set a file's change time.

@@ -44,7 +44,7 @@ class MarkerFunctionsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "nodes $M",
+                "nodes",
                 "run_on start_etcd $M",
                 "start_nodes $M",
                 "launch_status $M",
@@ -109,6 +109,46 @@ class MarkerFunctionsTest {
         expected.addAll(once);
         expected.addAll(once);
         assertEquals(expected, effects.nodeArguments(), effects.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pause_etcd ''", "check_access i-1 ''", "start_etcd -- i-1"})
+    void a_missing_node_is_a_failure(String call) throws Exception {
+        Effects effects = run("sh", Map.of(), call);
+
+        assertEquals(1, effects.ended().code(), effects.toString());
+    }
+
+    @Test
+    void a_backup_store_in_the_spec_is_no_option_of_the_AWS_CLI() throws Exception {
+        String spec =
+                """
+                {"spec": {"etcdClusters": [{"name": "main", "backups": {"backupStore": "--debug"}}]}}
+                """;
+
+        Effects effects =
+                run("sh", Map.of("SPEC", spec), "kops() { echo \"$SPEC\"; }; keep_backup");
+
+        assertEquals(List.of(), effects.awsArguments());
+        assertTrue(effects.ended().err().contains("is not a URL"), effects.toString());
+    }
+
+    @Test
+    void a_node_does_not_run_the_name_of_a_file_on_its_volume() throws Exception {
+        Map<String, String> real = Map.of("REAL", Checkout.root() + "/runbooks/on-a-node.sh");
+
+        Effects effects =
+                shell.paste(
+                        "bash",
+                        real,
+                        """
+                        . "$REAL" && enter_volume() { :; }
+                        wal='data/t/member/wal/x-0+a[$(beacon)] y/wal' && mkdir -p "$wal" && : >"$wal/0-0.wal"
+                        find_entries vol-1 t 1
+                        """);
+
+        assertEquals(List.of(), effects.faults(), effects.toString());
+        assertEquals(0, effects.ended().code(), effects.toString());
     }
 
     @Test
