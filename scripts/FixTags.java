@@ -39,6 +39,7 @@ import command.TextForm;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import image.Inspection;
+import cluster.CommandWords;
 import cluster.Facts;
 import cluster.Membership;
 import cluster.Reason;
@@ -54,7 +55,6 @@ import cluster.OwnTags;
 import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
-import report.CommandWords;
 import command.Names;
 import report.Outcome;
 import cluster.Clusters;
@@ -183,7 +183,7 @@ public final class FixTags extends VolumeCommand {
     private RuntimeException refuseUnseen(Facts facts, String cluster) {
         Names volumes = new Names(new Clusters(facts).volumes(cluster).stream().map(Volume::id).toList());
         return refuse(List.of(Problem.error(ProblemCode.VOLUME_UNSEEN, volume, "the volume was not found in this region",
-                "etcd volumes of " + cluster + ": " + volumes.nearestInWords(volume))),
+                "etcd volumes of " + CommandWords.quoted(cluster) + ": " + volumes.nearestInWords(volume))),
                 commands().verify(cluster));
     }
 

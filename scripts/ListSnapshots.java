@@ -19,6 +19,7 @@ import aws.AwsFailure;
 import aws.KeyStates;
 
 import cluster.Clusters;
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Plural;
@@ -37,7 +38,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import report.CommandWords;
 import report.Outcome;
 import report.Row;
 import report.RowText;

@@ -15,6 +15,7 @@
 
 package scripts;
 
+import cluster.CommandWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,6 @@ import practice.Refusal;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
-import report.CommandWords;
 import report.Console;
 import report.HelpLayout;
 import report.Launcher;

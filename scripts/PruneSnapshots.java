@@ -45,8 +45,8 @@ import command.ClusterStateLoader.ContentReader;
 import change.PlanExecution.Guard;
 import change.PlannedCommand;
 import command.TextForm;
+import cluster.CommandWords;
 import cluster.Facts;
-import cluster.ShellWord;
 import cluster.Snapshot;
 import cluster.Volume;
 import cluster.EtcdCluster;
@@ -196,7 +196,7 @@ public final class PruneSnapshots extends PlannedCommand {
         List<Problem> refusals = new ArrayList<>();
         Clusters.traces(look, cluster).stream().findFirst().ifPresent(trace -> refusals.add(Problem.error(
                 ProblemCode.QUORUM_IN_DOUBT, trace, "the cluster still exists: " + trace + " belongs to " + cluster,
-                "to delete its remaining resources: kops delete cluster " + ShellWord.of(cluster))));
+                "to delete its remaining resources: kops delete cluster " + CommandWords.quoted(cluster))));
         if (isYes() && !isPlanNamed()) {
             refusals.add(Problem.error(ProblemCode.SET_NOT_NAMED, cluster,
                     "deleting all snapshot sets of a cluster requires a reviewed plan",

@@ -21,8 +21,8 @@ import aws.Connection;
 
 import change.PlanOptions;
 
+import cluster.CommandWords;
 import cluster.Facts;
-import cluster.NameOptions;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 
@@ -348,7 +348,7 @@ public final class Recover extends OpsCommand {
                     case INSPECT_SNAPSHOT ->
                             throw new IllegalStateException("only suggested, never run");
                 };
-        List<String> arguments = new ArrayList<>(NameOptions.joined(given));
+        List<String> arguments = new ArrayList<>(CommandWords.joined(given));
         arguments.addAll(commands().aws().asArguments());
         Map<String, String> env = new HashMap<>(console().env());
         store.ifPresent(url -> env.put("KOPS_STATE_STORE", url));

@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import cluster.CommandWords;
 import cluster.QuorumJudgement;
 import cluster.Restores;
 import ec2.Ec2Writer;
@@ -53,7 +54,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import cluster.Problem;
 import cluster.ProblemCode;
-import report.CommandWords;
 import report.Launcher;
 import report.Outcome;
 import restore.MissingMember;

@@ -12,6 +12,7 @@
 
 package scripts;
 
+import cluster.CommandWords;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -34,7 +35,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import report.CommandWords;
 import report.Console;
 import report.HelpLayout;
 import report.Launcher;

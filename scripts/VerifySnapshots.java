@@ -44,6 +44,7 @@ import image.ClusterIdentity;
 import image.Inspection;
 import image.SnapshotReader;
 import image.Judged;
+import cluster.CommandWords;
 import cluster.Snapshot;
 import cluster.EtcdCluster;
 import cluster.Facts;
@@ -67,7 +68,6 @@ import data.Workplace;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
-import report.CommandWords;
 import report.Foreseen;
 import report.Launcher;
 import report.Outcome;
@@ -304,7 +304,7 @@ public final class VerifySnapshots extends OpsCommand {
         if (!isStale(etcd) || missing.isEmpty()) {
             return;
         }
-        String who = String.join(" and ", missing);
+        String who = String.join(" and ", missing.stream().map(CommandWords::quoted).toList());
         String hint = etcd.running(facts).size() < etcd.quorum()
                 ? "do not run kops update or kops reconcile until quorum is restored. Start with: "
                         + commands().of("verify-quorum-volumes", "--cluster", etcd.cluster())

@@ -1,6 +1,6 @@
 package aws;
 
-import report.CommandWords;
+import cluster.CommandWords;
 
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.profiles.Profile;

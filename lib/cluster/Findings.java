@@ -124,7 +124,7 @@ public final class Findings {
     private static String wanted(EtcdCluster etcd, String member, Reason reason) {
         Map<String, String> required = LiveTags.required(
                 etcd.generation(), etcd.cluster(), new EtcdTag(etcd.etcd(), member, etcd.membersExpected()));
-        return required.containsKey(reason.key()) ? ShellWord.of(reason.key() + "=" + required.get(reason.key())) : "";
+        return required.containsKey(reason.key()) ? CommandWords.quoted(reason.key() + "=" + required.get(reason.key())) : "";
     }
 
     /** Says between what nothing decides, and which look does. */
@@ -134,7 +134,7 @@ public final class Findings {
             problems.add(Problem.error(ProblemCode.MEMBERS_UNPROVEN, etcd.etcd(), etcd.etcd() + " of " + etcd.cluster()
                     + ": no volume is attached to a node, and the member list is either " + String.join(" or ", possible)
                     + ". If members were removed, their volumes hold outdated data",
-                    "do not start any node until you have checked etcdClusters in the spec: kops get cluster " + ShellWord.of(etcd.cluster())
+                    "do not start any node until you have checked etcdClusters in the spec: kops get cluster " + CommandWords.quoted(etcd.cluster())
                             + " -o yaml"));
         }
     }

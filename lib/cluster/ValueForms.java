@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public final class ValueForms {
     /** kops allows only four names. Other plain ones are accepted with {@code UNKNOWN_ETCD}. */
-    private static final Predicate<String> ETCD = form("(?!\\.+$)[\\p{L}\\p{N}_.@%+=:-]+");
+    private static final Predicate<String> ETCD = form("(?!\\.+$)[\\p{L}\\p{N}_.@%+:-]+");
 
     private static final Predicate<String> VERSION = form("v?\\d[\\w.+-]{0,63}");
 
@@ -113,6 +113,6 @@ public final class ValueForms {
     }
 
     private static String shown(String value) {
-        return ShellWord.of(Characters.visible(value));
+        return CommandWords.quoted(Characters.visible(value));
     }
 }

@@ -3,7 +3,8 @@ package command;
 import aws.AwsFailure;
 import aws.PermanentRefusal;
 
-import report.CommandWords;
+import cluster.CommandWords;
+
 import report.Foreseen;
 import report.Launcher;
 import report.Outcome;

@@ -13,7 +13,7 @@ import aws.Connection;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
-import report.CommandWords;
+import cluster.CommandWords;
 import cluster.Generation;
 import java.util.function.Consumer;
 

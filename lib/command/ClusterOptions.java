@@ -1,5 +1,6 @@
 package command;
 
+import cluster.CommandWords;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -7,7 +8,6 @@ import java.util.Set;
 
 import picocli.CommandLine.Option;
 
-import report.CommandWords;
 
 /** The options that say which cluster and which of its etcd clusters are meant. */
 public abstract class ClusterOptions {

@@ -5,6 +5,7 @@ import aws.Connection;
 import aws.KeyStates;
 
 import cluster.Clusters;
+import cluster.CommandWords;
 import cluster.Deleted;
 import cluster.EtcdCluster;
 import cluster.Facts;
@@ -20,7 +21,6 @@ import cluster.VolumeHealth;
 
 import ec2.ClusterSearch;
 
-import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
 import report.Report;

@@ -1,6 +1,7 @@
 package command;
 
-import report.CommandWords;
+import cluster.CommandWords;
+
 import report.Launcher;
 
 import java.util.ArrayList;

@@ -1,9 +1,10 @@
 package command;
 
+import cluster.CommandWords;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-import report.CommandWords;
 import report.Launcher;
 import report.TerminalText;
 

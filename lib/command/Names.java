@@ -1,5 +1,7 @@
 package command;
 
+import cluster.CommandWords;
+
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -69,7 +71,10 @@ public final class Names {
         String more = known.size() > SHOWN ? " and " + (known.size() - SHOWN) + " more" : "";
         return known.isEmpty()
                 ? "none"
-                : nearest(typed).stream().collect(Collectors.joining(", ")) + more;
+                : nearest(typed).stream()
+                                .map(CommandWords::quoted)
+                                .collect(Collectors.joining(", "))
+                        + more;
     }
 
     /** How many characters must be added, left out or replaced (Levenshtein). */

@@ -1,6 +1,6 @@
 package data;
 
-import cluster.ShellWord;
+import cluster.CommandWords;
 
 import etcd.EtcdProgram;
 
@@ -85,7 +85,7 @@ public final class EtcdPrograms {
 
         /** Brings it from a control-plane node, where it runs. */
         public String remedy() {
-            String file = ShellWord.of("etcd-" + version);
+            String file = CommandWords.quoted("etcd-" + version);
             String running = "/proc/$(pgrep -xo etcd)/exe";
             return "ssh NODE 'sudo cat "
                     + running

@@ -1,6 +1,7 @@
 package report;
 
 import cluster.Characters;
+import cluster.CommandWords;
 import cluster.LiveTags;
 import cluster.Plural;
 

@@ -1,5 +1,6 @@
 package report;
 
+import cluster.CommandWords;
 import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

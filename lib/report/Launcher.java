@@ -1,5 +1,7 @@
 package report;
 
+import cluster.CommandWords;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 

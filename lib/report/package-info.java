@@ -1,6 +1,5 @@
 //SOURCES ChangeRows.java
 //SOURCES ChangeSection.java
-//SOURCES CommandWords.java
 //SOURCES Console.java
 //SOURCES ExpectedProblems.java
 //SOURCES Foreseen.java

@@ -1,6 +1,7 @@
 package restore;
 
 import cluster.Clusters;
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.Facts;
@@ -214,7 +215,7 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
                 restore,
                 etcd.etcd() + " of " + etcd.cluster() + ": " + ProblemCode.DISCARD_BEGUN.sentence(),
                 "roll it back: restore-volume --rollback "
-                        + restore
+                        + CommandWords.quoted(restore)
                         + ". Only if you accept losing all writes since its snapshot set,"
                         + " finish it by re-running the same command");
     }

@@ -1,5 +1,6 @@
 package restore;
 
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -48,7 +49,7 @@ public record MissingMember(Problem refusal, Optional<Proposal> instead) {
         String hint =
                 instead.isPresent()
                         ? "Give it an empty volume to resync from the others: --member %s --empty"
-                                .formatted(member)
+                                .formatted(CommandWords.quoted(member))
                         : "Run verify-quorum-volumes for the recovery steps.";
         return new MissingMember(
                 new Problem(refusal.code(), refusal.severity(), refusal.resource(), summary, hint),

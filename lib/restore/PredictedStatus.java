@@ -1,10 +1,10 @@
 package restore;
 
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
-import cluster.NameOptions;
 import cluster.OwnTags;
 import cluster.Problem;
 import cluster.QuorumJudgement;
@@ -117,7 +117,7 @@ final class PredictedStatus {
 
     private Problem refusal(EtcdCluster etcd, String member, Volume volume, Reason reason) {
         String who = etcd.describe(member);
-        String named = NameOptions.ofMember(etcd.etcd(), member);
+        String named = CommandWords.ofMember(etcd.etcd(), member);
         return Problem.error(
                 reason,
                 volume.id(),

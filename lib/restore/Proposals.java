@@ -1,6 +1,7 @@
 package restore;
 
 import cluster.Clusters;
+import cluster.CommandWords;
 import cluster.Facts;
 import cluster.Generation;
 import cluster.Plan;
@@ -125,7 +126,7 @@ public final class Proposals {
                 cluster,
                 "the given etcd clusters have different latest snapshot sets",
                 "restore them one at a time, starting with: "
-                        + String.join(" ", restoreCommand(first, "--set", set)));
+                        + CommandWords.quoted(restoreCommand(first, "--set", set)));
     }
 
     /**
@@ -208,7 +209,10 @@ public final class Proposals {
     }
 
     private Problem unknown(String restore) {
-        Set<String> known = judgement.ledger().restores().standing();
+        List<String> known =
+                judgement.ledger().restores().standing().stream()
+                        .map(CommandWords::quoted)
+                        .toList();
         return Problem.error(
                 ProblemCode.UNKNOWN_RESTORE,
                 restore,

@@ -1,5 +1,6 @@
 package restore;
 
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdTag;
 import cluster.Facts;
@@ -11,7 +12,6 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.Restores;
-import cluster.ShellWord;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
@@ -215,7 +215,8 @@ public final class Restore {
                 volume.id(),
                 volume.id()
                         + " was already restored from this snapshot set and keeps its later writes",
-                "to restore it again, first run: restore-volume --rollback " + id());
+                "to restore it again, first run: restore-volume --rollback "
+                        + CommandWords.quoted(id()));
     }
 
     /**
@@ -275,7 +276,7 @@ public final class Restore {
                         + " spec first, or the next terraform apply replaces it with a blank one";
         String cluster = plans.get(0).request().cluster();
         VolumeName name = new VolumeName(change.member(), change.etcd(), cluster);
-        String address = ShellWord.of(name.inTerraform());
+        String address = CommandWords.quoted(name.inTerraform());
         return Problem.note(
                 ProblemCode.TERRAFORM,
                 change.resource(),

@@ -1,5 +1,6 @@
 package restore;
 
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Generation;
@@ -187,7 +188,8 @@ final class RestoreChoice {
     }
 
     static String goingBackTo(String set) {
-        return "to take a running cluster back to a snapshot set, use recover --to " + set;
+        return "to take a running cluster back to a snapshot set, use recover --to "
+                + CommandWords.quoted(set);
     }
 
     /**

@@ -1,11 +1,11 @@
 package restore;
 
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.NameOptions;
 import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -14,7 +14,6 @@ import cluster.Reason;
 import cluster.ReportCode;
 import cluster.Restores;
 import cluster.RunningQuorum;
-import cluster.ShellWord;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Trace;
@@ -208,7 +207,7 @@ final class RestoreGuards {
                 request.etcd(),
                 "the remaining volumes may belong to removed members",
                 "check the members in the cluster spec: kops get cluster "
-                        + ShellWord.of(request.cluster())
+                        + CommandWords.quoted(request.cluster())
                         + " -o yaml. Delete the volumes of members that it does not list. To"
                         + " discard the surviving data, add --discard-survivors");
     }
@@ -338,7 +337,7 @@ final class RestoreGuards {
     private void refuseRunningQuorum() {
         String hint =
                 "give the lost member an empty volume: restore-volume "
-                        + NameOptions.ofMember(request.etcd(), "MEMBER")
+                        + CommandWords.ofMember(request.etcd(), "MEMBER")
                         + " --empty. If quorum really is lost, stop every"
                         + " control-plane node first";
         if (request.isFromSet() && plan.status().isAtHome(facts)) {
@@ -437,7 +436,8 @@ final class RestoreGuards {
                         + request.restore()
                         + " began",
                 !creator.isEmpty()
-                        ? "roll that restore back first: restore-volume --rollback " + creator
+                        ? "roll that restore back first: restore-volume --rollback "
+                                + CommandWords.quoted(creator)
                         : "use a snapshot set taken since then");
     }
 }

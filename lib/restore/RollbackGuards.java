@@ -1,5 +1,6 @@
 package restore;
 
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdTag;
@@ -14,7 +15,6 @@ import cluster.Reason;
 import cluster.Reason.Code;
 import cluster.ReportCode;
 import cluster.Restores;
-import cluster.ShellWord;
 import cluster.Times;
 import cluster.Trace;
 import cluster.Volume;
@@ -83,7 +83,7 @@ final class RollbackGuards {
                 "remove its etcd tag first: aws ec2 delete-tags --resources "
                         + id
                         + " --tags "
-                        + ShellWord.of("Key=" + EtcdTag.key(trace.of().etcd()));
+                        + CommandWords.quoted("Key=" + EtcdTag.key(trace.of().etcd()));
         refuse(
                 ProblemCode.MADE_SINCE,
                 id,
@@ -122,7 +122,7 @@ final class RollbackGuards {
                 ? Optional.empty()
                 : Optional.of(
                         "first roll back the restore that created it: restore-volume --rollback "
-                                + trace.createdBy());
+                                + CommandWords.quoted(trace.createdBy()));
     }
 
     private void checkNewVolume(Trace created) {

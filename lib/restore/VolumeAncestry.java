@@ -1,5 +1,6 @@
 package restore;
 
+import cluster.CommandWords;
 import cluster.Ledger;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -50,7 +51,8 @@ record VolumeAncestry(Ledger ledger, List<SnapshotSet> sets) {
                         + " used data older than snapshot set "
                         + set
                         + " and discarded the writes in between",
-                "to use that recovery point again: --set " + Restores.source(restore));
+                "to use that recovery point again: --set "
+                        + CommandWords.quoted(Restores.source(restore)));
     }
 
     /**

@@ -1,15 +1,14 @@
 package restore;
 
+import cluster.CommandWords;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Membership;
-import cluster.NameOptions;
 import cluster.OwnTags;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
 import cluster.ReportCode;
-import cluster.ShellWord;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
@@ -72,7 +71,7 @@ final class VolumeGuards {
                             key,
                             "the volumes' KMS key is " + unusable.get(key),
                             "make it usable: aws kms enable-key or cancel-key-deletion --key-id "
-                                    + ShellWord.of(key)
+                                    + CommandWords.quoted(key)
                                     + ". Or use a snapshot set that was copied with another key"));
         }
         return problems;
@@ -252,7 +251,7 @@ final class VolumeGuards {
                             + " has a volume that is newer than the restore, so etcd-manager may"
                             + " have replaced the member",
                     "start its node. If the member does not join: restore-volume "
-                            + NameOptions.ofMember(request.etcd(), old.member())
+                            + CommandWords.ofMember(request.etcd(), old.member())
                             + " --empty");
         }
     }

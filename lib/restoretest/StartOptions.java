@@ -1,5 +1,6 @@
 package restoretest;
 
+import cluster.CommandWords;
 import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -14,7 +15,6 @@ import image.Judged;
 
 import picocli.CommandLine.Option;
 
-import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
 import report.Report;

@@ -1,9 +1,8 @@
 package store;
 
+import cluster.CommandWords;
 import cluster.Problem;
 import cluster.ProblemCode;
-
-import report.CommandWords;
 
 import java.util.ArrayList;
 import java.util.List;

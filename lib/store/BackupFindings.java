@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import cluster.CommandWords;
 import cluster.Plural;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
-import cluster.ShellWord;
 
 /** What a backup store means for the volumes of its etcd cluster. */
 public final class BackupFindings {
@@ -27,7 +27,7 @@ public final class BackupFindings {
     public static List<Problem> dangers(BackupStore store, Severity severity) {
         List<Problem> dangers = new ArrayList<>();
         String marker = store.markerUrl();
-        String write = "echo '{\"timestamp\":1}' | aws s3 cp - " + ShellWord.of(marker);
+        String write = "echo '{\"timestamp\":1}' | aws s3 cp - " + CommandWords.quoted(marker);
         if (store.marker() == BackupStore.Marker.MISSING) {
             dangers.add(new Problem(ProblemCode.MARKER_MISSING.word(), severity, store.etcd(), marker
                     + " is missing. Without it, etcd-manager creates a new cluster and moves the data on every volume to data-trashcan",
@@ -52,7 +52,7 @@ public final class BackupFindings {
                 "The state store " + stateStore + " does not contain the cluster " + cluster + ", so etcd-manager's files were not"
                         + " checked. Set --state-store or KOPS_STATE_STORE to the cluster's own bucket and prefix, without the cluster's"
                         + " name. If the cluster was deleted, do not run kops update yet, and see runbooks/cluster-deleted.md",
-                "kops get clusters --state " + ShellWord.of(stateStore));
+                "kops get clusters --state " + CommandWords.quoted(stateStore));
     }
 
     /**
@@ -60,8 +60,8 @@ public final class BackupFindings {
      * backup (etcd-manager v3.0.20260707, controller.go, run). A leader without the command then opens an empty etcd to clients.
      */
     private static String deletion(BackupStore store, String backup) {
-        String etcd = store.etcd().equals("main") ? "" : "ETCD=" + ShellWord.of(store.etcd()) + " ";
-        return etcd + "sh runbooks/commands.sh cancel_restore " + ShellWord.of(backup);
+        String etcd = store.etcd().equals("main") ? "" : "ETCD=" + CommandWords.quoted(store.etcd()) + " ";
+        return etcd + "sh runbooks/commands.sh cancel_restore " + CommandWords.quoted(backup);
     }
 
     /**
@@ -79,7 +79,7 @@ public final class BackupFindings {
                         + ". Once all members are healthy, etcd-manager migrates the data to " + store.version()
                         + " again, unless you change the spec first. An etcd-manager that does not include etcd " + version
                         + " cannot start from this data",
-                managerCommand(store) + " --etcd-version=" + ShellWord.of(version) + " configure-cluster"));
+                managerCommand(store) + " --etcd-version=" + CommandWords.quoted(version) + " configure-cluster"));
     }
 
     /** How many backups there are and how old the newest is, with what the spec wants. */
@@ -96,7 +96,7 @@ public final class BackupFindings {
     }
 
     private static String managerCommand(BackupStore store) {
-        return "etcd-manager-ctl --backup-store=" + ShellWord.of(store.url());
+        return "etcd-manager-ctl --backup-store=" + CommandWords.quoted(store.url());
     }
 
     /**

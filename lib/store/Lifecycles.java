@@ -3,11 +3,11 @@ package store;
 import aws.AwsFailure;
 import aws.Connection;
 
+import cluster.CommandWords;
 import cluster.Plural;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
-import cluster.ShellWord;
 
 import store.Lifecycles.LifecycleRule.StoredObject;
 
@@ -176,7 +176,7 @@ public record Lifecycles(
                         : "; to postpone it by "
                                 + Plural.of(rule.days(), "day")
                                 + ": echo '{\"timestamp\":1}' | aws s3 cp - "
-                                + ShellWord.of(url);
+                                + CommandWords.quoted(url);
         return new Problem(
                 ProblemCode.MARKER_EXPIRES.word(),
                 at.isAfter(now.plus(IMMINENT)) ? Severity.WARNING : ifImminent,

@@ -3,6 +3,7 @@ package scripts.backups;
 import aws.AwsFailure;
 import aws.Connection;
 
+import cluster.CommandWords;
 import cluster.ProblemCode;
 
 import data.DatabaseSummary;
@@ -15,8 +16,6 @@ import etcd.PrivateFolder;
 import image.EtcdVersion;
 import image.Flaw;
 import image.Revisions.Revision;
-
-import report.CommandWords;
 
 import restoretest.BackupStart;
 

@@ -1,12 +1,12 @@
 package scripts.backups;
 
+import cluster.CommandWords;
 import cluster.Plural;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 
 import data.DatabaseSummary;
 
-import report.CommandWords;
 import report.Row;
 import report.Table;
 import report.TimeText;

@@ -4,6 +4,7 @@ import change.ChangeMaker.ChangeResult;
 import change.PlanExecution;
 import change.PlanOptions;
 
+import cluster.CommandWords;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.Problem;
@@ -25,7 +26,6 @@ import image.Inspected;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import report.CommandWords;
 import report.Foreseen;
 import report.Outcome;
 

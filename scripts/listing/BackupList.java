@@ -1,5 +1,6 @@
 package scripts.listing;
 
+import cluster.CommandWords;
 import cluster.QuorumJudgement;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -7,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import inventory.Protection;
 
-import report.CommandWords;
 import report.Report;
 import report.Row;
 import report.Table;

@@ -1,5 +1,6 @@
 package scripts.retention;
 
+import cluster.CommandWords;
 import cluster.PlannedChange;
 import cluster.Plural;
 import cluster.Snapshot;
@@ -11,7 +12,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import report.ChangeSection.Change;
 import report.ChangeSection.Change.Status;
-import report.CommandWords;
 import report.Report;
 import report.ReportView;
 import report.Row;

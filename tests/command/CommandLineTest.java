@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import cluster.CommandWords;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import practice.Cloud;
 import practice.Settings;
 import practice.Worlds;
-import report.CommandWords;
 import support.Checkout;
 import support.Harness;
 import support.Moto;

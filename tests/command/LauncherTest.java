@@ -8,7 +8,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import practice.Cloud;
 import practice.Worlds;
 import report.Launcher;
-import report.Report;
 import support.Checkout;
 import support.Harness;
 import support.Processes;
@@ -121,10 +119,12 @@ class LauncherTest {
         });
         server.start();
         try {
-            Report report = new Report("verify-quorum-volumes", InstantSource.system());
-            report.next("KOPS_CLUSTER_NAME=c sh http://127.0.0.1:" + server.getAddress().getPort()
-                    + "/runbooks/commands.sh printenv KOPS_CLUSTER_NAME");
-            Processes.Ended ended = Processes.run(folder, Map.of("EVIDENCE", folder.toString()), "sh", "-c", report.next().get(0));
+            String catalog = "http://127.0.0.1:" + server.getAddress().getPort() + "/jbang-catalog.json";
+            Files.writeString(Files.createDirectories(folder.resolve(".jbang")).resolve("jbang-catalog.json"),
+                    "{\"catalogs\": {\"ops\": {\"catalog-ref\": \"" + catalog + "\", \"description\": \"etcd-ops: x\"}}}");
+            Map<String, String> env = Map.of("JBANG_LAUNCH_CMD", "/usr/bin/jbang", "HOME", folder.toString());
+            String line = Launcher.functionCall("KOPS_CLUSTER_NAME=c", "printenv KOPS_CLUSTER_NAME", env);
+            Processes.Ended ended = Processes.run(folder, Map.of("EVIDENCE", folder.toString()), "sh", "-c", line);
             assertEquals("c\n", ended.out(), ended.err());
         } finally {
             server.stop(0);

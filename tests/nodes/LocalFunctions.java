@@ -2,7 +2,7 @@ package nodes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import cluster.ShellWord;
+import cluster.CommandWords;
 
 import node.EtcdClient;
 
@@ -151,7 +151,9 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
 
     private Exit onVolume(String script) throws Exception {
         String arguments =
-                call.arguments().stream().map(ShellWord::of).collect(Collectors.joining(" "));
+                call.arguments().stream()
+                        .map(CommandWords::quoted)
+                        .collect(Collectors.joining(" "));
         Processes.Ended ended =
                 members().get(0).shell("set -- " + LocalMember.local(arguments) + "; " + script);
         ended.out().lines().forEach(call.output());

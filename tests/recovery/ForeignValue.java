@@ -10,6 +10,8 @@ import practice.Worlds;
 import support.MarkerShell;
 
 import java.lang.reflect.Field;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +31,10 @@ import java.util.regex.Pattern;
 record ForeignValue(String name, String cluster, UnaryOperator<World> mark) {
     private static final String WORD = MarkerShell.WORD;
     private static final String TEXT = MarkerShell.TEXT;
+
+    /** After the scenario's snapshot set, so that a plan names the backup. */
+    private static final Instant LATER =
+            Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(60);
 
     /** Also valid in a JSON string, and in YAML's double quotes. */
     private static final String ESCAPED = TEXT.replace("\n", "\\n");
@@ -58,7 +64,14 @@ record ForeignValue(String name, String cluster, UnaryOperator<World> mark) {
                 new ForeignValue("etcd name", world -> replaced(world, "events", WORD)),
                 new ForeignValue(
                         "member name", world -> replaced(world, "(?<![\\w-])b(?![\\w-])", WORD)),
-                new ForeignValue("backup name", world -> replaced(world, "(?<=Z-)0\\d+", WORD)));
+                new ForeignValue("backup name", world -> replaced(world, "(?<=Z-)0\\d+", WORD)),
+                new ForeignValue(
+                        "name of the newest backup",
+                        world ->
+                                replaced(
+                                        world,
+                                        "(?<=main/)20[^/]+",
+                                        LATER + "-" + TEXT.replace('/', '_'))));
     }
 
     private static List<ForeignValue> tags(World world) {
@@ -66,12 +79,20 @@ record ForeignValue(String name, String cluster, UnaryOperator<World> mark) {
         String volume = RecoverFixture.main("a");
         String node = Worlds.instanceId(C, "a");
         Set<String> ofVolume = new TreeSet<>(world.volume(volume).tags().keySet());
-        ofVolume.addAll(List.of(OwnTags.RESTORE, OwnTags.RETIRED_BY));
+        ofVolume.add(OwnTags.RETIRED_BY);
         for (String key : ofVolume) {
             values.add(
                     new ForeignValue(
                             "volume tag " + key,
                             any -> any.withVolume(volume, one -> one.tag(key, TEXT))));
+        }
+        for (String state : List.of(OwnTags.INERT, OwnTags.LIVE)) {
+            UnaryOperator<World.Volume> restored =
+                    one -> one.tag(OwnTags.STATE, state).tag(OwnTags.RESTORE, TEXT);
+            values.add(
+                    new ForeignValue(
+                            "restore of a volume that is " + state,
+                            any -> any.withVolume(volume, restored)));
         }
         for (String prefix : List.of("k8s.io/etcd/", "etcd-ops/parked/k8s.io/etcd/", "")) {
             values.add(

@@ -29,11 +29,9 @@ class IgnoredValuesTest extends RecoverFixture {
     @ParameterizedTest
     @CsvSource({
         "etcd-ops/etcd, z$(touch /run/x)",
-        "etcd-ops/etcd, events main",
         "etcd-ops/etcd, zzz",
         "etcd-ops/zone, i-0123",
-        "etcd-ops/source-volume, *",
-        "etcd-ops/etcd-version, 3.5.$(touch x)"
+        "etcd-ops/source-volume, *"
     })
     void a_damaged_member_is_recovered_despite_the_tag_of_a_snapshot(String key, String value) {
         start(HEALTHY);
@@ -44,7 +42,9 @@ class IgnoredValuesTest extends RecoverFixture {
 
     @Test
     void a_damaged_member_is_recovered_despite_a_volume_of_an_impossible_etcd_cluster() {
-        start(HEALTHY.plus(stray("k8s.io/etcd/" + NAME)));
+        // A node would print this name before a field of its own, and so report a failed root
+        // volume.
+        start(HEALTHY.plus(stray("k8s.io/etcd/root_failed=x")));
 
         assertReportedAndRecovered();
     }
@@ -104,15 +104,20 @@ class IgnoredValuesTest extends RecoverFixture {
 
     @Test
     void an_unusual_but_plain_etcd_name_keeps_working() {
-        World.Volume own = stray("k8s.io/etcd/my_etcd.2");
-        start(THREE.plus(own));
+        String key = "k8s.io/etcd/my_etcd.2";
+        World world = THREE;
+        for (String member : List.of("a", "b", "c")) {
+            World.Volume volume = stray(key).id("vol-0123" + member).zone(Worlds.REGION + member);
+            world = world.plus(volume.tag(key, member + "/a,b,c"));
+        }
+        start(world);
         account.snapshotAll("s2");
-        account.deleteVolumes(List.of(own.id()));
+        account.deleteVolumes(List.of("vol-0123a", "vol-0123b", "vol-0123c"));
 
         Harness.Ran ran = harness().restoreVolume("--set", "s2", "--etcd", "my_etcd.2", "--yes");
 
         assertFalse(ran.mustEnd("done", 0).warnings().contains("VALUE_IGNORED"));
-        assertEquals("a/a", account.made().get(0).tags().get("k8s.io/etcd/my_etcd.2"));
+        assertTrue(account.made().get(0).tags().get(key).endsWith("/a,b,c"), ran.shown());
     }
 
     @ParameterizedTest

@@ -60,6 +60,10 @@ class MarkerTest extends RecoverFixture {
     private static final Pattern IN_HINT =
             Pattern.compile("(?s)(?:(?:(?!beacon).)*?: )??(" + PROGRAM + ".*)");
 
+    /** Options that a hint tells the operator to add. */
+    private static final Pattern OPTIONS_IN_HINT =
+            Pattern.compile("(?s)(?:(?!beacon).)*?( --[a-z-]+ .*)");
+
     private static final String PENDING =
             C + "/backups/etcd/events/control/2026-01-01T00:00:00Z-000000/_command.json";
 
@@ -110,6 +114,7 @@ class MarkerTest extends RecoverFixture {
                         .without(main("c")));
         run(tool()::verify);
         run(tool()::restoreVolume, "--set", "s1", "--yes");
+        run(tool()::restoreVolume, "--rollback", "other.1");
         checkFilters();
         close();
 
@@ -200,12 +205,11 @@ class MarkerTest extends RecoverFixture {
     }
 
     /** Runs a command, and pastes every command that it prints. Returns its report. */
-    private JsonNode run(Function<String[], Harness.Ran> command, String... options)
-            throws Exception {
+    private JsonNode run(Function<String[], Harness.Ran> command, String... more) throws Exception {
         Path file = home.resolve("report.json");
         Files.writeString(file, "{}");
         String[] common = {"--cluster", cluster, "-o", "table", "-v", "--report", file.toString()};
-        Harness.Ran ran = command.apply(RestoreFixture.with(common, options));
+        Harness.Ran ran = command.apply(RestoreFixture.with(common, more));
         assertNotEquals(1, ran.code(), ran.shown());
 
         JsonNode report = new ObjectMapper().readTree(file.toFile());
@@ -214,8 +218,11 @@ class MarkerTest extends RecoverFixture {
         COMMAND_LINE.matcher(ran.shown()).results().forEach(line -> lines.add(line.group(1)));
         for (String hint : report.path("problems").findValuesAsText("hint")) {
             Matcher inHint = IN_HINT.matcher(hint);
+            Matcher options = OPTIONS_IN_HINT.matcher(hint);
             if (inHint.matches()) {
                 lines.add(inHint.group(1));
+            } else if (options.matches()) {
+                lines.add("./jbang" + options.group(1));
             }
         }
         for (String line : lines) {

@@ -119,9 +119,17 @@ class RebuildOnNodesTest extends OnNodesFixture {
         shell("corrupt a b && damage_wal a /early && damage_wal b /early");
         shell("start_etcd $(holder c)");
         awaitDamage("$(holder a) $(holder b)");
+        shell(
+                """
+                id=$(aws ec2 create-snapshot --volume-id "$(volume_of events a)" --query SnapshotId --output text) &&
+                aws ec2 create-tags --resources "$id" --tags "Key=etcd-ops/cluster,Value=$KOPS_CLUSTER_NAME" \\
+                    'Key=etcd-ops/etcd,Value=z$(touch /run/tag-has-run)'
+                """);
         Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertRecovered(ALL_KEYS);
         assertEquals(List.of("s3_backup"), ran.texts("rebuilds", "from"));
+        assertTrue(ran.warnings().contains("VALUE_IGNORED"), ran.summary());
+        shell("on_nodes '[ ! -e /run/tag-has-run ]' $(nodes)");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -141,6 +142,7 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
                 ProblemCode.GO_BACK_CANCELLED,
                 "",
                 "The interrupted restore of " + goBack.description() + " is not continued.",
-                "To go back to it and lose all later writes, add --to " + goBack.data().name());
+                "To go back to it and lose all later writes, add --to "
+                        + CommandWords.quoted(goBack.data().name()));
     }
 }

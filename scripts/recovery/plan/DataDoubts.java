@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.CommandWords;
 import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -157,6 +158,6 @@ record DataDoubts(RebuildSources sources, Observation now) {
                 "A later cluster was replaced too, at "
                         + data.timeOfMove(now.time())
                         + ". The plan does not keep its writes.",
-                "To restore it instead, add --to " + copy.name());
+                "To restore it instead, add --to " + CommandWords.quoted(copy.name()));
     }
 }

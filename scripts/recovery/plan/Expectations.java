@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.CommandWords;
 import cluster.Problem;
 import cluster.ProblemCode;
 
@@ -97,7 +98,8 @@ public final class Expectations {
                         "The " + data.description() + finding,
                         isQuorumReplaced
                                 ? "This plan replaces the quorum's data."
-                                : "To restore it instead, add --to " + data.name());
+                                : "To restore it instead, add --to "
+                                        + CommandWords.quoted(data.name()));
         ListedCopy.Standing standing =
                 isQuorumReplaced ? ListedCopy.Standing.INCLUDED : ListedCopy.Standing.AHEAD;
         return Optional.of(ListedCopy.of(etcd, data.name(), standing, warning));

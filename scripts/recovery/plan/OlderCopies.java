@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.CommandWords;
 import cluster.MemberSnapshot;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -56,7 +57,8 @@ record OlderCopies(RebuildSources sources, Observation now) {
                         + ". Confirm only if it was recreated on purpose.";
         List<ListedCopy> list = new ArrayList<>();
         for (String name : older) {
-            String hint = "To restore the earlier cluster instead, add --to " + name;
+            String hint =
+                    "To restore the earlier cluster instead, add --to " + CommandWords.quoted(name);
             Problem warning = Problem.warning(ProblemCode.CLUSTER_RESET, ETCD, summary, hint);
             list.add(ListedCopy.of(ETCD, name, ListedCopy.Standing.OTHER_CLUSTER, warning));
         }

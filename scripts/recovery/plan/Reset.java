@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.CommandWords;
 import cluster.Problem;
 import cluster.ProblemCode;
 
@@ -164,7 +165,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
                 "etcd-manager moved earlier data of main to data-trashcan at "
                         + data.timeOfMove(now.time())
                         + ". The data that has been in use since is kept.",
-                "To restore the earlier data instead, add --to " + name);
+                "To restore the earlier data instead, add --to " + CommandWords.quoted(name));
     }
 
     /** The keys are listed only if the namespaces do not rule out a restore. */

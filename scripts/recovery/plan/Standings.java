@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.CommandWords;
 import cluster.Facts;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -123,7 +124,7 @@ record Standings(RebuildSources sources, Observation now, Strategy usual, Choice
                 copy.origin() == Rebuild.Origin.MEMBER_FILES
                         || copy.is(DataCopy.Kind.SNAPSHOT) && !copy.isRead();
         String resource = copy.is(DataCopy.Kind.S3_BACKUP) ? etcd() : copy.name();
-        String hint = "To restore it instead, add --to " + copy.name();
+        String hint = "To restore it instead, add --to " + CommandWords.quoted(copy.name());
         Problem warning =
                 isDamaged
                         ? Problem.warning(ProblemCode.WRITES_NOT_SAVED, resource, summary)
@@ -167,7 +168,7 @@ record Standings(RebuildSources sources, Observation now, Strategy usual, Choice
     /** For a member that was compared with a serving quorum. */
     static ListedCopy ofLead(String etcd, String member, String volume, Lead lead, String target) {
         String summary = etcd + "/" + member + " may have writes that the plan does not keep. ";
-        String hint = "To restore its data instead, add --to " + target;
+        String hint = "To restore its data instead, add --to " + CommandWords.quoted(target);
         Problem warning =
                 Problem.warning(
                         ProblemCode.WRITES_NOT_SAVED, volume, summary + lead.evidence(), hint);
@@ -224,7 +225,7 @@ record Standings(RebuildSources sources, Observation now, Strategy usual, Choice
         }
         String backup = store.get().newest().orElseThrow();
         String summary = "The S3 backup " + backup + " is newer than the snapshots.";
-        String hint = "To restore it instead, add --to " + backup;
+        String hint = "To restore it instead, add --to " + CommandWords.quoted(backup);
         return Optional.of(Problem.warning(ProblemCode.BACKUP_NEWER, etcd(), summary, hint));
     }
 }

@@ -2,11 +2,11 @@ package scripts.recovery.view;
 
 import aws.AwsFailure;
 
+import cluster.CommandWords;
 import cluster.Ledger;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Restores;
-import cluster.ShellWord;
 
 import command.AwsErrors;
 import command.CommandLines;
@@ -548,7 +548,8 @@ public record Advice(
     private void suggestEnding(VolumeUsers users) {
         report.next("# End this first: " + users.description());
         for (String pod : users.pods()) {
-            String word = ShellWord.of(pod); // on_node hands its arguments to the node's shell.
+            String word =
+                    CommandWords.quoted(pod); // on_node hands its arguments to the node's shell.
             report.next(
                     commands.onNodes(cluster(), "main", "on_node", users.node(), "end_pods", word));
         }
