@@ -107,12 +107,12 @@ class IgnoredValuesTest extends RecoverFixture {
         String key = "k8s.io/etcd/my_etcd.2";
         World world = THREE;
         for (String member : List.of("a", "b", "c")) {
-            World.Volume volume = stray(key).id("vol-0123" + member).zone(Worlds.REGION + member);
+            World.Volume volume = stray(key).id("vol-0123abc" + member).zone(Worlds.REGION + member);
             world = world.plus(volume.tag(key, member + "/a,b,c"));
         }
         start(world);
         account.snapshotAll("s2");
-        account.deleteVolumes(List.of("vol-0123a", "vol-0123b", "vol-0123c"));
+        account.deleteVolumes(List.of("vol-0123abca", "vol-0123abcb", "vol-0123abcc"));
 
         Harness.Ran ran = harness().restoreVolume("--set", "s2", "--etcd", "my_etcd.2", "--yes");
 
