@@ -107,7 +107,8 @@ class IgnoredValuesTest extends RecoverFixture {
         String key = "k8s.io/etcd/my_etcd.2";
         World world = THREE;
         for (String member : List.of("a", "b", "c")) {
-            World.Volume volume = stray(key).id("vol-0123abc" + member).zone(Worlds.REGION + member);
+            World.Volume volume =
+                    stray(key).id("vol-0123abc" + member).zone(Worlds.REGION + member);
             world = world.plus(volume.tag(key, member + "/a,b,c"));
         }
         start(world);
