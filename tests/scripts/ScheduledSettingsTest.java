@@ -40,19 +40,7 @@ class ScheduledSettingsTest {
             Map.of("AWS_REGION", Worlds.REGION, "KOPS_STATE_STORE", StateStore.URL);
 
     static Harness.Ran scheduled(Map<String, String> env, String... args) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Console console =
-                new Console(
-                        new PrintStream(out, true, StandardCharsets.UTF_8),
-                        new PrintStream(err, true, StandardCharsets.UTF_8),
-                        false,
-                        false,
-                        env,
-                        InstantSource.system());
-        int code = Scheduled.run(RestoreFixture.with(args, "--cluster", Worlds.CLUSTER), console);
-        return new Harness.Ran(
-                code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return Harness.scheduled(env, RestoreFixture.with(args, "--cluster", Worlds.CLUSTER));
     }
 
     static List<JsonNode> ofKind(String kind, JsonNode list) {

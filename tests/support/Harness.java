@@ -32,6 +32,7 @@ import scripts.PruneSnapshots;
 import scripts.Recover;
 import scripts.RestoreVolume;
 import scripts.recovery.nodes.NodeCommands;
+import scripts.Scheduled;
 import scripts.SnapshotAll;
 import scripts.VerifyQuorumVolumes;
 import scripts.VerifySnapshots;
@@ -248,18 +249,37 @@ public final class Harness {
 
     /** Invokes the Lambda function, and returns the error that Lambda would count. */
     public Optional<String> lambda(String event) {
+        return invoke(event).error();
+    }
+
+    /** @param log what the function wrote to stdout: its report and its metrics */
+    public record Invoked(Optional<String> error, String log) {}
+
+    public Invoked invoke(String event) {
         Map<String, String> variables = new HashMap<>(env);
-        variables.putAll(Map.of("AWS_REGION", "eu-central-1", "AWS_ENDPOINT_URL", endpoint.toString()));
-        PrintStream log = new PrintStream(OutputStream.nullOutputStream());
+        variables.putIfAbsent("AWS_REGION", "eu-central-1");
+        variables.put("AWS_ENDPOINT_URL", endpoint.toString());
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        PrintStream unread = new PrintStream(OutputStream.nullOutputStream());
+        Optional<String> error = Optional.empty();
         try {
-            new LambdaHandler(new Console(log, log, false, false, variables, clock))
-                    .handle(new ByteArrayInputStream(event.getBytes(StandardCharsets.UTF_8)), log);
-            return Optional.empty();
-        } catch (IllegalStateException error) {
-            return Optional.of(error.getMessage());
+            new LambdaHandler(new Console(new PrintStream(log, true, StandardCharsets.UTF_8), unread, false, false, variables, clock))
+                    .handle(new ByteArrayInputStream(event.getBytes(StandardCharsets.UTF_8)), unread);
+        } catch (IllegalStateException failed) {
+            error = Optional.of(failed.getMessage());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return new Invoked(error, log.toString(StandardCharsets.UTF_8));
+    }
+
+    /** It needs no endpoint. */
+    public static Ran scheduled(Map<String, String> env, String... args) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int code = Scheduled.run(args, new Console(new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8), false, false, env, Clock.SYSTEM));
+        return new Ran(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
     public Ran inspect(String... args) {

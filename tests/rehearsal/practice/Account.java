@@ -100,6 +100,19 @@ final class Account {
         }
     }
 
+    void replaceResources(World world, Instant now) {
+        instances.all().forEach(instance -> instances.remove(instance.id()));
+        for (World.Volume volume : volumes.all()) {
+            attachments.release(volume.id());
+            volumes.remove(volume.id());
+        }
+        world.instances().forEach(instance -> instances.put(instance.id(), instance, now));
+        for (World.Volume volume : world.volumes()) {
+            volumes.put(volume.id(), volume, now);
+            attachments.start(volume);
+        }
+    }
+
     Account in(String other) {
         Account there = regions.get(other);
         return there != null ? there : made(id, other, regions);

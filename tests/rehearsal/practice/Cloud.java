@@ -129,6 +129,16 @@ public final class Cloud implements AutoCloseable {
         account.snapshots.put(snapshot.id(), Snapshots.Taken.from(snapshot, clock().now(), settings), clock().now());
     }
 
+    /** Gives the world's region exactly the world's instances and volumes, as kops would. Its snapshots stay. */
+    public synchronized void replaceResources(World world) {
+        account.in(world.region()).replaceResources(world, clock().now());
+    }
+
+    /** Every reply stays in memory, which a long simulation cannot afford. */
+    public synchronized void clearJournal() {
+        journal.clear();
+    }
+
     /** From now on, this overrides the settings and the failures of volumes. */
     public synchronized void newSnapshots(NewSnapshots behaviour) {
         account.newSnapshots = Optional.of(behaviour);
@@ -174,7 +184,15 @@ public final class Cloud implements AutoCloseable {
     }
 
     public synchronized void fail(String volume, VolumeFailure failure) {
-        account.failures.begin(volume, failure, clock().now());
+        fail(account.region, volume, failure);
+    }
+
+    public synchronized void fail(String region, String volume, VolumeFailure failure) {
+        account.in(region).failures.begin(volume, failure, clock().now());
+    }
+
+    public synchronized void deleteSnapshot(String region, String snapshot) {
+        account.in(region).snapshots.remove(snapshot);
     }
 
     /** By volume, the failures that have not ended. */

@@ -52,6 +52,10 @@ final class Journal implements AutoCloseable {
         });
     }
 
+    void clear() {
+        entries.clear();
+    }
+
     /** Said once. */
     private void end(IOException failed) {
         String what = "Cannot write the journal " + path.orElseThrow() + ", so it is incomplete: " + failed.getMessage();

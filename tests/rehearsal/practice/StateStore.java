@@ -56,15 +56,20 @@ public final class StateStore {
             all.add(object(base + "control/etcd-cluster-spec", "{\n  \"memberCount\": " + members.size()
                     + ",\n  \"etcdVersion\": \"" + ETCD_VERSION + "\"\n}", built));
             all.add(object(base + MARKER, "{\"timestamp\":" + built.getEpochSecond() + "000000000}", built));
-            String backup = base + built + "-000001/";
-            all.add(object(backup + "_etcd_backup.meta", "{\n  \"etcdVersion\": \"" + ETCD_VERSION + "\",\n  \"timestamp\": \""
-                    + built.getEpochSecond() + "\",\n  \"clusterSpec\": {\n    \"memberCount\": " + members.size()
-                    + ",\n    \"etcdVersion\": \"" + ETCD_VERSION + "\"\n  }\n}", built));
-            all.add(object(backup + "etcd.backup.gz", BACKUP, built));
+            all.addAll(backup(cluster, etcd, members.size(), built));
         }
         all.add(object(cluster + "/kops-version.txt", KOPS_VERSION, built));
         all.add(object(cluster + "/cluster-completed.spec", spec.append("  kubernetesVersion: 1.32.0\n").toString(), built));
         return all;
+    }
+
+    /** The two files of a periodic backup. */
+    public static List<StoredObject> backup(String cluster, String etcd, int members, Instant at) {
+        String folder = cluster + "/backups/etcd/" + etcd + "/" + at + "-000001/";
+        String meta = "{\n  \"etcdVersion\": \"" + ETCD_VERSION + "\",\n  \"timestamp\": \""
+                + at.getEpochSecond() + "\",\n  \"clusterSpec\": {\n    \"memberCount\": " + members
+                + ",\n    \"etcdVersion\": \"" + ETCD_VERSION + "\"\n  }\n}";
+        return List.of(object(folder + "_etcd_backup.meta", meta, at), object(folder + "etcd.backup.gz", BACKUP, at));
     }
 
     /**

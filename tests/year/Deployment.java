@@ -1,0 +1,113 @@
+package year;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import practice.Cloud;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A CloudFormation stack in one region. Its jobs run with their own variables and IAM policy. */
+final class Deployment {
+    private static final Pattern CRON = Pattern.compile("cron\\((\\d+) (\\d+|\\*) .*");
+    private static final Pattern DANGERS = Pattern.compile("\"RecoveryDangers\":(\\d+)");
+
+    /**
+     * @param name that of its schedule in the template, such as PruneCopies
+     * @param hour empty if it runs every hour
+     */
+    record Job(String name, OptionalInt hour, int minute, String function, String event) {}
+
+    /**
+     * What CloudWatch sees of one run.
+     *
+     * @param error what Lambda would count
+     */
+    record Run(Optional<String> error, int dangers, String log) {}
+
+    private final JsonNode resources;
+    private final String region;
+
+    Deployment(String template, String region) {
+        this.region = region;
+        String filledIn =
+                template.replace("${Cluster}", Worlds.CLUSTER)
+                        .replace("${AWS::Region}", region)
+                        .replace("${AWS::Partition}", "aws")
+                        .replaceAll("\\{\\s*\"Fn::Sub\"\\s*:\\s*(\"([^\"\\\\]|\\\\.)*+\")\\s*}", "$1");
+        try {
+            resources = new ObjectMapper().readTree(filledIn).get("Resources");
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+    }
+
+    String region() {
+        return region;
+    }
+
+    /** In the order of their minutes. */
+    List<Job> jobs() {
+        List<Job> jobs = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> resource : resources.properties()) {
+            JsonNode properties = resource.getValue().path("Properties");
+            Matcher cron = CRON.matcher(properties.path("ScheduleExpression").asText());
+            if (cron.matches()) {
+                jobs.add(
+                        new Job(
+                                resource.getKey().replace("Schedule", ""),
+                                cron.group(2).equals("*")
+                                        ? OptionalInt.empty()
+                                        : OptionalInt.of(Integer.parseInt(cron.group(2))),
+                                Integer.parseInt(cron.group(1)),
+                                properties.at("/Target/Arn/Fn::GetAtt/0").asText(),
+                                properties.at("/Target/Input").asText()));
+            }
+        }
+        jobs.sort(Comparator.comparing(Job::minute));
+        return jobs;
+    }
+
+    /** The value of an option of the job, or 0. */
+    int number(String job, String option) {
+        String event = resources.at("/" + job + "Schedule/Properties/Target/Input").asText();
+        Matcher value = Pattern.compile(option + "\",\"(\\d+)").matcher(event);
+        return value.find() ? Integer.parseInt(value.group(1)) : 0;
+    }
+
+    Run run(Job job, Cloud cloud, Instant scheduled) {
+        JsonNode function = resources.get(job.function()).get("Properties");
+        Map<String, String> variables = new HashMap<>(Map.of("AWS_REGION", region));
+        function.at("/Environment/Variables")
+                .forEachEntry((name, value) -> variables.put(name, value.asText()));
+        JsonNode role = resources.get(function.at("/Role/Fn::GetAtt/0").asText());
+        for (JsonNode policy : role.at("/Properties/Policies")) {
+            if (policy.get("PolicyName").asText().equals("commands")) {
+                cloud.policy(policy.get("PolicyDocument").toString());
+            }
+        }
+        String event = job.event().replace("<aws.scheduler.scheduled-time>", scheduled.toString());
+        Harness.Invoked invoked = Harness.withFewPolls(cloud).with(variables).invoke(event);
+        cloud.policy("");
+        cloud.clearJournal();
+        Matcher dangers = DANGERS.matcher(invoked.log());
+        return new Run(
+                invoked.error(),
+                dangers.find() ? Integer.parseInt(dangers.group(1)) : 0,
+                invoked.log());
+    }
+}

@@ -1,0 +1,137 @@
+package year;
+
+import practice.VolumeFailure;
+
+import year.KopsCluster.Slot;
+
+import java.util.List;
+
+/** Something that happens in a cluster's life. It begins at 02:00, and ends three weeks later. */
+enum Event {
+    ETCD_ADDED {
+        @Override
+        void begin(Year year) {
+            year.cluster.etcds.add("cilium");
+        }
+    },
+    ETCD_REMOVED {
+        @Override
+        void prepare(KopsCluster cluster) {
+            cluster.etcds.add("leases");
+        }
+
+        @Override
+        void begin(Year year) {
+            year.cluster.etcds.remove("leases");
+        }
+    },
+    MEMBERS_ADDED {
+        @Override
+        void begin(Year year) {
+            year.cluster.members.addAll(List.of("a-2", "b-2"));
+        }
+    },
+    MEMBERS_REMOVED {
+        @Override
+        void prepare(KopsCluster cluster) {
+            cluster.members.addAll(List.of("b-3", "c-3"));
+        }
+
+        @Override
+        void begin(Year year) {
+            year.cluster.members.removeAll(List.of("b-3", "c-3"));
+        }
+    },
+    /** The quorum fills the blank volume that replaces it. */
+    VOLUME_MISSING {
+        private final Slot lost = new Slot("events", "c");
+
+        @Override
+        void begin(Year year) {
+            year.cluster.missing.add(lost);
+        }
+
+        @Override
+        void end(Year year) {
+            if (year.cluster.missing.contains(lost)) {
+                year.cluster.recreate(lost, "");
+            }
+        }
+    },
+    SNAPSHOTS_FAIL {
+        @Override
+        void begin(Year year) {
+            year.cloud.fail(
+                    year.cluster.region,
+                    year.cluster.volume(new Slot("main", "a")),
+                    VolumeFailure.parse("hangs,snapshot=fails,seconds=" + Year.LASTS.toSeconds()));
+        }
+
+        @Override
+        void end(Year year) {
+            year.deleteFailedSnapshotsAsAdvised();
+        }
+    },
+    /** An empty cluster serves from them. */
+    BLANK_VOLUMES {
+        @Override
+        void begin(Year year) {
+            year.oracle.dataWasLost();
+            year.cluster.recreateAll(slot -> "");
+        }
+    },
+    RESTORE {
+        @Override
+        void begin(Year year) {
+            year.restore();
+        }
+    },
+    /** Somebody disables the schedule of the snapshots. */
+    PAUSE {
+        @Override
+        void begin(Year year) {
+            year.isPaused = true;
+        }
+
+        @Override
+        void end(Year year) {
+            year.isPaused = false;
+        }
+    },
+    /** The cluster moves to the backup region with a new stack. The old stack is forgotten. */
+    FAILOVER {
+        @Override
+        void begin(Year year) {
+            year.failOver();
+        }
+
+        @Override
+        void end(Year year) {
+            year.deleteOldStack();
+        }
+    },
+    /** A colleague snapshots single etcd clusters, just before the copy and after the last run. */
+    MANUAL_SETS {
+        @Override
+        void begin(Year year) {
+            year.hasColleague = true;
+        }
+
+        @Override
+        void end(Year year) {
+            year.hasColleague = false;
+        }
+    };
+
+    /** Gives the new cluster what the event takes away. */
+    void prepare(KopsCluster cluster) {}
+
+    abstract void begin(Year year);
+
+    void end(Year year) {}
+
+    /** Whether alarms are right until it ends. */
+    boolean isTrouble() {
+        return List.of(VOLUME_MISSING, SNAPSHOTS_FAIL, PAUSE).contains(this);
+    }
+}

@@ -1,0 +1,226 @@
+package year;
+
+import practice.Cloud;
+import practice.PracticeClock;
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+import support.RestoreFixture;
+
+import year.KopsCluster.Slot;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * Runs the jobs of a stack for a simulated year. All 44,000 runs would take an hour, so the clock
+ * skips quiet days, and most hours of the others. Daily jobs run on every simulated day.
+ */
+final class Year {
+    static final String BACKUP_REGION = "eu-west-1";
+    static final Duration LASTS = Duration.ofDays(21);
+
+    /** A Thursday, so that weeks do not begin with the simulated days. */
+    private static final Instant START = Instant.parse("2026-03-05T00:00:00Z");
+
+    /** The first event begins on this day, and the second while the first still lasts. */
+    private static final int FIRST = 126;
+
+    private static final int APART = 3;
+
+    /** Every day around a change, both sides of the limits of 7 and 30 days, then ever fewer. */
+    private static final List<Integer> DAYS =
+            List.of(
+                    0, 98, 105, 112, 119, 124, 125, 126, 127, 128, 129, 130, 131, 132, 135, 137,
+                    147, 148, 149, 150, 152, 155, 158, 169, 183, 240, 300, 365);
+
+    /** The hours in which the hourly snapshots and copies are taken. */
+    private static final Set<Integer> HOURS = Set.of(0, 4);
+
+    private static final int HOUR_OF_EVENTS = 2;
+    private static final int HOUR_OF_CHECKS = 4;
+
+    /**
+     * @param template of the stack, with a second region
+     * @param afterFailover the template of the stack that is then deployed in that region
+     * @param isDense whether every hour has a snapshot set on the days around the first event
+     */
+    record Setup(String template, String afterFailover, boolean isDense) {}
+
+    final Cloud cloud;
+    final KopsCluster cluster;
+    final Oracle oracle;
+    boolean isPaused;
+    boolean hasColleague;
+
+    private final Setup setup;
+    private final List<Event> events;
+    private final List<Event> ongoing = new ArrayList<>();
+    private Deployment stack;
+    private Optional<Deployment> oldStack = Optional.empty();
+    private Instant changedAt = START;
+    private String lastCheck = "";
+
+    private Year(Cloud cloud, Setup setup, List<Event> events) {
+        this.cloud = cloud;
+        this.setup = setup;
+        this.events = events;
+        cluster = new KopsCluster(cloud);
+        oracle = new Oracle(cloud, cluster);
+        stack = new Deployment(setup.template(), Worlds.REGION);
+    }
+
+    /** Returns the first breach of each of the oracle's rules. */
+    static Map<Oracle.Rule, String> run(Setup setup, List<Event> events) {
+        PracticeClock clock = PracticeClock.manual(START.minus(Duration.ofDays(20)));
+        World empty = World.empty("year", "", Worlds.REGION);
+        try (Cloud cloud = Cloud.start(empty, RestoreFixture.quick().clock(clock))) {
+            Year year = new Year(cloud, setup, events);
+            year.live();
+            return year.oracle.broken();
+        }
+    }
+
+    private void live() {
+        events.forEach(event -> event.prepare(cluster));
+        cluster.update();
+        for (int day : DAYS) {
+            for (int hour = 0; hour < 24; hour++) {
+                liveHour(day, hour);
+            }
+            oracle.checkBackups(stack);
+        }
+        oracle.checkEnd(stack, "Prune", cluster.region);
+        if (cluster.region.equals(Worlds.REGION)) {
+            oracle.checkEnd(stack, "PruneCopies", BACKUP_REGION);
+        }
+    }
+
+    private void liveHour(int day, int hour) {
+        Instant start = START.plus(Duration.ofDays(day).plusHours(hour));
+        cloud.clock().advanceTo(start);
+        if (hour == HOUR_OF_EVENTS) {
+            beginAndEndEvents(day);
+        }
+        if (HOURS.contains(hour)) {
+            cloud.clock().advanceTo(start.plusSeconds(120));
+            cluster.backUp();
+        }
+        for (Deployment.Job job : stack.jobs()) {
+            if (isDue(job, day, hour)) {
+                check(job, run(stack, job, start));
+            }
+            if (hasColleague && job.name().equals("Snapshot") && HOURS.contains(hour)) {
+                cloud.clock().advance(Duration.ofMinutes(1));
+                String etcd = hour == 0 ? "events" : "main";
+                Harness.in(cloud).snapshotAll("--region", cluster.region, "--etcd", etcd);
+            }
+        }
+        // Nobody reads the alarms of a forgotten stack.
+        for (Deployment.Job job : oldStack.map(Deployment::jobs).orElse(List.of())) {
+            if (isDue(job, day, hour) && !job.name().startsWith("Verify")) {
+                run(oldStack.get(), job, start);
+            }
+        }
+    }
+
+    private boolean isDue(Deployment.Job job, int day, int hour) {
+        if (job.hour().isPresent()) {
+            return job.hour().getAsInt() == hour;
+        }
+        if (job.name().equals("Snapshot")) {
+            boolean isDense = setup.isDense() && day >= FIRST - 1 && day <= FIRST + 2;
+            return !isPaused && (isDense || HOURS.contains(hour));
+        }
+        return job.name().equals("Copy") ? HOURS.contains(hour) : hour == HOUR_OF_CHECKS;
+    }
+
+    private Deployment.Run run(Deployment of, Deployment.Job job, Instant hour) {
+        Instant scheduled = hour.plus(Duration.ofMinutes(job.minute()));
+        cloud.clock().advanceTo(scheduled);
+        oracle.remember();
+        return of.run(job, cloud, scheduled);
+    }
+
+    private void check(Deployment.Job job, Deployment.Run run) {
+        boolean isOfCopies = job.name().contains("Cop");
+        // The backup region learns of a change only from the next two copies.
+        Instant settled = changedAt.plus(Duration.ofHours(isOfCopies ? 48 : 0));
+        boolean isCalm =
+                ongoing.stream().noneMatch(Event::isTrouble)
+                        && !cloud.clock().now().isBefore(settled);
+        oracle.checkAlarm(job.name(), run, isCalm);
+        if (job.name().startsWith("Prune") && run.error().isEmpty()) {
+            oracle.checkBound(stack, job.name(), isOfCopies ? BACKUP_REGION : cluster.region);
+        }
+        if (job.name().equals("VerifySnapshots")) {
+            lastCheck = run.log();
+        }
+    }
+
+    private void beginAndEndEvents(int day) {
+        for (Event event : events) {
+            int begins = FIRST + APART * events.indexOf(event);
+            if (day == begins) {
+                event.begin(this);
+                ongoing.add(event);
+            } else if (day == begins + LASTS.toDays()) {
+                event.end(this);
+                ongoing.remove(event);
+            } else {
+                continue;
+            }
+            cluster.update();
+            if (day == begins || event.isTrouble()) {
+                changedAt = cloud.clock().now();
+            }
+        }
+    }
+
+    /** Every member gets a volume from its last snapshot with the cluster's data. */
+    void restore() {
+        cluster.recreateAll(this::lastGoodSnapshot);
+        oracle.dataWasRestored();
+    }
+
+    private String lastGoodSnapshot(Slot slot) {
+        Instant before = oracle.lostAt().orElse(Instant.MAX);
+        return cloud.snapshots(cluster.region).stream()
+                .filter(snapshot -> snapshot.state().equals("completed"))
+                .filter(snapshot -> snapshot.startAt().isBefore(before))
+                .filter(snapshot -> slot.etcd().equals(snapshot.tags().get("etcd-ops/etcd")))
+                .filter(snapshot -> slot.member().equals(snapshot.tags().get("etcd-ops/member")))
+                .max(Comparator.comparing(World.Snapshot::startAt))
+                .map(World.Snapshot::id)
+                .orElse("");
+    }
+
+    void failOver() {
+        oldStack = Optional.of(stack);
+        stack = new Deployment(setup.afterFailover(), BACKUP_REGION);
+        cluster.region = BACKUP_REGION;
+        restore();
+    }
+
+    void deleteOldStack() {
+        oldStack = Optional.empty();
+    }
+
+    /** The operator pastes the deletions that the last check has printed. */
+    void deleteFailedSnapshotsAsAdvised() {
+        Pattern.compile("delete-snapshot --snapshot-id (snap-\\w+)")
+                .matcher(lastCheck)
+                .results()
+                .map((MatchResult command) -> command.group(1))
+                .forEach(snapshot -> cloud.deleteSnapshot(cluster.region, snapshot));
+    }
+}

@@ -1,0 +1,93 @@
+package year;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import practice.StateStore;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** A schedule that is left alone for a year keeps its backups, and raises the right alarms. */
+@Execution(ExecutionMode.CONCURRENT)
+class YearTest {
+    /** With two snapshot sets on a simulated day, the default policy would keep most of them. */
+    private static final String SMALL_POLICY = "--keep-hourly 4 --keep-daily 4 --keep-weekly 4";
+
+    private static String template(String region, String options) {
+        Map<String, String> shell =
+                Map.of(
+                        "AWS_REGION", region,
+                        "KOPS_CLUSTER_NAME", Worlds.CLUSTER,
+                        "KOPS_STATE_STORE", StateStore.URL);
+        return Harness.scheduled(shell, ("--template " + options).split(" +")).out();
+    }
+
+    private static Year.Setup setup(String policy) {
+        return new Year.Setup(
+                template(Worlds.REGION, policy + " --to-region " + Year.BACKUP_REGION),
+                template(Year.BACKUP_REGION, policy),
+                policy.isEmpty());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("slow")
+    void the_default_schedule_survives(Event event) {
+        assertEquals(Map.of(), Year.run(setup(""), List.of(event)));
+    }
+
+    static List<List<Event>> pairs() {
+        List<List<Event>> pairs = new ArrayList<>();
+        for (Event first : Event.values()) {
+            for (Event second : Event.values()) {
+                if (first.compareTo(second) < 0) {
+                    pairs.add(List.of(first, second));
+                }
+            }
+        }
+        return pairs;
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    @Tag("slow")
+    void the_schedule_survives(List<Event> pair) {
+        assertEquals(Map.of(), Year.run(setup(SMALL_POLICY), pair));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ETCD_ADDED, VOLUME_MISSING",
+        "BLANK_VOLUMES, ETCD_REMOVED",
+        "MANUAL_SETS, FAILOVER"
+    })
+    @Tag("ci")
+    void the_schedule_survives_a_sample_of_the_pairs(Event first, Event second) {
+        the_schedule_survives(List.of(first, second));
+    }
+
+    /** Only the zip was upgraded, so the jobs have their old options and IAM policies. */
+    @Test
+    @Tag("slow")
+    void a_stack_of_release_0_6_0_survives() throws IOException {
+        String template = Files.readString(Path.of("tests/released/547283c-stack.json"));
+        List<Event> events = List.of(Event.BLANK_VOLUMES, Event.ETCD_REMOVED);
+        assertEquals(Map.of(), Year.run(new Year.Setup(template, "", true), events));
+    }
+}
