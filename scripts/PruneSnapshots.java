@@ -38,6 +38,7 @@ import ec2.Ec2Writer;
 import change.Lookout;
 import report.RowText;
 import scripts.retention.KeepOptions;
+import scripts.retention.RetentionPlanner;
 import scripts.retention.RetentionView;
 import scripts.retention.SnapshotPruner;
 import command.ClusterState;
@@ -104,6 +105,11 @@ public final class PruneSnapshots extends PlannedCommand {
             description = "delete all snapshot sets of an intentionally deleted cluster, except protected ones and those kept by a --keep option")
     private boolean isDeletedCluster;
 
+    @Option(names = "--only-copies",
+            description = "delete only copies from another region or account, and refuse if the cluster runs here (default: only if it "
+                    + "has no volumes here, and its latest snapshot is a copy)")
+    private boolean onlyCopies;
+
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
             description = "do not start deleting a snapshot set unless it can be finished within this time (default: no limit)")
     private Duration timeout;
@@ -126,11 +132,12 @@ public final class PruneSnapshots extends PlannedCommand {
 
     @Override
     protected Outcome work() {
+        keep.ambiguity().ifPresent(report()::add);
         Facts seen = session().queries().facts();
         String cluster = namedCluster();
         boolean hasVolumes = QuorumJudgement.clusters(seen).contains(cluster);
         List<Snapshot> snapshots = isDeletedCluster ? List.of() : session().queries().snapshotsOfCluster(cluster);
-        isBackupRegion = !hasVolumes && Copies.newestIfCopy(snapshots).isPresent();
+        isBackupRegion = onlyCopies && !snapshots.isEmpty() || !hasVolumes && Copies.newestIfCopy(snapshots).isPresent();
         List<String> clusters = names().clusters(seen, !isBackupRegion);
         if (isDeletedCluster) {
             return ofDeletedCluster(seen, cluster);
@@ -147,9 +154,8 @@ public final class PruneSnapshots extends PlannedCommand {
         Set<String> unusable = survey().unusableKeys(snapshots.stream().map(Snapshot::kmsKey).toList(), facts, cluster).keySet();
         return prune(cluster, facts, look -> {
             List<EtcdCluster> judged = QuorumJudgement.judge(look, cluster, scope().generation(), Set.of());
-            Retention.Seen all = seen(look, judged, cluster, unusable);
-            return (isBackupRegion ? Retention.ofCopies(keep.policy(), cluster, all, maxAge, now)
-                    : Retention.of(keep.policy(), cluster, all, maxAge, now)).atMost(most);
+            RetentionPlanner.Seen all = seen(look, judged, cluster, unusable);
+            return new RetentionPlanner(keep.policy(), cluster, all, onlyCopies || isBackupRegion, now).ofLiveCluster(maxAge).atMost(most);
         });
     }
 
@@ -158,10 +164,10 @@ public final class PruneSnapshots extends PlannedCommand {
         return isBackupRegion ? List.of() : super.reportVolumes(facts, cluster);
     }
 
-    private Retention.Seen seen(Facts look, List<EtcdCluster> judged, String cluster, Set<String> unusable) {
+    private RetentionPlanner.Seen seen(Facts look, List<EtcdCluster> judged, String cluster, Set<String> unusable) {
         List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
         Protection.Holds holds = new Protection.Holds(session().queries().lockedSnapshots(), survey().imagesOf(snapshots));
-        return new Retention.Seen(look, judged, snapshots, holds, unusable);
+        return new RetentionPlanner.Seen(look, judged, snapshots, holds, unusable);
     }
 
     /** What is left may be the only copy of a cluster that was deleted by mistake. So there is one way, and it is a long one. */
@@ -187,8 +193,9 @@ public final class PruneSnapshots extends PlannedCommand {
         Set<String> attached = seen.volumes().stream().filter(v -> v.attachedTo().isPresent()).map(Volume::id)
                 .collect(Collectors.toSet());
         return prune(cluster, session().queries().facts(attached), look -> {
-            Retention.Seen all = seen(look, List.of(), cluster, Set.of());
-            return Retention.ofDeletedCluster(keep.policy(), all, againstDeletion(look, cluster), report().startedAt()).atMost(most);
+            RetentionPlanner.Seen all = seen(look, List.of(), cluster, Set.of());
+            return new RetentionPlanner(keep.policy(), cluster, all, onlyCopies, report().startedAt())
+                    .ofDeletedCluster(againstDeletion(look, cluster)).atMost(most);
         });
     }
 
@@ -261,7 +268,7 @@ public final class PruneSnapshots extends PlannedCommand {
             }
             set = next;
             mustBeInTime();
-            List<Snapshot> snapshots = decided.deleted().getOrDefault(set, List.of());
+            List<Snapshot> snapshots = decided.toDelete(set);
             if (snapshots.isEmpty() || watch.change(snapshots, decided.needed()).isPresent()) {
                 Map.Entry<Facts, Retention> now = anew.get();
                 rely(now.getValue(), now.getKey());
@@ -294,7 +301,7 @@ public final class PruneSnapshots extends PlannedCommand {
             if (!decided.refusals().isEmpty()) {
                 throw AwsFailure.changedMeanwhile(doing, decided.refusals().get(0).summary());
             }
-            Set<String> ids = decided.deleted().getOrDefault(set, List.of()).stream().map(Snapshot::id).collect(Collectors.toSet());
+            Set<String> ids = decided.toDelete(set).stream().map(Snapshot::id).collect(Collectors.toSet());
             if (!ids.equals(planned(set))) {
                 List<String> reasons = decided.kept().containsKey(set) ? decided.reasonsFor(set) : List.of("its snapshots have changed");
                 throw AwsFailure.changedMeanwhile(doing, String.join("; ", reasons));

@@ -48,6 +48,7 @@ import cluster.CommandWords;
 import cluster.Snapshot;
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.OwnTags;
 import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.Verdict;
@@ -62,6 +63,7 @@ import scripts.backups.BackupCheck;
 import scripts.backups.BackupView;
 import scripts.backups.NewestBackup;
 import scripts.backups.ResetWatch;
+import scripts.backups.VolumeDangers;
 import data.EtcdPrograms.EtcdOptions;
 import restoretest.StartOptions;
 import data.Workplace;
@@ -74,6 +76,7 @@ import report.Outcome;
 import command.OutputFile;
 import inventory.Copies;
 import inventory.Freshness;
+import inventory.RemovedEtcds;
 import sets.SetFindings;
 import scripts.metrics.SetMetrics;
 import sets.SnapshotSet;
@@ -252,11 +255,15 @@ public final class VerifySnapshots extends OpsCommand {
         if (volumes.stream().anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY)) {
             report().next(commands().of("verify-quorum-volumes", "--cluster", name)); // comes before any further set
         }
+        Set<String> removed = scope().etcds().isEmpty() ? RemovedEtcds.of(index, name, volumes, sets) : Set.of();
         for (SnapshotSet set : sets) {
             if (scope().etcds().isEmpty() || scope().etcds().contains(set.etcd())) {
                 members.putIfAbsent(set.etcd(), List.of());
             }
         }
+        members.keySet().removeAll(removed);
+        removed.forEach(etcd -> report().add(Problem.note(ProblemCode.CLUSTER_GONE, name, etcd + " of " + name
+                + " was removed, so its snapshot sets were skipped", "prune-snapshots deletes them as they age")));
         members.forEach((etcd, today) -> {
             List<SnapshotSet> all = sets.stream().filter(s -> s.etcd().equals(etcd)).toList();
             if (!today.isEmpty() || isNamed) {
@@ -274,9 +281,18 @@ public final class VerifySnapshots extends OpsCommand {
         if (!withoutVolumes.isEmpty()) {
             List<Snapshot> ofSets = sets.stream().flatMap(set -> set.parts().stream()).map(SnapshotSet.Part::snapshot).toList();
             Copies.newestIfCopy(ofSets).filter(copy -> left.isEmpty())
-                    .ifPresentOrElse(copy -> sayHowToCopy(name, copy), () -> sayHowToEnd(name, left));
+                    .ifPresentOrElse(copy -> sayHowToCopy(name, copy), () -> sayHowToEnd(index, name, left));
         }
         volumes.forEach(etcd -> sayWhoIsMissing(etcd, index.facts()));
+        volumes.forEach(etcd -> sayDangers(etcd, index));
+    }
+
+    /** With --inspect, the data of main shows whether it was reset. */
+    private void sayDangers(EtcdCluster etcd, Clusters index) {
+        VolumeDangers dangers = new VolumeDangers(index.facts(), commands(), report());
+        dangers.checkFailedSnapshots(etcd, index.records(etcd.cluster(), etcd.etcd()));
+        freshnessOf(etcd).filter(of -> !of.etcd().equals(ClusterIdentity.ETCD) || !of.proof().isRead())
+                .ifPresent(of -> dangers.checkForReset(etcd, of.all()));
     }
 
     /** Stale copies may be the last backup of a cluster that runs elsewhere, so they need a newer copy and no pruning. */
@@ -288,11 +304,25 @@ public final class VerifySnapshots extends OpsCommand {
     }
 
     /** An etcd cluster or a whole cluster may be gone on purpose. Its sets get older for ever, and no new one can be taken. */
-    private void sayHowToEnd(String cluster, List<String> left) {
-        List<String> others = left.stream().flatMap(etcd -> Stream.of("--etcd", etcd)).toList();
-        String line = left.isEmpty() ? commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster")
-                : commands().of(List.of("verify-snapshots", "--cluster", cluster), others, stores.again(), invocation().safetyOptions());
-        String what = left.isEmpty() ? "the cluster" : String.join(", ", withoutVolumes.stream().map(Freshness::etcd).toList());
+    private void sayHowToEnd(Clusters index, String cluster, List<String> left) {
+        if (left.isEmpty()) {
+            sayHowToEnd(cluster, "the cluster", commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster"));
+            return;
+        }
+        for (Freshness gone : withoutVolumes) {
+            if (QuorumJudgement.REQUIRED_ETCDS.contains(gone.etcd()) || index.facts().specified().containsKey(gone.etcd())) {
+                report().add(Problem.warning(ProblemCode.CLUSTER_GONE, cluster, "no volumes remain for " + gone.etcd() + ", which "
+                        + cluster + " still needs", "run verify-quorum-volumes"));
+                report().next(commands().verify(cluster));
+            } else {
+                List<String> last = gone.all().get(0).snapshots().stream().map(Snapshot::id).toList();
+                sayHowToEnd(cluster, gone.etcd(), "aws ec2 create-tags --resources " + CommandWords.quoted(last) + " --tags Key="
+                        + OwnTags.STATE + ",Value=" + OwnTags.REMOVED + commands().awsOptions());
+            }
+        }
+    }
+
+    private void sayHowToEnd(String cluster, String what, String line) {
         report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.WARNING, cluster, "snapshot sets of " + cluster
                 + " exist, but no volumes remain for " + what, "if you removed " + what + " intentionally: " + line));
         report().next(line);
@@ -301,7 +331,7 @@ public final class VerifySnapshots extends OpsCommand {
     /** While a member has no volume, no new set is whole. kops update makes volumes, and does harm where no quorum serves. */
     private void sayWhoIsMissing(EtcdCluster etcd, Facts facts) {
         List<String> missing = etcd.members().stream().filter(m -> m.claims().isEmpty()).map(EtcdCluster.Member::name).toList();
-        if (!isStale(etcd) || missing.isEmpty()) {
+        if (freshnessOf(etcd).flatMap(Freshness::stale).isEmpty() || missing.isEmpty()) {
             return;
         }
         String who = String.join(" and ", missing.stream().map(CommandWords::quoted).toList());
@@ -313,14 +343,8 @@ public final class VerifySnapshots extends OpsCommand {
                 + etcd.cluster() + ": new snapshot sets are incomplete, because there is no volume for " + who, hint));
     }
 
-    private boolean isStale(EtcdCluster etcd) {
-        for (Freshness of : judged) {
-            boolean isSame = of.cluster().equals(etcd.cluster()) && of.etcd().equals(etcd.etcd());
-            if (isSame && of.stale().isPresent()) {
-                return true;
-            }
-        }
-        return false;
+    private Optional<Freshness> freshnessOf(EtcdCluster etcd) {
+        return judged.stream().filter(of -> of.cluster().equals(etcd.cluster()) && of.etcd().equals(etcd.etcd())).findFirst();
     }
 
     private Outcome report(int clusters) {

@@ -217,7 +217,21 @@ public final class Clusters {
         if (memberSnapshots(cluster).stream().anyMatch(snapshot -> snapshot.member().etcd().equals("events"))) {
             etcds.add("events");
         }
+        etcds.removeIf(etcd -> isRemoved(cluster, etcd));
         return etcds;
+    }
+
+    /** Whether an etcd cluster without volumes is gone on purpose. The spec decides, or else a tag on its last snapshot. */
+    public boolean isRemoved(String cluster, String etcd) {
+        if (QuorumJudgement.REQUIRED_ETCDS.contains(etcd)) {
+            return false;
+        }
+        if (!facts.specified().isEmpty()) {
+            return !facts.specified().containsKey(etcd);
+        }
+        return records(cluster, etcd).stream().filter(snapshot -> snapshot.tags().containsKey(OwnTags.SET))
+                .max(Comparator.comparing(Snapshot::startAt))
+                .filter(SnapshotRecord::isOfRemovedEtcd).isPresent();
     }
 
     private static boolean isOfEvents(Snapshot snapshot) {

@@ -44,6 +44,8 @@ public final class OwnTags {
     public static final String DISCARD_SURVIVORS = PREFIX + "discard-survivors";
     /** Of a snapshot, under the key `state`: its set is being deleted, and nothing may be restored from it any more. */
     public static final String PRUNING = "pruning";
+    /** On a snapshot, under the key `state`: the operator says that its etcd cluster was removed on purpose. */
+    public static final String REMOVED = "removed";
     /** Of an old volume: the restore that parked its live tags. */
     public static final String RETIRED_BY = PREFIX + "retired-by";
     private static final String PARKED = PREFIX + "parked/";

@@ -23,6 +23,9 @@ public final class QuorumJudgement {
      */
     public static final List<String> KNOWN_ETCDS = List.of("main", "events", "cilium", "leases");
 
+    /** Every kops cluster has these. */
+    public static final List<String> REQUIRED_ETCDS = List.of("main", "events");
+
     /**
      * What the EC2 API cannot show, and where to look instead. The first three are settled where
      * the data was read.

@@ -141,6 +141,10 @@ public record SnapshotRecord(
         return OwnTags.PRUNING.equals(snapshot.tags().get(OwnTags.STATE));
     }
 
+    public static boolean isOfRemovedEtcd(Snapshot snapshot) {
+        return OwnTags.REMOVED.equals(snapshot.tags().get(OwnTags.STATE));
+    }
+
     /** Whether its volume was made empty after its member had data, and nothing showed that it was filled since. */
     public static boolean isMaybeEmpty(Snapshot snapshot) {
         return snapshot.tags().containsKey(OwnTags.MAYBE_EMPTY);

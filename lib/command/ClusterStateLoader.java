@@ -130,7 +130,10 @@ public record ClusterStateLoader(
                 if (etcds.addAll(store.spec().members().keySet())) {
                     store = reader.read(cluster, etcds);
                 }
-                states.add(new ClusterState(index, store));
+                // The spec also tells which of those that only snapshots name were removed.
+                Set<String> current = new TreeSet<>(scope.etcds());
+                current.addAll(QuorumJudgement.etcds(store.addTo(index), cluster));
+                states.add(new ClusterState(index, store.only(current)));
             }
         }
         return states;

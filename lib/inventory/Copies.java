@@ -3,6 +3,8 @@ package inventory;
 import cluster.OwnTags;
 import cluster.Snapshot;
 
+import sets.SnapshotSet;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +15,10 @@ public final class Copies {
 
     public static boolean isCopy(Snapshot snapshot) {
         return snapshot.tags().containsKey(OwnTags.SOURCE_START_AT);
+    }
+
+    public static boolean isCopy(SnapshotSet set) {
+        return set.snapshots().stream().allMatch(Copies::isCopy);
     }
 
     /**

@@ -109,6 +109,18 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
         return archived ? Verdict.ARCHIVED : Verdict.RESTORABLE;
     }
 
+    /** Whether a restore could bring a quorum back, even if the other members have no snapshot. */
+    public boolean hasCompletedQuorum() {
+        long members = parts.stream()
+                .filter(p -> p.snapshot.isCompleted() && !SnapshotRecord.isMaybeEmpty(p.snapshot) && !SnapshotRecord.hidesItsAge(p.snapshot))
+                .map(Part::member).filter(membersExpected::contains).distinct().count();
+        return members >= quorum() && !isMarked();
+    }
+
+    public SnapshotSet withoutFailed() {
+        return new SnapshotSet(set, cluster, etcd, membersExpected, parts.stream().filter(p -> !p.snapshot.isFailed()).toList());
+    }
+
     /** Whether fewer than a quorum had data for certain. Only the data in the snapshots tells more. */
     public boolean isMaybeEmpty() {
         long maybeEmpty = parts.stream().filter(p -> SnapshotRecord.isMaybeEmpty(p.snapshot)).count();

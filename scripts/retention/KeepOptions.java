@@ -1,6 +1,9 @@
 package scripts.retention;
 
+import cluster.Problem;
+
 import command.TextForm;
+import command.TextForm.KeepTime;
 
 import picocli.CommandLine.Option;
 
@@ -9,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -54,10 +58,10 @@ public final class KeepOptions {
     @Option(
             names = "--keep-within",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = KeepTime.Form.class,
             description =
                     "keep all snapshot sets taken within this duration of the latest one, such as 7d")
-    private Duration within = Duration.ZERO;
+    private KeepTime within = new KeepTime(Duration.ZERO, false);
 
     @Option(
             names = "--keep-set",
@@ -66,8 +70,13 @@ public final class KeepOptions {
             description = "keep this snapshot set; repeatable")
     private Set<String> named = Set.of();
 
-    public Retention.Policy policy() {
-        return new Retention.Policy(last, hourly, daily, weekly, monthly, within, named);
+    public Policy policy() {
+        return new Policy(last, hourly, daily, weekly, monthly, within.longest(), named);
+    }
+
+    /** A warning if --keep-within may mean minutes or months. */
+    public Optional<Problem> ambiguity() {
+        return within.ambiguity("--keep-within", within.longest());
     }
 
     /** Replaces each typed snapshot set name with the name that it stands for. */
@@ -90,8 +99,8 @@ public final class KeepOptions {
 
         List<String> words = new ArrayList<>();
         counts.forEach((option, n) -> words.addAll(List.of(option, n.toString())));
-        if (!within.isZero()) {
-            words.addAll(List.of("--keep-within", TextForm.DurationForm.shortest(within)));
+        if (!within.duration().isZero()) {
+            words.addAll(List.of("--keep-within", KeepTime.unambiguous(within.longest())));
         }
         named.forEach(set -> words.addAll(List.of("--keep-set", set)));
         return words;

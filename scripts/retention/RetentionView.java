@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Shows what happens to each snapshot set, as a table and as JSON. */
 public record RetentionView(Retention retention, Report report, boolean isVerbose) {
@@ -60,6 +61,7 @@ public record RetentionView(Retention retention, Report report, boolean isVerbos
         }
         List<Row> details = new ArrayList<>();
         retention.reasonsFor(set).forEach(reason -> details.add(Row.prose("- " + reason)));
+        whyDeleted(set).ifPresent(reason -> details.add(Row.prose("- " + reason)));
         for (Snapshot snapshot : snapshots) {
             String member =
                     SnapshotRecord.of(snapshot)
@@ -101,8 +103,11 @@ public record RetentionView(Retention retention, Report report, boolean isVerbos
         if (retention.kept().containsKey(set)) {
             return retention.kept().get(set).get(0).brief();
         }
-        boolean isMarked = retention.sets().get(set).stream().anyMatch(SnapshotRecord::isMarked);
-        return isMarked ? "deletion started" : "no rule keeps it";
+        return retention.notKept().get(set).brief();
+    }
+
+    private Optional<String> whyDeleted(String set) {
+        return Optional.ofNullable(retention.notKept().get(set)).map(SetReason::detail);
     }
 
     /** Retention counts from the newest snapshot of a set. */
@@ -122,7 +127,7 @@ public record RetentionView(Retention retention, Report report, boolean isVerbos
                         : "Deleted " + Plural.of(deleted, "snapshot") + ".";
         String snapshots = Plural.of(deletions.size(), "snapshot");
         return "%s, delete %d with %s. %s"
-                .formatted(keep, retention.deleted().size(), snapshots, progress);
+                .formatted(keep, retention.notKept().size(), snapshots, progress);
     }
 
     public void fill(ArrayNode list) {
@@ -133,6 +138,7 @@ public record RetentionView(Retention retention, Report report, boolean isVerbos
                             .put("point_at", Report.second(time(set)))
                             .put("keep", retention.kept().containsKey(set));
             retention.reasonsFor(set).forEach(node.putArray("reasons")::add);
+            node.put("delete_reason", whyDeleted(set).orElse(null));
         }
     }
 }

@@ -1,6 +1,10 @@
+//SOURCES EtcdRetention.java
 //SOURCES KeepOptions.java
+//SOURCES Policy.java
 //SOURCES Retention.java
+//SOURCES RetentionPlanner.java
 //SOURCES RetentionView.java
+//SOURCES SetReason.java
 //SOURCES SnapshotPruner.java
 
 /**

@@ -31,7 +31,7 @@ public record SecondRegion(String region, Optional<String> kmsKey) {
                 prune.addAll(retention.subList(n, n + 2));
             }
         }
-        prune.add("--yes");
+        prune.addAll(List.of("--only-copies", "--yes"));
         // Every interval has a snapshot set at 00:05.
         return List.of(
                 new Job("copy", "Copy", Recurrence.daily(0, 55), copy),

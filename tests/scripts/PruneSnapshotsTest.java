@@ -44,7 +44,7 @@ import practice.Fault;
 import practice.World;
 import practice.Worlds;
 import process.Stop;
-import scripts.retention.Retention.Policy;
+import scripts.retention.Policy;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;

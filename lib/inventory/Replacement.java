@@ -1,0 +1,86 @@
+package inventory;
+
+import cluster.Facts;
+import cluster.OwnTags;
+import cluster.Times;
+import cluster.Volume;
+
+import sets.SnapshotSet;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A point at which an etcd cluster went on without a quorum of its former volumes. Nothing shows
+ * that the later snapshot sets have the earlier data.
+ *
+ * @param last the last snapshot set of the former volumes
+ * @param successors the new volumes, if they still exist in this region
+ */
+public record Replacement(SnapshotSet last, List<Volume> successors) {
+    /** One kops update creates all missing volumes. Members that take turns need longer. */
+    private static final Duration AT_ONCE = Duration.ofHours(1);
+
+    /** The time between two scheduled copies. */
+    private static final Duration USUAL_GAP = Duration.ofDays(1);
+
+    /**
+     * Newest first.
+     *
+     * @param newestFirst the snapshot sets of one etcd cluster that hold data
+     * @param current the volumes of its members; empty if they are unknown
+     */
+    public static List<Replacement> find(
+            List<SnapshotSet> newestFirst, List<Volume> current, Facts facts) {
+        List<Replacement> found = new ArrayList<>();
+        List<String> later = current.stream().map(Volume::id).toList();
+        for (SnapshotSet set : newestFirst) {
+            List<String> own = set.parts().stream().map(SnapshotSet.Part::sourceVolume).toList();
+            if (!later.isEmpty() && own.stream().filter(later::contains).count() < set.quorum()) {
+                List<Volume> successors =
+                        later.stream()
+                                .filter(id -> !own.contains(id))
+                                .flatMap(id -> facts.volume(id).stream())
+                                .toList();
+                found.add(new Replacement(set, successors));
+            }
+            later = own;
+        }
+        return found;
+    }
+
+    /** When the new volumes were created; estimated if they are not here. */
+    public Instant at() {
+        Instant taken = last.newestStartAt().orElseThrow();
+        return Times.latest(successors, Volume::createdAt)
+                .filter(taken::isBefore)
+                .orElse(taken.plus(USUAL_GAP));
+    }
+
+    /**
+     * When a quorum of the current volumes was created blank at once. No member could fill them.
+     * Our own restores are excluded, because they check the data.
+     */
+    public Optional<Instant> blankAt(Collection<Volume> current, int quorum) {
+        List<Instant> times =
+                successors.stream()
+                        .filter(current::contains)
+                        .filter(volume -> volume.snapshot().isEmpty())
+                        .filter(volume -> !OwnTags.isMadeEmpty(volume))
+                        .map(Volume::createdAt)
+                        .filter(last.oldestStartAt().orElseThrow()::isBefore)
+                        .sorted()
+                        .toList();
+        for (int n = times.size() - quorum; n >= 0; n--) {
+            Instant complete = times.get(n + quorum - 1);
+            if (complete.isBefore(times.get(n).plus(AT_ONCE))) {
+                return Optional.of(complete);
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,98 @@
+package scripts.backups;
+
+import cluster.CommandWords;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+import cluster.Volume;
+
+import command.CommandLines;
+
+import inventory.Replacement;
+
+import report.Report;
+import report.TimeText;
+
+import sets.SnapshotSet;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Reports the dangers that EC2 shows for the volumes of an etcd cluster whose sets look fresh. */
+public record VolumeDangers(Facts facts, CommandLines commands, Report report) {
+    /** How long blank volumes are reported. EC2 never shows that their data was restored. */
+    private static final Duration RESET_ALARM = Duration.ofDays(7);
+
+    /**
+     * EC2 allows five pending snapshots of a volume, and counts failed ones until they are deleted
+     * (EC2 API reference, ConcurrentSnapshotLimitExceeded).
+     */
+    private static final int NEARLY_BLOCKED = 4;
+
+    /**
+     * @param newestFirst the snapshot sets of this etcd cluster
+     */
+    public void checkForReset(EtcdCluster etcd, List<SnapshotSet> newestFirst) {
+        if (etcd.etcd().equals("events")) {
+            return; // Its contents are expendable.
+        }
+        List<SnapshotSet> withData =
+                newestFirst.stream().filter(SnapshotSet::hasCompletedQuorum).toList();
+        Instant since = report.startedAt().minus(RESET_ALARM);
+        for (Replacement replacement : Replacement.find(withData, etcd.volumes(), facts)) {
+            Optional<Instant> at = replacement.blankAt(etcd.volumes(), etcd.quorum());
+            if (at.filter(since::isBefore).isPresent()) {
+                reportReset(etcd, replacement.last(), at.get());
+                return;
+            }
+        }
+    }
+
+    private void reportReset(EtcdCluster etcd, SnapshotSet last, Instant at) {
+        String summary =
+                ("Blank volumes replaced those of %s of %s at %s UTC. Unless a backup was restored"
+                                + " onto them, later backups are of an empty cluster. The last"
+                                + " snapshot set of the old volumes is %s.")
+                        .formatted(etcd.etcd(), etcd.cluster(), TimeText.minute(at), last.set());
+        String hint =
+                "check whether your objects are still there. If not, see"
+                        + " runbooks/cluster-deleted.md, Blank volumes already exist";
+        report.add(Problem.warning(ProblemCode.CLUSTER_RESET, etcd.cluster(), summary, hint));
+        report.next(
+                commands.withStore(
+                        List.of("verify-snapshots", "--cluster", etcd.cluster(), "--inspect")));
+    }
+
+    /** A failed snapshot holds no data, so its deletion is safe to paste. */
+    public void checkFailedSnapshots(EtcdCluster etcd, List<Snapshot> snapshots) {
+        for (Volume volume : etcd.volumes()) {
+            List<Snapshot> failed =
+                    snapshots.stream()
+                            .filter(each -> each.isFailed() && each.volume().equals(volume.id()))
+                            .toList();
+            if (failed.size() >= NEARLY_BLOCKED) {
+                String summary =
+                        ("%s has %d failed snapshots. With five, EC2 refuses new snapshots of its"
+                                        + " node's etcd volumes.")
+                                .formatted(volume.id(), failed.size());
+                String deletions =
+                        failed.stream().map(this::deletion).collect(Collectors.joining(" && "));
+                String hint = "remove the cause, then delete them with the printed command";
+                report.add(
+                        Problem.warning(ProblemCode.SNAPSHOT_FAILED, volume.id(), summary, hint));
+                report.next(deletions);
+            }
+        }
+    }
+
+    private String deletion(Snapshot failed) {
+        return "aws ec2 delete-snapshot --snapshot-id "
+                + CommandWords.quoted(failed.id())
+                + commands.awsOptions();
+    }
+}

@@ -1,0 +1,165 @@
+package scripts.retention;
+
+import cluster.Facts;
+import cluster.Volume;
+
+import inventory.Copies;
+import inventory.Freshness;
+import inventory.Replacement;
+
+import sets.SetProof;
+import sets.SnapshotSet;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The snapshot sets that one etcd cluster needs, whatever they hold of the others. */
+final class EtcdRetention {
+    /** One set alone may turn out to hold damaged data. */
+    private static final int ALWAYS = 2;
+
+    /** A set that is not restorable may still be completed, or be all that is left of a bad day. */
+    static final Duration GRACE = Duration.ofDays(1);
+
+    /** The time in which somebody must notice that new volumes lack the old data. */
+    private static final Duration AFTER_REPLACEMENT = Duration.ofDays(30);
+
+    private final String etcd;
+    private final List<SnapshotSet> all;
+    private final Set<String> unusableKeys;
+    private final List<SnapshotSet> restorable;
+    private final List<SnapshotSet> withQuorum;
+    private final Map<String, List<SetReason>> reasons = new LinkedHashMap<>();
+    private final List<String> needed = new ArrayList<>();
+
+    /**
+     * @param sets of all etcd clusters
+     */
+    EtcdRetention(String etcd, List<SnapshotSet> sets, Set<String> unusableKeys) {
+        this.etcd = etcd;
+        this.unusableKeys = unusableKeys;
+        all =
+                sets.stream()
+                        .filter(set -> set.etcd().equals(etcd))
+                        .sorted(Comparator.comparing(EtcdRetention::time).reversed())
+                        .toList();
+        restorable = only(all, set -> Freshness.against(set, List.of(), unusableKeys).isEmpty());
+        withQuorum = only(all, SnapshotSet::hasCompletedQuorum);
+    }
+
+    String etcd() {
+        return etcd;
+    }
+
+    List<SetReason> reasonsFor(String set) {
+        return reasons.getOrDefault(set, List.of());
+    }
+
+    /** The sets without which others would be kept. */
+    List<String> needed() {
+        return needed;
+    }
+
+    Map<String, Instant> restorableTimes() {
+        return times(restorable);
+    }
+
+    Freshness freshness(String cluster, List<String> members, Duration maxAge, Instant now) {
+        return Freshness.of(
+                cluster, etcd, members, all, unusableKeys, set -> SetProof.UNREAD, maxAge, now);
+    }
+
+    /**
+     * Copies have their own places in the policy, because they may be of a cluster that was left
+     * behind in a failover. They age out once this region has its own sets.
+     *
+     * @param ageing the sets that age this etcd cluster out; empty unless it was removed
+     */
+    void keepByPolicy(Policy policy, Map<String, Instant> ageing) {
+        Predicate<SnapshotSet> isOwn = set -> !Copies.isCopy(set);
+        keepByPolicy(policy, isOwn, ageing);
+        Map<String, Instant> ageingCopies = new LinkedHashMap<>(ageing);
+        ageingCopies.putAll(times(only(restorable, isOwn)));
+        keepByPolicy(policy, Copies::isCopy, ageingCopies);
+    }
+
+    /** While a member has no snapshots, the sets of the other members are the only backups. */
+    private void keepByPolicy(
+            Policy policy, Predicate<SnapshotSet> series, Map<String, Instant> ageing) {
+        Map<String, List<String>> kept = policy.kept(times(only(restorable, series)), ageing);
+        kept.forEach((set, rules) -> rules.forEach(rule -> keep(set, new SetReason(rule))));
+        for (Map.Entry<String, List<String>> set :
+                policy.kept(times(only(withQuorum, series)), ageing).entrySet()) {
+            if (!kept.containsKey(set.getKey())) {
+                String rule = set.getValue().get(0);
+                String detail = rule + " among the sets with a quorum of completed snapshots";
+                keep(set.getKey(), new SetReason(rule + ", quorum", detail));
+            }
+        }
+    }
+
+    /** What stays whatever the policy says. */
+    void keepLatest(Freshness freshness) {
+        for (SnapshotSet set : restorable.stream().limit(ALWAYS).toList()) {
+            String detail = "one of the " + ALWAYS + " latest restorable snapshot sets";
+            keep(set.set(), new SetReason("latest " + ALWAYS, detail));
+            needed.add(set.set());
+        }
+        for (SnapshotSet set : freshness.counts().stream().toList()) {
+            String detail = "the latest restorable snapshot set";
+            keep(set.set(), new SetReason("latest restorable", detail));
+            needed.add(set.set());
+        }
+        for (SnapshotSet set : only(all, each -> !restorable.contains(each))) {
+            if (restorable.size() < ALWAYS) {
+                String detail = "fewer than " + ALWAYS + " snapshot sets are restorable";
+                keep(set.set(), new SetReason("too few restorable", detail));
+            } else if (!set.isMarked() && time(set).plus(GRACE).isAfter(time(restorable.get(0)))) {
+                String detail =
+                        "not restorable, but less than a day older than the latest restorable"
+                                + " snapshot set";
+                keep(set.set(), new SetReason("incomplete, recent", detail));
+            }
+        }
+    }
+
+    /** The new volumes may hold an empty cluster, whose sets would soon displace the good ones. */
+    void keepReplacedVolumes(List<Volume> current, Facts facts, Instant now) {
+        for (List<SnapshotSet> sets : List.of(restorable, withQuorum)) {
+            for (Replacement replacement : Replacement.find(sets, current, facts)) {
+                Instant until = replacement.at().plus(AFTER_REPLACEMENT);
+                if (now.isBefore(until)) {
+                    String detail =
+                            "kept for %d days as the last snapshot set of replaced volumes"
+                                    .formatted(AFTER_REPLACEMENT.toDays());
+                    keep(replacement.last().set(), new SetReason("old volumes", detail));
+                }
+            }
+        }
+    }
+
+    private void keep(String set, SetReason reason) {
+        reasons.computeIfAbsent(set, name -> new ArrayList<>()).add(reason);
+    }
+
+    private static List<SnapshotSet> only(List<SnapshotSet> sets, Predicate<SnapshotSet> wanted) {
+        return sets.stream().filter(wanted).toList();
+    }
+
+    private static Map<String, Instant> times(List<SnapshotSet> sets) {
+        Map<String, Instant> times = new LinkedHashMap<>();
+        sets.forEach(set -> times.put(set.set(), time(set)));
+        return times;
+    }
+
+    private static Instant time(SnapshotSet set) {
+        return set.newestStartAt().orElseThrow();
+    }
+}

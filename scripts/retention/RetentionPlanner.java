@@ -1,0 +1,310 @@
+package scripts.retention;
+
+import cluster.Clusters;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.OwnTags;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.QuorumJudgement;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Verdict;
+
+import inventory.Copies;
+import inventory.Freshness;
+import inventory.Protection;
+import inventory.RemovedEtcds;
+
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Decides the {@link Retention} of a kops cluster. A set stays if any etcd cluster needs it. */
+public final class RetentionPlanner {
+    /**
+     * What the decision rests on.
+     *
+     * @param judged today's etcd clusters
+     * @param snapshots every snapshot with a record of the kops cluster, with all its tags
+     * @param unusable KMS keys with which nothing can be made from a snapshot
+     */
+    public record Seen(
+            Facts facts,
+            List<EtcdCluster> judged,
+            List<Snapshot> snapshots,
+            Protection.Holds holds,
+            Set<String> unusable) {}
+
+    private final Policy policy;
+    private final String cluster;
+    private final Seen seen;
+    private final boolean onlyCopies;
+    private final Instant now;
+
+    /** The snapshots of each set, both newest first. */
+    private final Map<String, List<Snapshot>> sets;
+
+    /** One for each set and etcd cluster, without those that may not be deleted here. */
+    private final List<SnapshotSet> parts;
+
+    private final Set<String> removed;
+    private final List<EtcdRetention> etcds;
+
+    /**
+     * @param onlyCopies whether sets that were taken in this region stay. They may be of a cluster
+     *     that has moved here, or all that is left of one that once ran here
+     */
+    public RetentionPlanner(
+            Policy policy, String cluster, Seen seen, boolean onlyCopies, Instant now) {
+        this.policy = policy;
+        this.cluster = cluster;
+        this.seen = seen;
+        this.onlyCopies = onlyCopies;
+        this.now = now;
+        sets = bySet(seen.snapshots);
+        parts =
+                SnapshotSets.of(cluster, seen.snapshots).stream()
+                        .filter(part -> !onlyCopies || Copies.isCopy(part))
+                        .toList();
+        Clusters index = new Clusters(seen.facts.withSnapshots(seen.snapshots));
+        removed = RemovedEtcds.of(index, cluster, seen.judged, parts);
+        Set<String> names = parts.stream().map(SnapshotSet::etcd).collect(Collectors.toSet());
+        if (!onlyCopies) {
+            seen.judged.forEach(etcd -> names.add(etcd.etcd()));
+        }
+        etcds =
+                names.stream()
+                        .sorted(QuorumJudgement.byEtcd(name -> name))
+                        .map(name -> new EtcdRetention(name, parts, seen.unusable))
+                        .toList();
+    }
+
+    /**
+     * @param maxAge how old the newest set may be, as for verify-snapshots. In a backup region,
+     *     only this shows that the cluster is alive
+     */
+    public Retention ofLiveCluster(Duration maxAge) {
+        List<Problem> refusals = onlyCopies ? tracesInBackupRegion() : quorumsInDoubt();
+        applyPolicy();
+        for (EtcdRetention etcd : current()) {
+            Optional<EtcdCluster> here = onlyCopies ? Optional.empty() : judged(etcd.etcd());
+            List<String> members = here.map(EtcdCluster::membersExpected).orElse(List.of());
+            Freshness freshness = etcd.freshness(cluster, members, maxAge, now);
+            etcd.keepLatest(freshness);
+            etcd.keepReplacedVolumes(
+                    here.map(EtcdCluster::volumes).orElse(List.of()), seen.facts, now);
+            if (freshness.stale().isPresent() && (onlyCopies || !members.isEmpty())) {
+                refusals.add(freshness.problem());
+            }
+        }
+        for (String set : policy.named()) {
+            if (!sets.containsKey(set)) {
+                String why = cluster + " has no snapshot set with this name";
+                String hint = "specify an existing snapshot set: --keep-set ID";
+                refusals.add(Problem.error(ProblemCode.NO_SNAPSHOT, set, why, hint));
+            }
+        }
+        Map<String, List<SetReason>> reasons = reasons();
+        keepUnassigned(reasons);
+        keepRecordsOfRemoval(reasons);
+        reasons.forEach(
+                (set, ofSet) -> {
+                    if (!ofSet.isEmpty() && Retention.isMarked(sets.get(set))) {
+                        String detail = "already marked for deletion, so restore-volume skips it";
+                        ofSet.add(0, new SetReason("deletion blocked", detail));
+                    }
+                });
+        return retention(reasons, refusals);
+    }
+
+    /** Nobody restores it any more, so only the policy and the protections keep a set. */
+    public Retention ofDeletedCluster(List<Problem> refusals) {
+        applyPolicy();
+        Map<String, List<SetReason>> reasons = reasons();
+        Map<String, Instant> times = new LinkedHashMap<>();
+        sets.forEach((set, snapshots) -> times.put(set, snapshots.get(0).startAt()));
+        // No later set will replace one that is not restorable, so these count too.
+        policy.kept(times)
+                .forEach(
+                        (set, rules) ->
+                                rules.forEach(rule -> reasons.get(set).add(new SetReason(rule))));
+        return retention(reasons, refusals);
+    }
+
+    private List<EtcdRetention> current() {
+        return etcds.stream().filter(etcd -> !removed.contains(etcd.etcd())).toList();
+    }
+
+    private Optional<EtcdCluster> judged(String etcd) {
+        return seen.judged.stream().filter(each -> each.etcd().equals(etcd)).findFirst();
+    }
+
+    private void applyPolicy() {
+        Map<String, Instant> ofCurrent = new LinkedHashMap<>();
+        current().forEach(etcd -> ofCurrent.putAll(etcd.restorableTimes()));
+        for (EtcdRetention etcd : etcds) {
+            etcd.keepByPolicy(policy, removed.contains(etcd.etcd()) ? ofCurrent : Map.of());
+        }
+    }
+
+    private Map<String, List<SetReason>> reasons() {
+        Map<String, List<SetReason>> reasons = new LinkedHashMap<>();
+        for (String set : sets.keySet()) {
+            List<SetReason> ofSet = new ArrayList<>();
+            for (Protection held : Protection.of(sets.get(set), seen.facts, seen.holds, now)) {
+                ofSet.add(new SetReason(held.brief(), held.detail()));
+            }
+            if (policy.named().contains(set)) {
+                ofSet.add(new SetReason("--keep-set", "listed in --keep-set"));
+            }
+            ofSet.addAll(reasonsOfEtcds(set));
+            if (onlyCopies && !sets.get(set).stream().allMatch(Copies::isCopy)) {
+                ofSet.add(new SetReason("not a copy", "it is not a copy"));
+            }
+            reasons.put(set, ofSet);
+        }
+        return reasons;
+    }
+
+    /** No etcd cluster keeps a set that has only snapshots of untagged volumes. */
+    private void keepUnassigned(Map<String, List<SetReason>> reasons) {
+        Set<String> assigned = parts.stream().map(SnapshotSet::set).collect(Collectors.toSet());
+        for (Map.Entry<String, List<Snapshot>> set : sets.entrySet()) {
+            boolean isRecent =
+                    set.getValue().get(0).startAt().plus(EtcdRetention.GRACE).isAfter(now);
+            if (isRecent
+                    && !assigned.contains(set.getKey())
+                    && reasons.get(set.getKey()).isEmpty()) {
+                String detail = "it names no etcd cluster, but is less than a day old";
+                reasons.get(set.getKey()).add(new SetReason("incomplete, recent", detail));
+            }
+        }
+    }
+
+    /** A reason names its etcd clusters, unless it holds for all. */
+    private List<SetReason> reasonsOfEtcds(String set) {
+        Map<SetReason, Set<String>> holdsFor = new LinkedHashMap<>();
+        for (EtcdRetention etcd : etcds) {
+            for (SetReason reason : etcd.reasonsFor(set)) {
+                holdsFor.computeIfAbsent(reason, any -> new LinkedHashSet<>()).add(etcd.etcd());
+            }
+        }
+        List<String> all = current().stream().map(EtcdRetention::etcd).toList();
+        List<SetReason> reasons = new ArrayList<>();
+        holdsFor.forEach(
+                (reason, names) ->
+                        reasons.add(
+                                names.containsAll(all)
+                                        ? reason
+                                        : reason.with(" (" + String.join(", ", names) + ")")));
+        return reasons;
+    }
+
+    /** Without the tag, a protected set would make its etcd cluster look lost again. */
+    private void keepRecordsOfRemoval(Map<String, List<SetReason>> reasons) {
+        for (String etcd : removed) {
+            List<SnapshotSet> own = parts.stream().filter(p -> p.etcd().equals(etcd)).toList();
+            boolean isTagged =
+                    own.get(0).snapshots().stream().anyMatch(SnapshotRecord::isOfRemovedEtcd);
+            if (isTagged && own.stream().skip(1).anyMatch(p -> !reasons.get(p.set()).isEmpty())) {
+                String detail = "its tag " + OwnTags.STATE + " says that " + etcd + " was removed";
+                reasons.get(own.get(0).set()).add(new SetReason("records a removal", detail));
+            }
+        }
+    }
+
+    private Retention retention(Map<String, List<SetReason>> reasons, List<Problem> refusals) {
+        Map<String, List<SetReason>> kept = new LinkedHashMap<>();
+        Map<String, SetReason> deleted = new LinkedHashMap<>();
+        reasons.forEach(
+                (set, ofSet) -> {
+                    if (ofSet.isEmpty()) {
+                        deleted.put(set, whyDeleted(set));
+                    } else {
+                        kept.put(set, ofSet.stream().distinct().toList());
+                    }
+                });
+        List<Snapshot> needed =
+                etcds.stream()
+                        .flatMap(etcd -> etcd.needed().stream())
+                        .distinct()
+                        .flatMap(set -> sets.get(set).stream())
+                        .toList();
+        return new Retention(sets, kept, deleted, needed, refusals);
+    }
+
+    private SetReason whyDeleted(String set) {
+        if (Retention.isMarked(sets.get(set))) {
+            return new SetReason("deletion started", "an earlier run has started deleting it");
+        }
+        List<SnapshotSet> own = parts.stream().filter(part -> part.set().equals(set)).toList();
+        List<String> clauses = new ArrayList<>();
+        for (SnapshotSet part : own) {
+            if (removed.contains(part.etcd())) {
+                clauses.add(part.etcd() + " was removed, so its sets age out");
+            } else if (!part.hasCompletedQuorum()) {
+                clauses.add(part.etcd() + " has no quorum of completed snapshots with data");
+            }
+        }
+        if (own.stream().noneMatch(SnapshotSet::hasCompletedQuorum)) {
+            clauses.add(0, "no etcd cluster can be restored from it");
+            return new SetReason("not restorable", String.join("; ", clauses));
+        }
+        clauses.add(0, "no rule keeps it for any etcd cluster");
+        return new SetReason("no rule keeps it", String.join("; ", clauses));
+    }
+
+    /** An old set may be needed tonight. */
+    private List<Problem> quorumsInDoubt() {
+        List<Problem> refusals = new ArrayList<>();
+        for (EtcdCluster etcd : seen.judged) {
+            if (etcd.verdict().compareTo(Verdict.DEGRADED) > 0 && !removed.contains(etcd.etcd())) {
+                String why =
+                        "%s is %s, so nothing is pruned: a restore may need any snapshot set"
+                                .formatted(etcd.etcd(), etcd.verdict().word());
+                refusals.add(Problem.error(ProblemCode.QUORUM_IN_DOUBT, etcd.etcd(), why));
+            }
+        }
+        return refusals;
+    }
+
+    private List<Problem> tracesInBackupRegion() {
+        List<Problem> refusals = new ArrayList<>();
+        for (String trace : Clusters.traces(seen.facts, cluster).stream().limit(1).toList()) {
+            String why =
+                    "%s belongs to %s, so the cluster runs or is being restored in this region"
+                            .formatted(trace, cluster);
+            String hint =
+                    "after a failover, remove the old region's schedule. See"
+                            + " runbooks/cluster-deleted.md, The region is lost";
+            refusals.add(Problem.error(ProblemCode.QUORUM_IN_DOUBT, trace, why, hint));
+        }
+        return refusals;
+    }
+
+    private static Map<String, List<Snapshot>> bySet(List<Snapshot> snapshots) {
+        List<Snapshot> newestFirst = new ArrayList<>(snapshots);
+        newestFirst.sort(
+                Comparator.comparing(Snapshot::startAt).reversed().thenComparing(Snapshot::id));
+        Map<String, List<Snapshot>> sets = new LinkedHashMap<>();
+        for (Snapshot snapshot : newestFirst) {
+            Optional<String> set = SnapshotRecord.of(snapshot).set();
+            if (set.isPresent()) {
+                sets.computeIfAbsent(set.get(), name -> new ArrayList<>()).add(snapshot);
+            }
+        }
+        return sets;
+    }
+}
