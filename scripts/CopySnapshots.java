@@ -18,7 +18,6 @@ package scripts;
 import change.HiddenEtcdOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +32,9 @@ import scripts.copies.SnapshotCopier;
 import change.PlannedCommand;
 import command.TextForm;
 import scripts.copies.CopyPlan;
+import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.QuorumJudgement;
 import cluster.Snapshot;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,6 +44,7 @@ import cluster.ProblemCode;
 import report.Outcome;
 import change.ProposedPlan;
 import scripts.copies.DailyCopy;
+import scripts.copies.SetToCopy;
 import sets.Labels;
 import sets.SetFindings;
 import sets.SnapshotSet;
@@ -74,7 +76,8 @@ public final class CopySnapshots extends PlannedCommand {
     private String profile;
 
     @Option(names = "--set", paramLabel = "ID", converter = TextForm.SetName.class,
-            description = "the snapshot set to copy (default: the latest restorable one)")
+            description = "the snapshot set to copy (default: the latest restorable one; if there has been none for 6 hours, the latest "
+                    + "with a quorum of main)")
     private String set;
 
     @Option(names = "--kms-key", paramLabel = "ARN", converter = TextForm.Name.class,
@@ -137,10 +140,10 @@ public final class CopySnapshots extends PlannedCommand {
         String cluster = names().clusters(facts).get(0);
         List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
         names().mustHaveTrace(facts.withSnapshots(snapshots), cluster);
-        List<SnapshotSet> sets = toCopy(snapshots, cluster, here.region());
+        SetToCopy chosen = toCopy(snapshots, facts, cluster, here.region());
         Destination destination = new Destination(new Ec2Queries(there), cluster);
         if (isOnceADay) {
-            DailyCopy today = DailyCopy.of(sets, destination.searchAll(), report().startedAt());
+            DailyCopy today = DailyCopy.of(chosen, destination.searchAll(), report().startedAt());
             if (today.isComplete()) {
                 return Outcome.UNCHANGED;
             }
@@ -148,23 +151,26 @@ public final class CopySnapshots extends PlannedCommand {
             if (!lasting.isEmpty()) {
                 throw refuse(lasting, commands().same(List.of()));
             }
-            sets = today.unfinished(SnapshotSets.of(cluster, snapshots)).orElse(sets);
+            chosen = today.unfinished(SnapshotSets.of(cluster, snapshots)).orElse(chosen);
         }
-        return copy(sets, facts, there, destination);
+        return copy(chosen, facts, there, destination);
     }
 
-    private Outcome copy(List<SnapshotSet> sets, Facts facts, Connection there, Destination destination) {
+    private Outcome copy(SetToCopy chosen, Facts facts, Connection there, Destination destination) {
         Connection here = session().connection();
+        boolean isInPart = set == null && !chosen.isRestorable();
+        List<SnapshotSet> sets = isInPart ? chosen.copyable() : chosen.parts();
         String cluster = sets.get(0).cluster();
         String source = sets.get(0).set();
-        report().sets().replace(sets);
+        report().sets().replace(chosen.parts());
         List<String> zones = destination.zones();
         Map<String, String> labels = Labels.current(facts, cluster);
-        Function<List<Snapshot>, CopyPlan> planned = found -> CopyPlan.of(sets, here.region(), to, zones, found, labels);
+        Function<List<Snapshot>, CopyPlan> planned = found -> CopyPlan.of(sets, here.region(), to, zones, found, labels)
+                .withUnrestorable(chosen.unrestorable(), isInPart);
         List<Snapshot> standing = destination.of(source);
         CopyPlan first = planned.apply(standing);
         first.warnings().forEach(report()::add);
-        SetFindings.failed(sets, Problem.Severity.WARNING).forEach(report()::add);
+        SetFindings.failed(chosen.parts(), Problem.Severity.WARNING).forEach(report()::add);
         SetFindings.failed(SnapshotSets.of(cluster, standing), Problem.Severity.WARNING).forEach(report()::add);
         if (profile != null) {
             refuseUnshared(uncopied(sets, here.region(), standing), source, here.region());
@@ -172,7 +178,8 @@ public final class CopySnapshots extends PlannedCommand {
         SnapshotCopier.How how = new SnapshotCopier.How(here.region(), Optional.ofNullable(key), (int) within.toMinutes(),
                 Optional.ofNullable(lockDays), timeout, !noWait && !timeout.isZero());
         SnapshotCopier copier = new SnapshotCopier(there, how, first.tags(), destination, source, this::say);
-        List<String> toName = set == null ? List.of("--set", source) : List.of();
+        // --set accepts only a restorable set. The plan id pins the other.
+        List<String> toName = set == null && !isInPart ? List.of("--set", source) : List.of();
         Function<Facts, ProposedPlan> again = now -> {
             CopyPlan then = planned.apply(destination.of(source));
             return new ProposedPlan(now, cluster, without(copier.copied(), then.plan()), then.refusals(), toName);
@@ -188,24 +195,19 @@ public final class CopySnapshots extends PlannedCommand {
         });
     }
 
-    /** The set that is named, else the newest that can be restored as a whole; with a part for each etcd cluster. */
-    private List<SnapshotSet> toCopy(List<Snapshot> ofCluster, String cluster, String region) {
+    private SetToCopy toCopy(List<Snapshot> ofCluster, Facts facts, String cluster, String region) {
         set = names().set(set, cluster, ofCluster);
         List<SnapshotSet> all = SnapshotSets.of(cluster, ofCluster);
-        Optional<String> source = set == null ? newest(all) : Optional.of(set);
-        if (source.isEmpty()) {
-            String why = "no fully restorable snapshot set found for " + cluster + " in " + region;
-            throw refuse(List.of(Problem.error(ProblemCode.NO_SET, cluster, why)),
-                    commands().of("snapshot-all", "--cluster", cluster));
+        if (set != null) {
+            String why = "snapshot set " + set + " of " + cluster + " was not found in " + region;
+            return SetToCopy.named(set, all).orElseThrow(() -> refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, set, why)),
+                    commands().of("verify-snapshots", "--cluster", cluster)));
         }
-        String name = source.get();
-        List<SnapshotSet> sets = all.stream().filter(s -> s.set().equals(name)).toList();
-        if (sets.isEmpty()) {
-            String why = "snapshot set " + name + " of " + cluster + " was not found in " + region;
-            throw refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, name, why)),
-                    commands().of("verify-snapshots", "--cluster", cluster));
-        }
-        return sets;
+        List<String> current = QuorumJudgement.judge(facts, cluster, scope().generation(), Set.of()).stream()
+                .filter(etcd -> !etcd.volumes().isEmpty()).map(EtcdCluster::etcd).toList();
+        String why = "no snapshot set of " + cluster + " in " + region + " is restorable for main and all its other etcd clusters";
+        return SetToCopy.latest(all, current).orElseThrow(() -> refuse(List.of(Problem.error(ProblemCode.NO_SET, cluster, why)),
+                commands().of("snapshot-all", "--cluster", cluster)));
     }
 
     /** EC2 may not show yet what this run copied. */
@@ -249,18 +251,6 @@ public final class CopySnapshots extends PlannedCommand {
             throw refuse(List.of(Problem.error(ProblemCode.NOT_SHARED, source, "the account of profile " + profile
                     + " is not allowed to copy " + String.join(", ", unshared), ProblemCode.NOT_SHARED.remedy())), share);
         }
-    }
-
-    /** The newest set of which every etcd cluster can be restored. */
-    private static Optional<String> newest(List<SnapshotSet> all) {
-        Set<String> newestFirst = new LinkedHashSet<>();
-        all.forEach(part -> newestFirst.add(part.set()));
-        for (SnapshotSet part : all) {
-            if (part.verdict() != SnapshotSet.Verdict.RESTORABLE) {
-                newestFirst.remove(part.set());
-            }
-        }
-        return newestFirst.stream().findFirst();
     }
 
     public static void main(String[] args) {

@@ -53,7 +53,22 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
             }
         }
         warnings.addAll(Labels.marksLeftOut(sourceTags));
-        return new CopyPlan(new Plan(changes), tags, refusals(sets, from, to, there), warnings);
+        return new CopyPlan(new Plan(changes), tags, refusals(from, to, there), warnings);
+    }
+
+    /** @param isAccepted whether these parts are copied as far as possible, instead of refusing the set */
+    public CopyPlan withUnrestorable(List<SnapshotSet> parts, boolean isAccepted) {
+        List<Problem> found = new ArrayList<>();
+        for (SnapshotSet part : parts) {
+            String what = part.etcd() + " is " + part.verdict().word() + " in this snapshot set";
+            found.add(isAccepted
+                    ? Problem.warning(ProblemCode.NO_RESTORABLE_SET, part.set(), what + ", and no recent set is better. "
+                            + "Its completed snapshots are copied", "run verify-snapshots to find the cause")
+                    : Problem.error(ProblemCode.NO_RESTORABLE_SET, part.set(), what + "; only restorable sets are copied",
+                            "choose another snapshot set, or wait for this one to complete"));
+        }
+        found.addAll(isAccepted ? warnings : refusals);
+        return isAccepted ? new CopyPlan(plan, tags, refusals, found) : new CopyPlan(plan, tags, found, warnings);
     }
 
     /** The copy that stands: not failed, then the earliest. */
@@ -104,12 +119,8 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
         return tags;
     }
 
-    private static List<Problem> refusals(List<SnapshotSet> sets, String from, String to, List<Snapshot> there) {
+    private static List<Problem> refusals(String from, String to, List<Snapshot> there) {
         List<Problem> refusals = new ArrayList<>();
-        sets.stream().filter(s -> s.verdict() != SnapshotSet.Verdict.RESTORABLE).forEach(s -> refusals.add(Problem.error(
-                ProblemCode.NO_RESTORABLE_SET, s.set(), s.etcd() + " is " + s.verdict().word()
-                + " in this snapshot set; only restorable sets are copied",
-                "choose another snapshot set, or wait for this one to complete")));
         there.stream().filter(s -> !s.tags().getOrDefault(OwnTags.COPY_OF, "").startsWith(from + "/")).findFirst()
                 .ifPresent(other -> refusals.add(Problem.error(ProblemCode.OTHER_SET, other.id(), to
                         + " has a snapshot set with this name that is not a copy of the one in " + from, ProblemCode.OTHER_SET.remedy())));

@@ -1,6 +1,7 @@
 //SOURCES CopyPlan.java
 //SOURCES DailyCopy.java
 //SOURCES Destination.java
+//SOURCES SetToCopy.java
 //SOURCES SnapshotCopier.java
 
 /**
