@@ -14,6 +14,7 @@
 
 package scripts;
 
+import cluster.Plural;
 import cluster.ProblemCode;
 import cluster.SnapshotRecord;
 import cluster.Times;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import cluster.Problem;
 import report.Outcome;
+import report.Report;
 import report.ProgressBar;
 import sets.KeepUntil;
 import sets.SetFindings;
@@ -105,9 +107,9 @@ public final class SnapshotAll extends OpsCommand {
             description = "lock the snapshots against deletion for this many days (governance mode)")
     private Integer lockDays;
 
-    @Option(names = "--keep-for", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
+    @Option(names = "--keep-for", paramLabel = "DURATION", converter = TextForm.KeepTime.Form.class,
             description = "protect the snapshot set from prune-snapshots for this long from now, such as 30d")
-    private Duration keepFor;
+    private TextForm.KeepTime keepFor;
 
     /** One cluster's part of the run. The snapshots are renewed as they complete. */
     private record OfCluster(List<EtcdCluster> judged, List<SnapshotPlan.Source> sources, SnapshotTaker taker, SnapshotPlan plan,
@@ -129,7 +131,7 @@ public final class SnapshotAll extends OpsCommand {
 
     @Override
     protected void checkUsage() {
-        if (keepFor != null && (keepFor.toSeconds() < 1 || keepFor.toDays() > 36_500)) {
+        if (keepFor != null && (keepFor.duration().toSeconds() < 1 || keepFor.duration().toDays() > 36_500)) {
             throw wrongUsage("--keep-for must be from 1s to 36500d");
         }
     }
@@ -140,6 +142,7 @@ public final class SnapshotAll extends OpsCommand {
         writer = new Ec2Writer(session().connection());
         try {
             takeAll();
+            Optional.ofNullable(keepFor).ifPresent(this::sayHowLong);
             await(all());
         } catch (AwsFailure failure) {
             throw anyDone ? unfinished(failure, Outcome.UNKNOWN) : failure;
@@ -159,6 +162,13 @@ public final class SnapshotAll extends OpsCommand {
         awsErrors().adviseOn(Optional.ofNullable(firstFailure));
         next(report().clusters(), sets(all));
         return outcome(all);
+    }
+
+    private void sayHowLong(TextForm.KeepTime time) {
+        time.ambiguity("--keep-for", time.duration()).ifPresent(report()::add);
+        if (dryRun || anyDone && firstFailure == null) {
+            say((dryRun ? "Would protect" : "Protected") + " the snapshot set for " + TextForm.KeepTime.inWords(time.duration()));
+        }
     }
 
     private Foreseen unfinished(AwsFailure failure, Outcome outcome) {
@@ -219,10 +229,11 @@ public final class SnapshotAll extends OpsCommand {
         return !mayBeEmpty && survey().isHealthy(index, cluster);
     }
 
-    /** The state store is asked before the snapshots only where it may know that volumes are not empty. */
+    /** The state store is asked before the snapshots only where it may know that volumes are not empty, or were removed on purpose. */
     private Clusters told(Clusters index, String cluster) {
         for (EtcdCluster etcd : QuorumJudgement.judge(index, cluster, scope().generation(), scope().etcds())) {
-            if (etcd.anew() == EtcdCluster.Anew.UNTOLD) {
+            boolean mayBeRemoved = etcd.claims().isEmpty() && !QuorumJudgement.REQUIRED_ETCDS.contains(etcd.etcd());
+            if (etcd.anew() == EtcdCluster.Anew.UNTOLD || mayBeRemoved) {
                 return stores.told(index, session().connection(), console().env(), cluster, report()::add);
             }
         }
@@ -261,35 +272,46 @@ public final class SnapshotAll extends OpsCommand {
             sources.forEach(source -> reported(SnapshotStep.failed(source, failure)));
             plan = SnapshotPlan.NOTHING;
         }
-        plan.standing().forEach((source, snapshot) -> reported(SnapshotStep.already(source, snapshot)));
+        plan.existing().forEach((source, snapshot) -> reported(SnapshotStep.already(source, snapshot)));
         SetFindings.impossible(plan).forEach(report()::add);
         if (dryRun) {
             plan.calls().forEach(call -> call.sources().forEach(source -> reported(SnapshotStep.planned(source))));
-            return new OfCluster(judged, sources, taker, plan, plan.standing());
+            return new OfCluster(judged, sources, taker, plan, plan.existing());
         }
         Map<SnapshotPlan.Source, Snapshot> snapshots = taker.take(plan);
         taker.strays().forEach(report()::add);
         taker.labelsLeftOut(snapshots.keySet()).forEach(report()::add);
+        snapshots.putAll(plan.former());
         if (keepFor != null) {
-            taker.keep(snapshots, KeepUntil.after(report().startedAt(), keepFor));
+            taker.keep(snapshots, KeepUntil.after(report().startedAt(), keepFor.duration()));
         }
         Optional.ofNullable(lockDays).ifPresent(days -> taker.lock(snapshots, days));
         return new OfCluster(judged, sources, taker, plan, snapshots);
     }
 
-    /** The snapshots of these volumes that the named set already has. */
+    /**
+     * The snapshots that the named set already has. Only a search of the region finds those of former volumes. A scheduler names
+     * its set after the time of the run, so that has none.
+     */
     private List<Snapshot> existing(String cluster, List<SnapshotPlan.Source> sources) {
+        if (set == null) {
+            return List.of();
+        }
+        boolean isAfterVolumes = set.matches("\\d{8}T\\d{6}Z")
+                && sources.stream().allMatch(source -> Report.RUN_TIME.format(source.volume().createdAt()).compareTo(set) < 0);
         List<String> volumes = sources.stream().map(source -> source.volume().id()).toList();
-        return set == null ? List.of() : session().queries().snapshotsOfSet(set, cluster, volumes);
+        return isAfterVolumes ? session().queries().snapshotsOfSet(set, cluster, volumes) : session().queries().snapshotsOfSet(set, cluster);
     }
 
     /** Older snapshots in the set would look like a new backup otherwise. They may be of former volumes. */
     private void warnIfReused(Clusters index, String cluster) {
-        List<Snapshot> existing = new ArrayList<>(taken.get(cluster).plan.standing().values());
+        List<Snapshot> existing = new ArrayList<>(taken.get(cluster).plan.existing().values());
         index.records(cluster).stream().filter(record -> SnapshotRecord.isOfSet(record, setId, cluster)).forEach(existing::add);
+        int newer = taken.get(cluster).plan.leftOut().size();
+        String leftOut = newer == 0 ? "" : ". It gets no snapshot of " + Plural.of(newer, "newer volume");
         Times.earliest(existing.stream().filter(snapshot -> !snapshot.isFailed()).toList(), Snapshot::startAt)
                 .map(at -> "snapshot set " + set + " already existed. Its snapshots from " + TimeText.withAge(at, report().startedAt())
-                        + ", were reused and lack all later writes")
+                        + ", were reused and lack all later writes" + leftOut)
                 .ifPresent(summary -> report().add(Problem.warning(ProblemCode.SET_REUSED, set, summary)));
     }
 
@@ -319,7 +341,12 @@ public final class SnapshotAll extends OpsCommand {
     }
 
     private List<SnapshotSet> sets(List<OfCluster> all) {
-        return all.stream().filter(c -> !dryRun).flatMap(c -> SnapshotSet.of(setId, c.judged, c.snapshots).stream()).toList();
+        return all.stream().filter(c -> !dryRun).flatMap(c -> sets(c).stream()).toList();
+    }
+
+    private List<SnapshotSet> sets(OfCluster of) {
+        return of.plan.isOfOtherVolumes() ? SnapshotSets.of(of.judged.get(0).cluster(), List.copyOf(of.snapshots.values()))
+                : SnapshotSet.of(setId, of.judged, of.snapshots);
     }
 
     /** Snapshots of volumes without tags are of no set, and count all the same. */
