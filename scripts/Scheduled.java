@@ -15,7 +15,6 @@ package scripts;
 import cluster.CommandWords;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +49,7 @@ import scripts.schedule.Schedule;
 import scripts.schedule.SecondRegion;
 import scripts.schedule.Stack;
 import scripts.schedule.Target;
+import scripts.schedule.UnitFolder;
 import scripts.schedule.Zip;
 import store.BackupStores;
 
@@ -65,6 +65,7 @@ import store.BackupStores;
             "0:the files were written, or the output was printed",
             "1:internal error, or JBang could not build the script",
             "2:usage error",
+            "20:refused: the directory has units with these names for another cluster",
             "22:a file could not be written",
             "130:interrupted"},
         footer = {
@@ -100,6 +101,11 @@ public final class Scheduled implements Callable<Integer> {
     @Option(names = "--cluster", paramLabel = "NAME", converter = TextForm.ClusterName.class, description = "the kops cluster (default: KOPS_CLUSTER_NAME)")
     private String cluster;
 
+    @Option(names = "--name", paramLabel = "NAME", converter = Prefix.class,
+            description = "the prefix of the units, CronJobs or Lambda functions; each cluster needs its own (default: " + Prefix.DEFAULT
+                    + ", or the stack's name)")
+    private String name;
+
     @Option(names = "--region", paramLabel = "REGION", converter = TextForm.Region.class,
             description = "with --cronjob or --systemd: the cluster's AWS region (default: AWS_REGION or AWS_DEFAULT_REGION)")
     private String region;
@@ -129,6 +135,21 @@ public final class Scheduled implements Callable<Integer> {
 
     @Mixin
     private KeepOptions keep;
+
+    /** Kubernetes allows 52 characters in a CronJob's name, and -verify-snapshots takes 17. */
+    static final class Prefix extends TextForm {
+        static final String DEFAULT = "etcd-ops";
+
+        Prefix() {
+            super("[a-z]([a-z0-9-]{0,33}[a-z0-9])?", "is not a valid name: use up to 35 lowercase letters, digits and dashes, "
+                    + "beginning with a letter");
+        }
+
+        /** The hash tells apart clusters whose names begin alike. */
+        static String of(String cluster) {
+            return "%s-%.20s-%04x".formatted(DEFAULT, cluster.split("\\.")[0], cluster.hashCode() & 0xffff);
+        }
+    }
 
     /** It has no character that CloudFormation or Kubernetes would expand. */
     static final class KmsKey extends TextForm {
@@ -166,7 +187,12 @@ public final class Scheduled implements Callable<Integer> {
         if (starts && image == null) {
             throw new ParameterException(spec.commandLine(), "--start requires --cronjob, because the Lambda function has no etcd binary");
         }
+        if (name != null && (zip != null || dockerfile)) {
+            throw new ParameterException(spec.commandLine(), "--name requires --template, --fleet, --systemd or --cronjob");
+        }
+        String prefix = Objects.requireNonNullElse(name, Prefix.DEFAULT);
         Schedule schedule = schedule();
+        keep.ambiguity().ifPresent(unit -> console.err().println("Warning: " + unit.summary() + " Instead, " + unit.hint() + "."));
         if (dockerfile) {
             console.out().print(Dockerfile.text());
             return 0;
@@ -176,7 +202,7 @@ public final class Scheduled implements Callable<Integer> {
             return 0;
         }
         if (fleet) {
-            console.out().println(new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(Stack.Fleet.template()));
+            console.out().println(new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(Stack.Fleet.template(prefix)));
             return 0;
         }
         String named = Objects.requireNonNullElse(cluster, console.env().getOrDefault("KOPS_CLUSTER_NAME", ""));
@@ -186,16 +212,37 @@ public final class Scheduled implements Callable<Integer> {
                     : "the cluster name is not valid for kops");
         }
         if (systemd != null) {
-            Files.createDirectories(systemd);
-            for (Map.Entry<String, String> unit : Job.Units.of(target(named), schedule, this::launcher).entrySet()) {
-                Files.writeString(systemd.resolve(unit.getKey()), unit.getValue());
-            }
-        } else {
-            console.out().println(new ObjectMapper().writerWithDefaultPrettyPrinter()
-                    .writeValueAsString(template ? Stack.template(named, stateStore(), schedule)
-                            : CronJobs.of(target(named), schedule, image, starts)));
+            return writeUnits(named, Job.Units.of(prefix, target(named), schedule, this::launcher));
         }
+        console.out().println(new ObjectMapper().writerWithDefaultPrettyPrinter()
+                .writeValueAsString(template ? Stack.template(named, stateStore(), schedule, Objects.requireNonNullElse(name, ""))
+                        : CronJobs.of(prefix, target(named), schedule, image, starts)));
         return 0;
+    }
+
+    private int writeUnits(String named, Map<String, String> units) throws IOException {
+        UnitFolder folder = new UnitFolder(systemd);
+        Optional<String> conflict = folder.conflict(units.keySet(), named);
+        if (conflict.isPresent()) {
+            console.error(conflict.get() + ". Give each cluster its own --name", withOwnName(named));
+            return Outcome.REFUSED.exitCode();
+        }
+        folder.write(units);
+        UnitFolder.INSTALLED.conflict(units.keySet(), named).ifPresent(installed -> console.err().println("Warning: " + installed
+                + ". Do not copy the new units over it. Use: " + withOwnName(named)));
+        return 0;
+    }
+
+    /** This command line with a name that is derived from the cluster's. */
+    private String withOwnName(String named) {
+        List<String> words = new ArrayList<>(spec.commandLine().getParseResult().originalArgs());
+        int given = words.indexOf("--name");
+        if (given >= 0) {
+            words.subList(given, given + 2).clear();
+        }
+        words.removeIf(word -> word.startsWith("--name="));
+        words.addAll(List.of("--name", Prefix.of(named)));
+        return Launcher.of(console.env()).command("scheduled") + " " + CommandWords.quoted(words);
     }
 
     private Schedule schedule() {

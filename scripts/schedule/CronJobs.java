@@ -20,11 +20,12 @@ public final class CronJobs {
     private CronJobs() {}
 
     /**
+     * @param prefix of every name
      * @param image built from the {@link Dockerfile}
      * @param testsRestore whether a daily job starts etcd from the newest snapshot set
      */
     public static Map<String, Object> of(
-            Target target, Schedule schedule, String image, boolean testsRestore) {
+            String prefix, Target target, Schedule schedule, String image, boolean testsRestore) {
         List<Job> jobs = new ArrayList<>(schedule.jobs(target.cluster()));
         if (testsRestore) {
             List<String> words =
@@ -40,42 +41,45 @@ public final class CronJobs {
         }
         List<Map<String, Object>> items = new ArrayList<>();
         for (Job job : jobs) {
-            items.add(cronJob(job, pod(job, container(job, target.of(job), image))));
+            Map<String, Object> container = container(job, target.of(job), image);
+            items.add(cronJob(prefix, job, pod(accountName(prefix, job.role()), container)));
         }
-        Job.byRole(jobs)
-                .forEach((role, ofRole) -> items.add(serviceAccount(role, target.policy(ofRole))));
+        for (Map.Entry<String, List<Job>> role : Job.byRole(jobs).entrySet()) {
+            String account = accountName(prefix, role.getKey());
+            items.add(serviceAccount(account, target.policy(role.getValue())));
+        }
         return map("apiVersion", "v1", "kind", "List", "items", items);
     }
 
     /** The annotation is for the operator, who creates an IAM role from it. */
-    private static Map<String, Object> serviceAccount(String role, Map<String, Object> policy) {
+    private static Map<String, Object> serviceAccount(String name, Map<String, Object> policy) {
         String json = new ObjectMapper().valueToTree(policy).toString();
         Map<String, Object> metadata =
-                map("name", accountName(role), "annotations", map("etcd-ops/iam-policy", json));
+                map("name", name, "annotations", map("etcd-ops/iam-policy", json));
         return map("apiVersion", "v1", "kind", "ServiceAccount", "metadata", metadata);
     }
 
-    private static String accountName(String role) {
-        return "etcd-ops-" + role.toLowerCase(Locale.ROOT);
+    private static String accountName(String prefix, String role) {
+        return prefix + "-" + role.toLowerCase(Locale.ROOT);
     }
 
-    private static Map<String, Object> cronJob(Job job, Map<String, Object> pod) {
+    private static Map<String, Object> cronJob(String prefix, Job job, Map<String, Object> pod) {
         Map<String, Object> spec = map("schedule", job.when().cron() + " * * *");
         spec.put("timeZone", "Etc/UTC");
         spec.put("concurrencyPolicy", "Forbid");
         spec.put("startingDeadlineSeconds", 1_800);
         spec.put("jobTemplate", map("spec", map("backoffLimit", 0, "template", map("spec", pod))));
-        Map<String, Object> metadata = map("name", "etcd-ops-" + job.name());
+        Map<String, Object> metadata = map("name", prefix + "-" + job.name());
         return map("apiVersion", "batch/v1", "kind", "CronJob", "metadata", metadata, "spec", spec);
     }
 
-    private static Map<String, Object> pod(Job job, Map<String, Object> container) {
+    private static Map<String, Object> pod(String account, Map<String, Object> container) {
         Map<String, Object> security = map("runAsNonRoot", true);
         security.put("runAsUser", Dockerfile.USER);
         security.put("runAsGroup", Dockerfile.USER);
         security.put("seccompProfile", map("type", "RuntimeDefault"));
 
-        Map<String, Object> pod = map("serviceAccountName", accountName(job.role()));
+        Map<String, Object> pod = map("serviceAccountName", account);
         pod.put("restartPolicy", "Never");
         pod.put("securityContext", security);
         pod.put("containers", List.of(container));

@@ -37,11 +37,11 @@ public record Job(String name, String role, Recurrence when, List<String> words)
         }
 
         /** @param launcher the words that start a command; the first is an absolute path, as systemd wants it */
-        public static Map<String, String> of(Target target, Schedule schedule, Function<String, List<String>> launcher) {
+        public static Map<String, String> of(String prefix, Target target, Schedule schedule, Function<String, List<String>> launcher) {
             String cluster = target.cluster();
             Map<String, String> units = new TreeMap<>();
             for (Job job : schedule.jobs(cluster)) {
-                String name = "etcd-ops-" + job.name();
+                String name = prefix + "-" + job.name();
                 StringBuilder environment = new StringBuilder();
                 target.of(job).environment().forEach((variable, value) -> environment.append("\nEnvironment="
                         + UnitText.word(variable + "=" + value)));

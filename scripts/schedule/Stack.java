@@ -36,8 +36,9 @@ public final class Stack {
     /**
      * @param named      the cluster that is backed up where nobody names another one
      * @param stateStore the URL of the kops state store; empty if unknown
+     * @param name       the default of the parameter Name; empty for the stack's name
      */
-    public static Map<String, Object> template(String named, String stateStore, Schedule schedule) {
+    public static Map<String, Object> template(String named, String stateStore, Schedule schedule, String name) {
         Target target = new Target(CLUSTER, "${AWS::Region}", stateStore);
         Map<String, Object> resources = new LinkedHashMap<>();
         resources.put("Failures", resource("SQS::Queue", "MessageRetentionPeriod", 1_209_600, "SqsManagedSseEnabled", true));
@@ -74,7 +75,7 @@ public final class Stack {
                                 "Description", "Set to yes if each region has its own bucket, named BUCKET-REGION"),
                         "Zip", map("Type", "String", "Description", "S3 key of the zip file"),
                         "Email", map("Type", "String", "Description", "Email address for alarm notifications"),
-                        "Name", map("Type", "String", "Default", "", "AllowedPattern", NAME, "Description",
+                        "Name", map("Type", "String", "Default", name, "AllowedPattern", NAME, "Description",
                                 "Prefix for the function names (default: the stack name). Required in a CloudFormation StackSet, because"
                                         + " its stack names are too long"),
                         BOUNDARY, BOUNDARY_PARAMETER,
@@ -238,10 +239,10 @@ public final class Stack {
         private Fleet() {
         }
 
-        public static Map<String, Object> template() {
+        public static Map<String, Object> template(String name) {
             return map("AWSTemplateFormatVersion", "2010-09-09",
                     "Description", "Invokes the etcd-ops functions in multiple accounts in parallel",
-                    "Parameters", map("Stack", map("Type", "String", "Default", "etcd-ops",
+                    "Parameters", map("Stack", map("Type", "String", "Default", name,
                             "AllowedPattern", "^[a-zA-Z][a-zA-Z0-9-]*$", // It is part of an ARN in the role's policy.
                             "Description", "Name parameter of the stacks in the target accounts, or their stack name if it is not set"),
                             BOUNDARY, BOUNDARY_PARAMETER),

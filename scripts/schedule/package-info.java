@@ -9,6 +9,7 @@
 //SOURCES SecondRegion.java
 //SOURCES Stack.java
 //SOURCES Target.java
+//SOURCES UnitFolder.java
 //SOURCES UnitText.java
 //SOURCES Zip.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1

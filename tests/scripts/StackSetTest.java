@@ -98,7 +98,7 @@ class StackSetTest {
 
     @Test
     void a_machine_starts_the_functions_and_roles_that_a_stack_set_makes() {
-        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", "", HOURLY));
+        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", "", HOURLY, ""));
         Map<String, String> names = inStackSet("etcd-ops");
         TreeSet<String> made = new TreeSet<>();
         for (String function : new String[] {"Snapshot", "Verify"}) {
@@ -110,7 +110,7 @@ class StackSetTest {
         String role = property(stack, "FleetRole/Properties/RoleName", names);
         made.add("role/" + role);
         String machine =
-                JSON.valueToTree(Fleet.template())
+                JSON.valueToTree(Fleet.template("etcd-ops"))
                         .toString()
                         .replace("${Stack}", "etcd-ops")
                         .replace("${AWS::Region}", REGION);
@@ -129,7 +129,7 @@ class StackSetTest {
 
     @Test
     void the_longest_name_that_the_template_takes_fits_into_a_role() {
-        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", "", HOURLY));
+        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", "", HOURLY, ""));
         String pattern = stack.at("/Parameters/Name/AllowedPattern").asText();
         String longest = "";
         while (("x" + longest).matches(pattern)) {
@@ -142,7 +142,7 @@ class StackSetTest {
     /** AWS Lambda takes code only from a bucket of its own region. */
     @Test
     void each_region_may_have_a_bucket_of_its_own() {
-        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", "", HOURLY));
+        JsonNode stack = JSON.valueToTree(Stack.template("k8s.mycompany.tld", "", HOURLY, ""));
         Map<String, String> names = inStackSet("etcd-ops");
         assertEquals(
                 "my-etcd-ops-" + REGION,
@@ -159,7 +159,7 @@ class StackSetTest {
         assertEquals(
                 "two-snapshot",
                 property(
-                        JSON.valueToTree(Stack.template("two.tld", "", HOURLY)),
+                        JSON.valueToTree(Stack.template("two.tld", "", HOURLY, "")),
                         "SnapshotFunction/Properties/FunctionName",
                         names));
     }
