@@ -35,7 +35,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [commands, inspect, schedule, launcher, simulator, histories, shell, recover, recover-random]
+        part: [commands, inspect, schedule, year, launcher, simulator, histories, shell, recover, recover-random]
     steps:
       - run: apt-get update && apt-get install -y bzip2 curl gcc git maven npm openjdk-17-jdk-headless
       - uses: actions/checkout@v4

@@ -116,6 +116,33 @@ class CopyRetentionTest {
     }
 
     @Test
+    void after_a_failover_only_copies_deletes_none_of_the_cluster_s_sets() {
+        World moved = THREE.plus(backupRegion(5, 6, 7)).plus(set(1)).plus(set(2)).plus(set(3));
+        try (Cloud cloud = start(moved)) {
+            Harness.Ran ran = prune(cloud, "--keep-daily", "1", "--only-copies", "--yes");
+            assertTrue(ran.mustEnd("refused", 20).out().contains("remove the old"), ran.shown());
+            assertEquals(6, left(cloud).size());
+        }
+    }
+
+    @Test
+    void only_copies_keeps_the_sets_of_a_cluster_that_has_left_again() {
+        try (Cloud cloud = start(backupRegion(4, 5, 6).plus(set(1)).plus(set(2)).plus(set(3)))) {
+            prune(cloud, "--keep-last", "2", "--only-copies", "--yes").mustEnd("done", 0);
+            assertEquals(Set.of("h1", "h2", "h3", "h4", "h5"), left(cloud));
+        }
+    }
+
+    @Test
+    void copies_of_a_cluster_that_was_left_behind_do_not_displace_the_sets_of_the_live_one() {
+        World moved = THREE.plus(backupRegion(1, 2, 9)).plus(set(3)).plus(set(4)).plus(set(5));
+        try (Cloud cloud = start(moved)) {
+            prune(cloud, "--keep-last", "2", "--yes").mustEnd("done", 0);
+            assertEquals(Set.of("h1", "h2", "h3", "h4"), left(cloud));
+        }
+    }
+
+    @Test
     void stale_copies_lead_to_a_new_copy_and_not_to_deletion() {
         try (Cloud cloud = start(backupRegion(30, 31))) {
             Harness.Ran ran = Harness.in(cloud).verifySnapshots("--cluster", C);

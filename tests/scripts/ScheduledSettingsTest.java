@@ -16,17 +16,11 @@ import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
-import report.Console;
-
 import support.Harness;
 import support.RestoreFixture;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -28,6 +28,16 @@ record CloudClock(PracticeClock cloud, Supplier<Duration> shortestWait) implemen
         return new CloudClock(cloud.clock(), () -> Duration.ofSeconds(isPolling(cloud) ? 45 : 0));
     }
 
+    /** Sleeps for minutes once EC2 has refused a snapshot because its volume has too many. */
+    static CloudClock withFewRetries(Cloud cloud) {
+        return new CloudClock(cloud.clock(), () -> Duration.ofMinutes(isBlocked(cloud) ? 8 : 0));
+    }
+
+    private static boolean isBlocked(Cloud cloud) {
+        return cloud.journal().stream()
+                .anyMatch(call -> call.outcome().equals("ConcurrentSnapshotLimitExceeded"));
+    }
+
     private static boolean isPolling(Cloud cloud) {
         List<Cloud.Request> calls = cloud.journal();
         return calls.size() > 3

@@ -165,6 +165,11 @@ public final class Harness {
         return new Harness(cloud.endpoint(), CloudClock.withFewPolls(cloud), false, Map.of("NO_COLOR", "1"));
     }
 
+    /** The same, for a volume that failed snapshots block. */
+    public static Harness withFewRetries(Cloud cloud) {
+        return new Harness(cloud.endpoint(), CloudClock.withFewRetries(cloud), false, Map.of("NO_COLOR", "1"));
+    }
+
     /** The same, where the calls go to a proxy of the cloud. */
     public Harness through(URI proxy) {
         return new Harness(proxy, clock, terminal, env);

@@ -48,7 +48,8 @@ final class Deployment {
                 template.replace("${Cluster}", Worlds.CLUSTER)
                         .replace("${AWS::Region}", region)
                         .replace("${AWS::Partition}", "aws")
-                        .replaceAll("\\{\\s*\"Fn::Sub\"\\s*:\\s*(\"([^\"\\\\]|\\\\.)*+\")\\s*}", "$1");
+                        .replaceAll(
+                                "\\{\\s*\"Fn::Sub\"\\s*:\\s*(\"([^\"\\\\]|\\\\.)*+\")\\s*}", "$1");
         try {
             resources = new ObjectMapper().readTree(filledIn).get("Resources");
         } catch (IOException malformed) {
@@ -101,7 +102,7 @@ final class Deployment {
             }
         }
         String event = job.event().replace("<aws.scheduler.scheduled-time>", scheduled.toString());
-        Harness.Invoked invoked = Harness.withFewPolls(cloud).with(variables).invoke(event);
+        Harness.Invoked invoked = Harness.withFewRetries(cloud).with(variables).invoke(event);
         cloud.policy("");
         cloud.clearJournal();
         Matcher dangers = DANGERS.matcher(invoked.log());

@@ -52,7 +52,7 @@ final class Year {
     /**
      * @param template of the stack, with a second region
      * @param afterFailover the template of the stack that is then deployed in that region
-     * @param isDense whether every hour has a snapshot set on the days around the first event
+     * @param isDense whether every hour has a snapshot set on the first two days of an event
      */
     record Setup(String template, String afterFailover, boolean isDense) {}
 
@@ -122,7 +122,9 @@ final class Year {
             if (hasColleague && job.name().equals("Snapshot") && HOURS.contains(hour)) {
                 cloud.clock().advance(Duration.ofMinutes(1));
                 String etcd = hour == 0 ? "events" : "main";
-                Harness.in(cloud).snapshotAll("--region", cluster.region, "--etcd", etcd);
+                Harness.withFewRetries(cloud)
+                        .snapshotAll("--region", cluster.region, "--etcd", etcd, "--timeout", "1m");
+                cloud.clearJournal();
             }
         }
         // Nobody reads the alarms of a forgotten stack.
@@ -138,7 +140,7 @@ final class Year {
             return job.hour().getAsInt() == hour;
         }
         if (job.name().equals("Snapshot")) {
-            boolean isDense = setup.isDense() && day >= FIRST - 1 && day <= FIRST + 2;
+            boolean isDense = setup.isDense() && (day == FIRST || day == FIRST + 1);
             return !isPaused && (isDense || HOURS.contains(hour));
         }
         return job.name().equals("Copy") ? HOURS.contains(hour) : hour == HOUR_OF_CHECKS;

@@ -1,0 +1,150 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static scripts.SetHistory.TWO_ETCDS;
+import static scripts.SetHistory.ago;
+import static scripts.SetHistory.prune;
+import static scripts.SetHistory.run;
+import static scripts.SetHistory.sets;
+import static scripts.SetHistory.start;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.Cloud;
+import practice.StateStore;
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** New volumes may hold an empty cluster. The last set of the old ones stays, and stays intact. */
+class ReplacedVolumesTest {
+    /**
+     * The cluster serves from the new volumes, as its S3 backups show.
+     *
+     * @param members a regular expression for names such as {@code a.etcd-main}
+     */
+    private static World replaced(World world, String members, UnaryOperator<World.Volume> edit) {
+        World after =
+                world.withVolumes(
+                        volume ->
+                                volume.tags().getOrDefault("Name", "").matches(members + "\\..*")
+                                        ? edit.apply(volume.id(Worlds.id("vol", volume.id())))
+                                        : volume);
+        for (String etcd : List.of("main", "events", "cilium")) {
+            for (World.StoredObject file : StateStore.backup(Worlds.CLUSTER, etcd, 3, ago(0))) {
+                after = after.plus(file);
+            }
+        }
+        return after;
+    }
+
+    private static World blank(World world, String members, int hoursAgo) {
+        return replaced(world, members, volume -> volume.createdAt(ago(hoursAgo)));
+    }
+
+    private static boolean isReset(World now, World before, int lastOld) {
+        try (Cloud cloud = start(now.plus(sets(before, lastOld)).plus(sets(now, 0)))) {
+            Harness.Ran ran = run(cloud, "verify-snapshots" + SetHistory.STORE);
+            return ran.mustEnd("fresh", 0).warnings().contains("CLUSTER_RESET");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            # Blank volumes | Hours ago | Alarm
+            .*              | 167       | true
+            .*              | 169       | false
+            [ab].etcd-main  | 2         | true
+            a.etcd-main     | 2         | false
+            ..etcd-events   | 2         | false
+            """)
+    void a_blank_quorum_is_a_danger_for_seven_days(String members, int hours, boolean isReset) {
+        assertEquals(isReset, isReset(blank(TWO_ETCDS, members, hours), TWO_ETCDS, hours + 1));
+    }
+
+    @Test
+    void the_only_member_is_a_quorum() {
+        World single = Worlds.named("single-master");
+        assertTrue(isReset(blank(single, "a.etcd-main", 2), single, 3));
+    }
+
+    @Test
+    void restored_volumes_and_members_that_took_turns_are_no_danger() {
+        World restored =
+                replaced(
+                        TWO_ETCDS,
+                        ".*",
+                        v -> v.createdAt(ago(2)).fromSnapshot(Worlds.id("snap", v.id())));
+        World inTurn = blank(blank(blank(TWO_ETCDS, "a", 8), "b", 6), "c", 4);
+        assertEquals(
+                List.of(false, false),
+                List.of(isReset(restored, TWO_ETCDS, 3), isReset(inTurn, TWO_ETCDS, 9)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"719, h1001", "721, h1000 h1001"})
+    void the_last_set_stays_for_thirty_days_after_the_replacement(int hours, String deleted) {
+        World now = blank(TWO_ETCDS, "..etcd-main", hours);
+        try (Cloud cloud = start(now.plus(sets(TWO_ETCDS, 1000, 1001)).plus(sets(now, 0, 1)))) {
+            assertEquals(deleted, prune(cloud, "--keep-last 2"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".*", "..etcd-main", "a"})
+    void protecting_the_last_good_set_adds_no_snapshot_of_a_new_volume(String members) {
+        World world = blank(TWO_ETCDS, members, 2).plus(sets(TWO_ETCDS, 3));
+        try (Cloud cloud = start(world)) {
+            Harness.Ran ran = run(cloud, "snapshot-all --set h3 --keep-for 30d" + SetHistory.STORE);
+            assertEquals(
+                    List.of("restorable", "restorable"),
+                    ran.mustEnd("done", 0).texts("sets", "verdict"));
+            assertTrue(ran.warnings().contains("SET_REUSED"), ran.shown());
+            assertEquals(6, cloud.snapshots().size());
+            for (World.Snapshot snapshot : cloud.snapshots()) {
+                assertEquals("2026-12-18T12:30:00Z", snapshot.tags().get("etcd-ops/keep-until"));
+            }
+        }
+    }
+
+    @Test
+    void a_set_gets_no_snapshot_of_a_volume_that_was_restored_or_rolled_back_since() {
+        World restored =
+                replaced(
+                        TWO_ETCDS,
+                        ".*",
+                        v -> v.createdAt(ago(2)).fromSnapshot(Worlds.id("snap", v.id())));
+        for (World world :
+                List.of(restored.plus(sets(TWO_ETCDS, 3)), TWO_ETCDS.plus(sets(restored, 1)))) {
+            try (Cloud cloud = start(world)) {
+                run(
+                        cloud,
+                        "snapshot-all --set "
+                                + SetHistory.names(cloud.snapshots()).iterator().next());
+                assertEquals(6, cloud.snapshots().size());
+            }
+        }
+    }
+
+    @Test
+    void a_set_gets_no_snapshot_of_an_etcd_cluster_that_was_added_since() {
+        World world = blank(SetHistory.WITH_CILIUM, "..etcd-cilium", 2).plus(sets(TWO_ETCDS, 3));
+        try (Cloud cloud = start(world)) {
+            run(cloud, "snapshot-all --set h3 --keep-for 30d" + SetHistory.STORE)
+                    .mustEnd("done", 0);
+            assertEquals(6, cloud.snapshots().size());
+        }
+    }
+}
