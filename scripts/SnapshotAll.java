@@ -24,7 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 import ec2.Admission;
@@ -47,7 +49,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import cluster.Problem;
 import report.Outcome;
-import report.Report;
 import report.ProgressBar;
 import sets.KeepUntil;
 import sets.SetFindings;
@@ -70,7 +71,7 @@ import cluster.Clusters;
             "0:the snapshot set is restorable, all snapshots were started (--no-wait), or the volumes were listed (--dry-run)",
             "1:internal error, or JBang could not build the script",
             "2:usage error",
-            "20:refused: no etcd volumes were found in the region",
+            "20:refused: no etcd volumes were found in the region, or all are younger than the snapshot set",
             "21:a snapshot or tag is missing, snapshot start times differ by more than --max-skew, or the cluster is unhealthy",
             "22:AWS API error, or AWS rejected every snapshot",
             "130:interrupted; re-run the command with --set to complete the snapshot set"},
@@ -154,7 +155,9 @@ public final class SnapshotAll extends OpsCommand {
             throw awsErrors().explain(firstFailure);
         }
         if (all.stream().allMatch(c -> c.snapshots.isEmpty() && c.plan.calls().isEmpty())) {
-            throw names().refuseForWantOfVolumes();
+            String why = "snapshot set " + set + " is older than these volumes, so it cannot get their snapshots";
+            throw leavesOutVolumes() ? refuse(List.of(Problem.error(ProblemCode.SET_REUSED, set, why, commands().without("--set"))))
+                    : names().refuseForWantOfVolumes();
         }
         if (lastFailure != null && lastFailure.isOfCredentials()) {
             throw unfinished(lastFailure, Outcome.PARTIAL);
@@ -178,6 +181,10 @@ public final class SnapshotAll extends OpsCommand {
 
     private List<OfCluster> all() {
         return List.copyOf(taken.values());
+    }
+
+    private boolean leavesOutVolumes() {
+        return all().stream().anyMatch(of -> !of.plan.leftOut().isEmpty());
     }
 
     private boolean isLate() {
@@ -213,7 +220,7 @@ public final class SnapshotAll extends OpsCommand {
     private void takeSettled(Facts volumes) {
         Clusters index = new Clusters(volumes);
         List<String> settled = scope().clusters(volumes).stream().filter(cluster -> isSettled(index, cluster)).toList();
-        if (dryRun || settled.isEmpty()) {
+        if (dryRun || mayProtectOldSet() || settled.isEmpty()) {
             return;
         }
         names().clusters(volumes);
@@ -247,13 +254,13 @@ public final class SnapshotAll extends OpsCommand {
         OfCluster early = taken.get(cluster);
         if (early == null) {
             SnapshotTaker taker = new SnapshotTaker(session().queries(), writer, this::isLate, setId, cluster, this::reported);
-            taken.put(cluster, take(index, judged, taker, () -> existing(cluster, sources)));
+            taken.put(cluster, take(index, judged, taker, () -> existing(index, cluster, sources)));
             return;
         }
         Map<SnapshotPlan.Source, Snapshot> snapshots = early.snapshots;
         if (!sources.equals(early.sources)) {
             List<Snapshot> started = new ArrayList<>(early.snapshots.values());
-            started.addAll(existing(cluster, sources));
+            started.addAll(existing(index, cluster, sources));
             snapshots = take(index, judged, early.taker, () -> started).snapshots;
         }
         taken.put(cluster, new OfCluster(judged, sources, early.taker, early.plan, snapshots));
@@ -289,18 +296,25 @@ public final class SnapshotAll extends OpsCommand {
         return new OfCluster(judged, sources, taker, plan, snapshots);
     }
 
-    /**
-     * The snapshots that the named set already has. Only a search of the region finds those of former volumes. A scheduler names
-     * its set after the time of the run, so that has none.
-     */
-    private List<Snapshot> existing(String cluster, List<SnapshotPlan.Source> sources) {
+    /** The snapshots that the named set already has. Asking by volume needs no search of the region. */
+    private List<Snapshot> existing(Clusters index, String cluster, List<SnapshotPlan.Source> sources) {
         if (set == null) {
             return List.of();
         }
-        boolean isAfterVolumes = set.matches("\\d{8}T\\d{6}Z")
-                && sources.stream().allMatch(source -> Report.RUN_TIME.format(source.volume().createdAt()).compareTo(set) < 0);
-        List<String> volumes = sources.stream().map(source -> source.volume().id()).toList();
-        return isAfterVolumes ? session().queries().snapshotsOfSet(set, cluster, volumes) : session().queries().snapshotsOfSet(set, cluster);
+        Set<String> volumes = new TreeSet<>(index.everHad(cluster));
+        sources.forEach(source -> volumes.add(source.volume().id()));
+        List<Snapshot> existing = new ArrayList<>(session().queries().snapshotsOfSet(set, cluster, volumes));
+        if (mayProtectOldSet()) {
+            session().queries().snapshotsOfCluster(cluster).stream()
+                    .filter(snapshot -> SnapshotRecord.isOfSet(snapshot, set, cluster) && !volumes.contains(snapshot.volume()))
+                    .forEach(existing::add);
+        }
+        return existing;
+    }
+
+    /** All its snapshots must be found then, even those of volumes that nothing else remembers. */
+    private boolean mayProtectOldSet() {
+        return set != null && (keepFor != null || lockDays != null);
     }
 
     /** Older snapshots in the set would look like a new backup otherwise. They may be of former volumes. */
@@ -368,7 +382,8 @@ public final class SnapshotAll extends OpsCommand {
         List<String> safety = invocation().safetyOptions();
         report().next(dryRun ? commands().of(List.of("snapshot-all"), of, safety) : commands().of(List.of("verify-quorum-volumes"), of));
         if (sets.stream().anyMatch(s -> s.verdict() != SnapshotSet.Verdict.RESTORABLE)) {
-            report().next(commands().of(List.of("snapshot-all"), of, List.of("--set", setId), stores.again(), safety));
+            List<String> resumed = leavesOutVolumes() ? List.of() : List.of("--set", setId);
+            report().next(commands().of(List.of("snapshot-all"), of, resumed, stores.again(), safety));
         }
     }
 

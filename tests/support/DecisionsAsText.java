@@ -50,13 +50,19 @@ public final class DecisionsAsText {
     private DecisionsAsText() {
     }
 
+    /** Without their tags and a century later, so that the plan leaves out no volume. */
+    private static List<Snapshot> asOneNewSet(List<Snapshot> snapshots) {
+        return snapshots.stream().map(s -> new Snapshot(s.id(), s.volume(), s.state(), s.progress(),
+                s.startAt().plus(Duration.ofDays(36_500)), s.sizeGib(), s.encrypted(), s.kmsKey(), s.tier(), s.account(), Map.of())).toList();
+    }
+
     public static List<String> ofAccount(Facts facts, Optional<Generation> asked) {
         DecisionsAsText text = new DecisionsAsText();
         List<EtcdCluster> judged = QuorumJudgement.judge(facts, Worlds.CLUSTER, asked, Set.of());
         judged.forEach(e -> text.judged(e, facts));
         text.problems(Findings.of(judged, Set.of(), facts));
         List<Snapshot> snapshots = List.copyOf(facts.snapshots().values());
-        text.snapshots(SnapshotPlan.of(new Clusters(facts), judged, snapshots));
+        text.snapshots(SnapshotPlan.of(new Clusters(facts), judged, asOneNewSet(snapshots)));
         DeletedData.of(Worlds.CLUSTER, judged, snapshots, BIN).forEach(d -> text.add("  in the Recycle Bin until " + d.until()
                 + ": " + (d.isVolume() ? "volume " : "snapshot ") + d.id() + " of "
                 + d.etcd() + "/" + d.member() + (d.isRecorded() ? ", as a snapshot recorded" : ", by its zone")));
