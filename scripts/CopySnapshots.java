@@ -76,8 +76,8 @@ public final class CopySnapshots extends PlannedCommand {
     private String profile;
 
     @Option(names = "--set", paramLabel = "ID", converter = TextForm.SetName.class,
-            description = "the snapshot set to copy (default: the latest restorable one; if there has been none for 6 hours, the latest "
-                    + "with a quorum of main)")
+            description = "the snapshot set to copy (default: the latest restorable one, unless an incomplete one with a quorum of main "
+                    + "is over 6 hours newer)")
     private String set;
 
     @Option(names = "--kms-key", paramLabel = "ARN", converter = TextForm.Name.class,

@@ -219,7 +219,7 @@ public final class PruneSnapshots extends PlannedCommand {
         Lookout lookout = new Lookout(session().queries(), facts, Set.of());
         SnapshotPruner pruner = new SnapshotPruner(plan.changes(), lookout, new Ec2Writer(session().connection()));
         report().count("sets_kept", first.kept().size());
-        report().count("sets_to_delete", first.deleted().size());
+        report().count("sets_to_delete", first.notKept().size());
         report().count("snapshots_to_delete", first.deleted().values().stream().mapToInt(List::size).sum());
         SetBySet guard = new SetBySet(pruner, first, facts, () -> {
             session().queries().forgetSnapshots();
@@ -312,7 +312,7 @@ public final class PruneSnapshots extends PlannedCommand {
     private void explain(Retention retention) {
         retention.kept().keySet().forEach(set -> report().add(new Problem(ProblemCode.SET_KEPT.word(), Problem.Severity.NOTE, set,
                 "snapshot set " + set + " is kept: " + String.join("; ", retention.reasonsFor(set)), "")));
-        if (!retention.deleted().isEmpty()) {
+        if (!retention.notKept().isEmpty()) {
             report().add(new Problem(ProblemCode.GONE_FOR_GOOD.word(), Problem.Severity.NOTE, "",
                     ProblemCode.GONE_FOR_GOOD.sentence(), ProblemCode.GONE_FOR_GOOD.remedy()));
         }

@@ -182,7 +182,7 @@ public final class VerifySnapshots extends OpsCommand {
         if (start.isAsked()) {
             judged.forEach(of -> of.counts().ifPresent(this::prove));
         }
-        BackupCheck backups = checkBackups();
+        BackupCheck backups = checkBackups(index);
         ResetWatch resets = checkResets(backups);
         Outcome outcome = report(clusters.size());
         SetMetrics.Run run = new SetMetrics.Run(isNamed ? Optional.of(clusters.get(0)) : Optional.empty(), now, report().dangers().size());
@@ -196,14 +196,15 @@ public final class VerifySnapshots extends OpsCommand {
         return backups.isUnknown() && outcome != Outcome.STALE ? Outcome.UNKNOWN : outcome;
     }
 
-    private BackupCheck checkBackups() {
+    private BackupCheck checkBackups(Clusters index) {
         BackupCheck.Depth depth = inspection.isAsked() ? BackupCheck.Depth.CONTENTS : BackupCheck.Depth.LISTING;
         BackupCheck backups = new BackupCheck(session().connection(), workplace(),
                 start.isAsked() ? BackupCheck.Depth.RESTORE_TEST : depth, Optional.ofNullable(maxBackupAge), report());
         List<BackupStore> managed = new ArrayList<>();
         for (Freshness of : judged) {
             StoreContents contents = stored.get(of.cluster());
-            if (contents != null && contents.covers(List.of(of.etcd()))) {
+            // The volumes of an etcd cluster can outlast its removal from the spec, but its backups stop.
+            if (contents != null && contents.covers(List.of(of.etcd())) && !contents.addTo(index).isRemoved(of.cluster(), of.etcd())) {
                 backups.check(contents, of.etcd());
                 contents.backupsOf(of.etcd()).filter(any -> !contents.spec().unmanaged().contains(of.etcd())).ifPresent(managed::add);
             }
@@ -263,7 +264,7 @@ public final class VerifySnapshots extends OpsCommand {
         }
         members.keySet().removeAll(removed);
         removed.forEach(etcd -> report().add(Problem.note(ProblemCode.CLUSTER_GONE, name, etcd + " of " + name
-                + " was removed, so its snapshot sets were skipped", "prune-snapshots deletes them as they age")));
+                + " counts as removed, because the spec, a tag or the latest copies say so. Its snapshot sets were skipped", "")));
         members.forEach((etcd, today) -> {
             List<SnapshotSet> all = sets.stream().filter(s -> s.etcd().equals(etcd)).toList();
             if (!today.isEmpty() || isNamed) {
@@ -287,12 +288,10 @@ public final class VerifySnapshots extends OpsCommand {
         volumes.forEach(etcd -> sayDangers(etcd, index));
     }
 
-    /** With --inspect, the data of main shows whether it was reset. */
     private void sayDangers(EtcdCluster etcd, Clusters index) {
         VolumeDangers dangers = new VolumeDangers(index.facts(), commands(), report());
         dangers.checkFailedSnapshots(etcd, index.records(etcd.cluster(), etcd.etcd()));
-        freshnessOf(etcd).filter(of -> !of.etcd().equals(ClusterIdentity.ETCD) || !of.proof().isRead())
-                .ifPresent(of -> dangers.checkForReset(etcd, of.all()));
+        freshnessOf(etcd).ifPresent(of -> dangers.checkForReset(etcd, of));
     }
 
     /** Stale copies may be the last backup of a cluster that runs elsewhere, so they need a newer copy and no pruning. */
@@ -305,14 +304,15 @@ public final class VerifySnapshots extends OpsCommand {
 
     /** An etcd cluster or a whole cluster may be gone on purpose. Its sets get older for ever, and no new one can be taken. */
     private void sayHowToEnd(Clusters index, String cluster, List<String> left) {
-        if (left.isEmpty()) {
+        boolean hasOthers = !left.isEmpty() || !scope().etcds().isEmpty() && index.names().contains(cluster);
+        if (!hasOthers) {
             sayHowToEnd(cluster, "the cluster", commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster"));
             return;
         }
         for (Freshness gone : withoutVolumes) {
-            if (QuorumJudgement.REQUIRED_ETCDS.contains(gone.etcd()) || index.facts().specified().containsKey(gone.etcd())) {
-                report().add(Problem.warning(ProblemCode.CLUSTER_GONE, cluster, "no volumes remain for " + gone.etcd() + ", which "
-                        + cluster + " still needs", "run verify-quorum-volumes"));
+            if (QuorumJudgement.REQUIRED_ETCDS.contains(gone.etcd()) || stored.containsKey(cluster) || index.isRemoved(cluster, gone.etcd())) {
+                report().add(Problem.warning(ProblemCode.CLUSTER_GONE, cluster, "no volumes remain for " + gone.etcd() + " of " + cluster,
+                        "run verify-quorum-volumes"));
                 report().next(commands().verify(cluster));
             } else {
                 List<String> last = gone.all().get(0).snapshots().stream().map(Snapshot::id).toList();

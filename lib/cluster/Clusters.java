@@ -221,7 +221,7 @@ public final class Clusters {
         return etcds;
     }
 
-    /** Whether an etcd cluster without volumes is gone on purpose. The spec decides, or else a tag on its last snapshot. */
+    /** Whether an etcd cluster was removed on purpose. The spec decides, or else a tag on its last snapshot. */
     public boolean isRemoved(String cluster, String etcd) {
         if (QuorumJudgement.REQUIRED_ETCDS.contains(etcd)) {
             return false;

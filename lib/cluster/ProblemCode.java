@@ -95,7 +95,7 @@ public enum ProblemCode implements ReportCode {
     UNIT_AMBIGUOUS("a duration from 1m to 24m could mean minutes, or months as in restic; --keep-within reads months, and --keep-for minutes",
             "write minutes as 7min, and months in days, such as 210d"),
     SET_KEPT("why prune-snapshots keeps a snapshot set", ""),
-    NOT_KEPT("the snapshot set is no longer retained, or its deletion has already started", ""),
+    NOT_KEPT("the snapshot set is no longer retained, its deletion has already started, or the snapshot has failed and could block new ones", ""),
     QUORUM_IN_DOUBT("quorum is lost or at risk, so nothing is pruned", "run verify-quorum-volumes"),
     MORE_THAN_MAX_DELETE("the plan deletes more snapshot sets than --max-delete allows",
             "review the plan, then raise the limit: --max-delete N"),

@@ -19,14 +19,12 @@ import java.util.Optional;
  * that the later snapshot sets have the earlier data.
  *
  * @param last the last snapshot set of the former volumes
+ * @param next the first snapshot set of the new volumes
  * @param successors the new volumes, if they still exist in this region
  */
-public record Replacement(SnapshotSet last, List<Volume> successors) {
+public record Replacement(SnapshotSet last, Optional<SnapshotSet> next, List<Volume> successors) {
     /** One kops update creates all missing volumes. Members that take turns need longer. */
     private static final Duration AT_ONCE = Duration.ofHours(1);
-
-    /** The time between two scheduled copies. */
-    private static final Duration USUAL_GAP = Duration.ofDays(1);
 
     /**
      * Newest first.
@@ -38,6 +36,7 @@ public record Replacement(SnapshotSet last, List<Volume> successors) {
             List<SnapshotSet> newestFirst, List<Volume> current, Facts facts) {
         List<Replacement> found = new ArrayList<>();
         List<String> later = current.stream().map(Volume::id).toList();
+        Optional<SnapshotSet> next = Optional.empty();
         for (SnapshotSet set : newestFirst) {
             List<String> own = set.parts().stream().map(SnapshotSet.Part::sourceVolume).toList();
             if (!later.isEmpty() && own.stream().filter(later::contains).count() < set.quorum()) {
@@ -46,19 +45,27 @@ public record Replacement(SnapshotSet last, List<Volume> successors) {
                                 .filter(id -> !own.contains(id))
                                 .flatMap(id -> facts.volume(id).stream())
                                 .toList();
-                found.add(new Replacement(set, successors));
+                found.add(new Replacement(set, next, successors));
             }
             later = own;
+            next = Optional.of(set);
         }
         return found;
     }
 
-    /** When the new volumes were created; estimated if they are not here. */
+    /** When the new volumes were created, or else first seen. */
     public Instant at() {
-        Instant taken = last.newestStartAt().orElseThrow();
+        return createdAt().orElseGet(() -> next.orElse(last).newestStartAt().orElseThrow());
+    }
+
+    /** The snapshot set without which that time would be unknown. */
+    public Optional<SnapshotSet> datedBy() {
+        return next.filter(any -> createdAt().isEmpty());
+    }
+
+    private Optional<Instant> createdAt() {
         return Times.latest(successors, Volume::createdAt)
-                .filter(taken::isBefore)
-                .orElse(taken.plus(USUAL_GAP));
+                .filter(last.newestStartAt().orElseThrow()::isBefore);
     }
 
     /**

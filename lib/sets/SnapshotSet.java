@@ -129,7 +129,12 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
 
     /** Whether prune-snapshots has begun to delete the set. Nobody knows what is left of it a moment later. */
     public boolean isMarked() {
-        return parts.stream().anyMatch(p -> SnapshotRecord.isMarked(p.snapshot));
+        return isMarked(snapshots());
+    }
+
+    /** A failed snapshot may be deleted from a set that stays. */
+    public static boolean isMarked(List<Snapshot> snapshots) {
+        return snapshots.stream().anyMatch(snapshot -> !snapshot.isFailed() && SnapshotRecord.isMarked(snapshot));
     }
 
     /** The time between its first and its last moment; zero for one snapshot. */

@@ -10,6 +10,9 @@ import cluster.Volume;
 
 import command.CommandLines;
 
+import image.ClusterIdentity;
+
+import inventory.Freshness;
 import inventory.Replacement;
 
 import report.Report;
@@ -34,23 +37,28 @@ public record VolumeDangers(Facts facts, CommandLines commands, Report report) {
      */
     private static final int NEARLY_BLOCKED = 4;
 
-    /**
-     * @param newestFirst the snapshot sets of this etcd cluster
-     */
-    public void checkForReset(EtcdCluster etcd, List<SnapshotSet> newestFirst) {
+    public void checkForReset(EtcdCluster etcd, Freshness sets) {
         if (etcd.etcd().equals("events")) {
             return; // Its contents are expendable.
         }
         List<SnapshotSet> withData =
-                newestFirst.stream().filter(SnapshotSet::hasCompletedQuorum).toList();
+                sets.all().stream().filter(SnapshotSet::hasCompletedQuorum).toList();
         Instant since = report.startedAt().minus(RESET_ALARM);
         for (Replacement replacement : Replacement.find(withData, etcd.volumes(), facts)) {
             Optional<Instant> at = replacement.blankAt(etcd.volumes(), etcd.quorum());
-            if (at.filter(since::isBefore).isPresent()) {
+            if (at.filter(since::isBefore).isPresent() && !isDataCompared(sets, at.get())) {
                 reportReset(etcd, replacement.last(), at.get());
                 return;
             }
         }
+    }
+
+    /** With --inspect, {@link ResetWatch} compares main's new data with the old. */
+    private static boolean isDataCompared(Freshness sets, Instant replacedAt) {
+        Optional<Instant> latest = sets.counts().flatMap(SnapshotSet::oldestStartAt);
+        return sets.etcd().equals(ClusterIdentity.ETCD)
+                && sets.proof().isRead()
+                && latest.filter(replacedAt::isBefore).isPresent();
     }
 
     private void reportReset(EtcdCluster etcd, SnapshotSet last, Instant at) {
@@ -60,12 +68,16 @@ public record VolumeDangers(Facts facts, CommandLines commands, Report report) {
                                 + " snapshot set of the old volumes is %s.")
                         .formatted(etcd.etcd(), etcd.cluster(), TimeText.minute(at), last.set());
         String hint =
-                "check whether your objects are still there. If not, see"
+                "run verify-snapshots --inspect, or check your objects. If they are gone, see"
                         + " runbooks/cluster-deleted.md, Blank volumes already exist";
         report.add(Problem.warning(ProblemCode.CLUSTER_RESET, etcd.cluster(), summary, hint));
+        List<String> ofSet = List.of("--cluster", etcd.cluster(), "--set", last.set());
         report.next(
-                commands.withStore(
-                        List.of("verify-snapshots", "--cluster", etcd.cluster(), "--inspect")));
+                commands.of(
+                        List.of("snapshot-all"),
+                        ofSet,
+                        List.of("--keep-for", "30d"),
+                        commands.stateStore()));
     }
 
     /** A failed snapshot holds no data, so its deletion is safe to paste. */

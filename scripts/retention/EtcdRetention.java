@@ -31,6 +31,9 @@ final class EtcdRetention {
     /** The time in which somebody must notice that new volumes lack the old data. */
     private static final Duration AFTER_REPLACEMENT = Duration.ofDays(30);
 
+    private static final SetReason DATES_REPLACEMENT =
+            new SetReason("new volumes", "only its time shows when the volumes were replaced");
+
     private final String etcd;
     private final List<SnapshotSet> all;
     private final Set<String> unusableKeys;
@@ -130,6 +133,17 @@ final class EtcdRetention {
         }
     }
 
+    /** Only the spec proves a removal. A tag or a copy may be wrong about a lost etcd cluster. */
+    void keepLast() {
+        String detail = "the last snapshot set, and no spec confirms the removal";
+        for (List<SnapshotSet> sets : List.of(all, withQuorum, restorable)) {
+            sets.stream()
+                    .filter(set -> !set.isMarked())
+                    .findFirst()
+                    .ifPresent(last -> keep(last.set(), new SetReason("last set", detail)));
+        }
+    }
+
     /** The new volumes may hold an empty cluster, whose sets would soon displace the good ones. */
     void keepReplacedVolumes(List<Volume> current, Facts facts, Instant now) {
         for (List<SnapshotSet> sets : List.of(restorable, withQuorum)) {
@@ -140,6 +154,7 @@ final class EtcdRetention {
                             "kept for %d days as the last snapshot set of replaced volumes"
                                     .formatted(AFTER_REPLACEMENT.toDays());
                     keep(replacement.last().set(), new SetReason("old volumes", detail));
+                    replacement.datedBy().ifPresent(next -> keep(next.set(), DATES_REPLACEMENT));
                 }
             }
         }

@@ -9,6 +9,8 @@ import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 
+import sets.SnapshotSet;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,6 +26,7 @@ import java.util.TreeMap;
  * @param sets the snapshots of every set, both newest first
  * @param kept the reasons by set, newest first
  * @param notKept the reason for each other set
+ * @param failed the failed snapshots that are deleted although their sets are kept
  * @param needed the snapshots without which another set would be kept
  * @param refusals what forbids to delete any set today
  */
@@ -31,29 +34,29 @@ public record Retention(
         Map<String, List<Snapshot>> sets,
         Map<String, List<SetReason>> kept,
         Map<String, SetReason> notKept,
+        List<Snapshot> failed,
         List<Snapshot> needed,
         List<Problem> refusals) {
-
-    static boolean isMarked(List<Snapshot> set) {
-        return set.stream().anyMatch(SnapshotRecord::isMarked);
-    }
 
     /**
      * The snapshots to delete, by set. Sets that an earlier run began come first, then the oldest.
      */
     public Map<String, List<Snapshot>> deleted() {
-        Comparator<List<Snapshot>> begunFirst = Comparator.comparing(set -> !isMarked(set));
+        Comparator<List<Snapshot>> begunFirst =
+                Comparator.comparing(set -> !SnapshotSet.isMarked(set));
         Comparator<List<Snapshot>> order = begunFirst.thenComparing(set -> set.get(0).startAt());
         Map<String, List<Snapshot>> deleted = new LinkedHashMap<>();
-        notKept.keySet().stream()
+        sets.keySet().stream()
+                .filter(set -> !toDelete(set).isEmpty())
                 .sorted(Comparator.comparing(sets::get, order))
-                .forEach(set -> deleted.put(set, sets.get(set)));
+                .forEach(set -> deleted.put(set, toDelete(set)));
         return deleted;
     }
 
-    /** Empty unless the set is deleted. */
     public List<Snapshot> toDelete(String set) {
-        return notKept.containsKey(set) ? sets.get(set) : List.of();
+        return sets.getOrDefault(set, List.of()).stream()
+                .filter(snapshot -> notKept.containsKey(set) || failed.contains(snapshot))
+                .toList();
     }
 
     /** Every reason to keep the snapshot set, in full. Empty if it is deleted. */
@@ -73,7 +76,7 @@ public record Retention(
         String hint = "if the plan is correct, use --max-delete " + notKept.size();
         List<Problem> all = new ArrayList<>(refusals);
         all.add(Problem.error(ProblemCode.MORE_THAN_MAX_DELETE, "", why, hint));
-        return new Retention(sets, kept, notKept, needed, all);
+        return new Retention(sets, kept, notKept, failed, needed, all);
     }
 
     /**

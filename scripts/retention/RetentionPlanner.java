@@ -3,7 +3,6 @@ package scripts.retention;
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.OwnTags;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
@@ -109,6 +108,11 @@ public final class RetentionPlanner {
                 refusals.add(freshness.problem());
             }
         }
+        if (seen.facts.specified().isEmpty()) {
+            etcds.stream()
+                    .filter(etcd -> removed.contains(etcd.etcd()))
+                    .forEach(EtcdRetention::keepLast);
+        }
         for (String set : policy.named()) {
             if (!sets.containsKey(set)) {
                 String why = cluster + " has no snapshot set with this name";
@@ -118,10 +122,9 @@ public final class RetentionPlanner {
         }
         Map<String, List<SetReason>> reasons = reasons();
         keepUnassigned(reasons);
-        keepRecordsOfRemoval(reasons);
         reasons.forEach(
                 (set, ofSet) -> {
-                    if (!ofSet.isEmpty() && Retention.isMarked(sets.get(set))) {
+                    if (!ofSet.isEmpty() && SnapshotSet.isMarked(sets.get(set))) {
                         String detail = "already marked for deletion, so restore-volume skips it";
                         ofSet.add(0, new SetReason("deletion blocked", detail));
                     }
@@ -162,20 +165,25 @@ public final class RetentionPlanner {
     private Map<String, List<SetReason>> reasons() {
         Map<String, List<SetReason>> reasons = new LinkedHashMap<>();
         for (String set : sets.keySet()) {
-            List<SetReason> ofSet = new ArrayList<>();
-            for (Protection held : Protection.of(sets.get(set), seen.facts, seen.holds, now)) {
-                ofSet.add(new SetReason(held.brief(), held.detail()));
-            }
-            if (policy.named().contains(set)) {
-                ofSet.add(new SetReason("--keep-set", "listed in --keep-set"));
-            }
-            ofSet.addAll(reasonsOfEtcds(set));
-            if (onlyCopies && !sets.get(set).stream().allMatch(Copies::isCopy)) {
-                ofSet.add(new SetReason("not a copy", "it is not a copy"));
-            }
-            reasons.put(set, ofSet);
+            reasons.put(set, new ArrayList<>(protections(set)));
+            reasons.get(set).addAll(reasonsOfEtcds(set));
         }
         return reasons;
+    }
+
+    /** What forbids to delete any snapshot of the set. */
+    private List<SetReason> protections(String set) {
+        List<SetReason> protections = new ArrayList<>();
+        for (Protection held : Protection.of(sets.get(set), seen.facts, seen.holds, now)) {
+            protections.add(new SetReason(held.brief(), held.detail()));
+        }
+        if (policy.named().contains(set)) {
+            protections.add(new SetReason("--keep-set", "listed in --keep-set"));
+        }
+        if (onlyCopies && !sets.get(set).stream().allMatch(Copies::isCopy)) {
+            protections.add(new SetReason("not a copy", "it is not a copy"));
+        }
+        return protections;
     }
 
     /** No etcd cluster keeps a set that has only snapshots of untagged volumes. */
@@ -212,19 +220,6 @@ public final class RetentionPlanner {
         return reasons;
     }
 
-    /** Without the tag, a protected set would make its etcd cluster look lost again. */
-    private void keepRecordsOfRemoval(Map<String, List<SetReason>> reasons) {
-        for (String etcd : removed) {
-            List<SnapshotSet> own = parts.stream().filter(p -> p.etcd().equals(etcd)).toList();
-            boolean isTagged =
-                    own.get(0).snapshots().stream().anyMatch(SnapshotRecord::isOfRemovedEtcd);
-            if (isTagged && own.stream().skip(1).anyMatch(p -> !reasons.get(p.set()).isEmpty())) {
-                String detail = "its tag " + OwnTags.STATE + " says that " + etcd + " was removed";
-                reasons.get(own.get(0).set()).add(new SetReason("records a removal", detail));
-            }
-        }
-    }
-
     private Retention retention(Map<String, List<SetReason>> reasons, List<Problem> refusals) {
         Map<String, List<SetReason>> kept = new LinkedHashMap<>();
         Map<String, SetReason> deleted = new LinkedHashMap<>();
@@ -241,19 +236,26 @@ public final class RetentionPlanner {
                         .flatMap(etcd -> etcd.needed().stream())
                         .distinct()
                         .flatMap(set -> sets.get(set).stream())
+                        .filter(snapshot -> !snapshot.isFailed())
                         .toList();
-        return new Retention(sets, kept, deleted, needed, refusals);
+        List<Snapshot> unprotected =
+                kept.keySet().stream()
+                        .filter(set -> protections(set).isEmpty())
+                        .flatMap(set -> sets.get(set).stream())
+                        .toList();
+        List<Snapshot> failed = FailedSnapshots.toDelete(unprotected, now);
+        return new Retention(sets, kept, deleted, failed, needed, refusals);
     }
 
     private SetReason whyDeleted(String set) {
-        if (Retention.isMarked(sets.get(set))) {
+        if (SnapshotSet.isMarked(sets.get(set))) {
             return new SetReason("deletion started", "an earlier run has started deleting it");
         }
         List<SnapshotSet> own = parts.stream().filter(part -> part.set().equals(set)).toList();
         List<String> clauses = new ArrayList<>();
         for (SnapshotSet part : own) {
             if (removed.contains(part.etcd())) {
-                clauses.add(part.etcd() + " was removed, so its sets age out");
+                clauses.add(part.etcd() + " counts as removed, so its sets age out");
             } else if (!part.hasCompletedQuorum()) {
                 clauses.add(part.etcd() + " has no quorum of completed snapshots with data");
             }

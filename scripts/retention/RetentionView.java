@@ -55,7 +55,8 @@ public record RetentionView(Retention retention, Report report, boolean isVerbos
 
     private Row row(String set, Map<String, Status> deletions) {
         List<Snapshot> snapshots = retention.sets().get(set);
-        Row row = action(snapshots, deletions).and(set, TimeText.minute(time(set)), reason(set));
+        List<Snapshot> ofAction = retention.kept().containsKey(set) ? List.of() : snapshots;
+        Row row = action(ofAction, deletions).and(set, TimeText.minute(time(set)), reason(set));
         if (!isVerbose) {
             return row;
         }
@@ -125,9 +126,14 @@ public record RetentionView(Retention retention, Report report, boolean isVerbos
                 deleted == 0
                         ? "Nothing was deleted."
                         : "Deleted " + Plural.of(deleted, "snapshot") + ".";
-        String snapshots = Plural.of(deletions.size(), "snapshot");
-        return "%s, delete %d with %s. %s"
-                .formatted(keep, retention.notKept().size(), snapshots, progress);
+        int failed = retention.failed().size();
+        String snapshots = Plural.of(deletions.size() - failed, "snapshot");
+        String ofKept =
+                failed == 0
+                        ? ""
+                        : ", and " + Plural.of(failed, "failed snapshot") + " of kept sets";
+        return "%s, delete %d with %s%s. %s"
+                .formatted(keep, retention.notKept().size(), snapshots, ofKept, progress);
     }
 
     public void fill(ArrayNode list) {

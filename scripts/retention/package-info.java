@@ -1,4 +1,5 @@
 //SOURCES EtcdRetention.java
+//SOURCES FailedSnapshots.java
 //SOURCES KeepOptions.java
 //SOURCES Policy.java
 //SOURCES Retention.java

@@ -98,7 +98,7 @@ class DeletedClusterTest {
         }
         try (Cloud cloud = start(sets);
                 Cloud gone = start(deleted())) {
-            assertTrue(verify(cloud).contains("--cluster " + C + " --etcd main --etcd events"));
+            assertTrue(verify(cloud).contains("--tags Key=etcd-ops/state,Value=removed"));
             assertTrue(verify(gone).contains("prune-snapshots --cluster " + C + " " + GONE));
         }
     }

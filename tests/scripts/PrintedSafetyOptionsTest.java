@@ -18,7 +18,6 @@ import practice.Worlds;
 import support.Harness;
 import support.RestoreFixture;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,11 +87,6 @@ class PrintedSafetyOptionsTest {
         World live = withSets(THREE);
         World gone = withSets(EMPTY);
         World copies = CopyRetentionTest.backupRegion(1, 2, 3, 4, 5);
-        World oldCilium = live;
-        for (World.Snapshot snapshot :
-                Worlds.set("old", Worlds.named("cilium-and-leases"), Instant.EPOCH)) {
-            oldCilium = oldCilium.plus(snapshot);
-        }
         Consumer<Cloud> oneSnapshotFails =
                 cloud -> cloud.fault(Fault.next("CreateSnapshots", Fault.Kind.DENIED));
         return Stream.of(
@@ -112,7 +106,6 @@ class PrintedSafetyOptionsTest {
                 new Run(SNAPSHOT, "--dry-run", THREE, 0),
                 new Run(SNAPSHOT, "", THREE, 21, oneSnapshotFails),
                 new Run(SNAPSHOT, "", THREE, 22, denying("CreateSnapshots")),
-                new Run(VERIFY, "", oldCilium, 20),
                 new Run(VERIFY, "", live, 22, denying("DescribeVolumes")));
     }
 

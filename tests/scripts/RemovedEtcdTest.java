@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static scripts.SetHistory.STORE;
 import static scripts.SetHistory.TWO_ETCDS;
 import static scripts.SetHistory.WITH_CILIUM;
+import static scripts.SetHistory.copies;
 import static scripts.SetHistory.prune;
 import static scripts.SetHistory.run;
 import static scripts.SetHistory.sets;
@@ -17,14 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import practice.Cloud;
+import practice.StateStore;
 import practice.World;
+import practice.Worlds;
 
 import support.Harness;
 import support.Processes;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** An etcd cluster without volumes ages out only if somebody has removed it on purpose. */
 class RemovedEtcdTest {
@@ -42,7 +45,23 @@ class RemovedEtcdTest {
             run(cloud, "verify-quorum-volumes" + STORE).mustEnd("healthy", 0);
             assertEquals("", prune(cloud, "--keep-daily 1" + STORE));
             run(cloud, "snapshot-all" + STORE).mustEnd("done", 0);
-            run(cloud, "verify-snapshots --max-age 3h --etcd cilium" + STORE).mustEnd("stale", 20);
+            Harness.Ran named = run(cloud, "verify-snapshots --max-age 3h --etcd cilium" + STORE);
+            assertFalse(named.mustEnd("stale", 20).out().contains("--deleted-cluster"));
+        }
+    }
+
+    @Test
+    void volumes_that_are_left_over_need_no_s3_backup() {
+        World world =
+                WITH_CILIUM
+                        .plus(TWO_ETCDS.objects().toArray(World.StoredObject[]::new))
+                        .plus(sets(WITH_CILIUM, 0));
+        try (Cloud cloud = start(world)) {
+            for (String etcd : List.of("main", "events")) {
+                StateStore.backup(Worlds.CLUSTER, etcd, 3, SetHistory.NOW).forEach(cloud::put);
+            }
+            run(cloud, "verify-snapshots --max-backup-age 2h" + STORE).mustEnd("fresh", 0);
+            run(cloud, "verify-quorum-volumes" + STORE).mustEnd("healthy", 0);
         }
     }
 
@@ -61,6 +80,14 @@ class RemovedEtcdTest {
             Harness.Ran ran = run(cloud, "verify-snapshots" + STORE).mustEnd("stale", 20);
             assertFalse(ran.out().contains("create-tags"), ran.shown());
             run(cloud, "prune-snapshots --keep-daily 3 --yes" + STORE).mustEnd("refused", 20);
+        }
+    }
+
+    @Test
+    void a_state_store_that_cannot_be_read_does_not_lead_to_the_tag() {
+        try (Cloud cloud = start(GONE)) {
+            Harness.Ran ran = run(cloud, "verify-snapshots --state-store s3://mistyped");
+            assertFalse(ran.mustEnd("stale", 20).out().contains("create-tags"), ran.shown());
         }
     }
 
@@ -84,9 +111,9 @@ class RemovedEtcdTest {
             assertEquals(0, pasted.code(), pasted.err());
 
             run(cloud, "verify-snapshots").mustEnd("fresh", 0);
-            assertEquals("h241 h264", prune(cloud, "--keep-daily 3 --keep-set h288"));
+            assertEquals("h241 h264 h288", prune(cloud, "--keep-daily 3"));
             run(cloud, "verify-snapshots").mustEnd("fresh", 0);
-            assertEquals("h240 h288", prune(cloud, "--keep-daily 3"));
+            assertEquals("h240", prune(cloud, "--keep-daily 3" + STORE));
         }
     }
 
@@ -101,13 +128,7 @@ class RemovedEtcdTest {
         try (Cloud cloud = start(once.plus(copies(sets(TWO_ETCDS, 0))))) {
             run(cloud, "verify-snapshots").mustEnd("fresh", 0);
             assertEquals("h72", prune(cloud, "--keep-daily 3 --only-copies"));
+            assertEquals("", prune(cloud, "--keep-daily 1 --only-copies"), "it may have been lost");
         }
-    }
-
-    private static World.Snapshot[] copies(World.Snapshot[] snapshots) {
-        return Stream.of(snapshots)
-                .map(s -> s.tag("etcd-ops/copy-of", "eu-west-1/" + s.id()))
-                .map(s -> s.tag("etcd-ops/source-start-at", s.startAt().toString()))
-                .toArray(World.Snapshot[]::new);
     }
 }

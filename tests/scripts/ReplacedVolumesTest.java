@@ -23,6 +23,7 @@ import practice.Worlds;
 import support.Harness;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** New volumes may hold an empty cluster. The last set of the old ones stays, and stays intact. */
@@ -103,11 +104,41 @@ class ReplacedVolumesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"719, h1001 h100", "721, h1000 h1001 h100 h721"})
+    void a_backup_region_counts_them_from_the_first_copy_of_the_new_volumes(
+            int hours, String deleted) {
+        World region =
+                World.empty("backups", "", Worlds.REGION)
+                        .plus(SetHistory.copies(sets(TWO_ETCDS, 1000, 1001)))
+                        .plus(
+                                SetHistory.copies(
+                                        sets(blank(TWO_ETCDS, ".*", hours), 0, 1, 100, hours)));
+        try (Cloud cloud = start(region)) {
+            assertEquals(
+                    Set.of(deleted.split(" ")), Set.of(prune(cloud, "--keep-last 2").split(" ")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"20261118T120000Z --keep-for 30d", "20261118T090000Z"})
+    void a_scheduler_s_set_gets_no_snapshot_after_a_rollback(String options) {
+        World rolledBack =
+                TWO_ETCDS.plus(
+                        Worlds.set(options.split(" ")[0], blank(TWO_ETCDS, ".*", 9), ago(1)));
+        try (Cloud cloud = start(rolledBack)) {
+            run(cloud, "snapshot-all --set " + options);
+            assertEquals(6, cloud.snapshots().size());
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {".*", "..etcd-main", "a"})
     void protecting_the_last_good_set_adds_no_snapshot_of_a_new_volume(String members) {
         World world = blank(TWO_ETCDS, members, 2).plus(sets(TWO_ETCDS, 3));
         try (Cloud cloud = start(world)) {
-            Harness.Ran ran = run(cloud, "snapshot-all --set h3 --keep-for 30d" + SetHistory.STORE);
+            String line = "snapshot-all --set h3 --keep-for 30d" + SetHistory.STORE;
+            Harness.Ran check = run(cloud, "verify-snapshots" + SetHistory.STORE);
+            Harness.Ran ran = run(cloud, members.equals("a") ? line : check.next().get(0));
             assertEquals(
                     List.of("restorable", "restorable"),
                     ran.mustEnd("done", 0).texts("sets", "verdict"));
@@ -122,10 +153,11 @@ class ReplacedVolumesTest {
     @Test
     void a_set_gets_no_snapshot_of_a_volume_that_was_restored_or_rolled_back_since() {
         World restored =
-                replaced(
-                        TWO_ETCDS,
-                        ".*",
-                        v -> v.createdAt(ago(2)).fromSnapshot(Worlds.id("snap", v.id())));
+                TWO_ETCDS.withVolumes(
+                        v ->
+                                v.id(Worlds.id("vol", v.id()))
+                                        .createdAt(ago(2))
+                                        .fromSnapshot(Worlds.id("snap", "h3/" + v.id())));
         for (World world :
                 List.of(restored.plus(sets(TWO_ETCDS, 3)), TWO_ETCDS.plus(sets(restored, 1)))) {
             try (Cloud cloud = start(world)) {
@@ -144,6 +176,12 @@ class ReplacedVolumesTest {
         try (Cloud cloud = start(world)) {
             run(cloud, "snapshot-all --set h3 --keep-for 30d" + SetHistory.STORE)
                     .mustEnd("done", 0);
+            Harness.Ran alone = run(cloud, "snapshot-all --set h3 --etcd cilium");
+            assertEquals(
+                    List.of("SET_REUSED h3"),
+                    alone.mustEnd("refused", 20).refusals().stream()
+                            .filter(r -> r.startsWith("SET_"))
+                            .toList());
             assertEquals(6, cloud.snapshots().size());
         }
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import practice.Cloud;
+import practice.Fault;
 import practice.World;
 import practice.Worlds;
 
@@ -144,7 +145,7 @@ class RetentionPerEtcdTest {
     }
 
     @Test
-    void failed_snapshots_are_reported_before_they_block_a_volume() {
+    void failed_snapshots_are_reported_and_pruned_before_they_block_a_volume() {
         World.Snapshot[] sets =
                 Stream.of(sets(TWO_ETCDS, 24, 48, 72, 96))
                         .map(s -> SetHistory.of("events/c").test(s) ? s.state("error", "1%") : s)
@@ -157,6 +158,14 @@ class RetentionPerEtcdTest {
                 assertEquals(isFailed, ran.next().get(0).contains(snapshot.id()), ran.shown());
             }
             assertFalse(ran.next().get(0).contains("jbang"));
+
+            String table = run(cloud, "prune-snapshots --keep-daily 7 -o table").out();
+            assertFalse(table.contains("\ndelete "), table);
+            cloud.fault(Fault.next("DeleteSnapshot", Fault.Kind.DENIED));
+            run(cloud, "prune-snapshots --keep-daily 7 --yes").mustEnd("partial", 21);
+            run(cloud, "prune-snapshots --keep-daily 7 --yes").mustEnd("done", 0);
+            assertEquals(5 * 6 - 3, cloud.snapshots().size());
+            assertEquals(5, SetHistory.names(cloud.snapshots()).size());
         }
     }
 }

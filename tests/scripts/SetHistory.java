@@ -55,6 +55,13 @@ final class SetHistory {
         return Stream.of(snapshots).filter(of(members).negate()).toArray(World.Snapshot[]::new);
     }
 
+    static World.Snapshot[] copies(World.Snapshot[] snapshots) {
+        return Stream.of(snapshots)
+                .map(s -> s.tag("etcd-ops/copy-of", "eu-west-1/" + s.id()))
+                .map(s -> s.tag("etcd-ops/source-start-at", s.startAt().toString()))
+                .toArray(World.Snapshot[]::new);
+    }
+
     static Predicate<World.Snapshot> of(String members) {
         return snapshot -> {
             Map<String, String> tags = snapshot.tags();

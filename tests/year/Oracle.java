@@ -181,12 +181,18 @@ final class Oracle {
                         .collect(Collectors.toSet());
         List<List<World.Snapshot>> sets = new ArrayList<>(sets(region).values());
         sets.removeIf(set -> set.stream().map(World.Snapshot::id).anyMatch(origins::contains));
+        if (!region.equals(cluster.region)) {
+            // No spec confirms a removal in the backup region, so one last copy may stay.
+            sets.stream().filter(this::hasRemovedEtcd).findFirst().ifPresent(sets::remove);
+        }
         String count = region + " ends with " + sets.size() + " sets";
         expect(Rule.BOUNDED, sets.size() <= policySize(stack, job), count);
-        for (World.Snapshot snapshot : sets.stream().flatMap(List::stream).toList()) {
-            String etcd = snapshot.tags().get("etcd-ops/etcd");
-            expect(Rule.BOUNDED, cluster.etcds.contains(etcd), etcd + " has not aged out");
-        }
+        boolean haveAgedOut = sets.stream().noneMatch(this::hasRemovedEtcd);
+        expect(Rule.BOUNDED, haveAgedOut, region + " still has sets of a removed etcd cluster");
+    }
+
+    private boolean hasRemovedEtcd(List<World.Snapshot> set) {
+        return set.stream().anyMatch(s -> !cluster.etcds.contains(s.tags().get("etcd-ops/etcd")));
     }
 
     private static int policySize(Deployment stack, String job) {
