@@ -50,7 +50,8 @@ class MinutesOrMonthsTest {
             assertTrue(plan.err().contains("for 6 minutes"), plan.err());
             assertEquals(warns, plan.out().contains("--keep-for 6min or --keep-for 180d"));
             assertTrue(plan.next().get(0).contains("--keep-for " + typed + " "), plan.shown());
-            run(cloud, plan.next().get(0)).mustEnd("done", 0);
+            Harness.Ran quiet = run(cloud, plan.next().get(0) + " --quiet");
+            assertEquals(warns, quiet.err().contains("UNIT_AMBIGUOUS"), quiet.err());
             String until = cloud.snapshots().get(0).tags().get("etcd-ops/keep-until");
             assertEquals("2026-11-18T12:36:00Z", until);
         }
