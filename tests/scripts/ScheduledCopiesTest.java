@@ -243,8 +243,9 @@ class ScheduledCopiesTest {
                     text);
             assertTrue(
                     words.contains(
-                            "--region eu-west-1 --max-age 36h --keep-daily 7 --keep-weekly 5 --keep-monthly 3 --yes"),
+                            "--region eu-west-1 --max-age 36h --keep-daily 7 --keep-weekly 5 --keep-monthly 3"),
                     text);
+            assertTrue(words.contains("--keep-monthly 3 --only-copies --yes"), text);
         }
         assertFalse(scheduled("--template").out().contains("Cop"));
     }

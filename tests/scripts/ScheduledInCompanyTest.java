@@ -211,6 +211,6 @@ class ScheduledInCompanyTest {
         run(Duration.ofMinutes(20), "snapshot-all");
         Harness.in(cloud).snapshotAll("--etcd", "events", "--no-wait").mustEnd("done", 0);
         assertEquals(List.of(), run(Duration.ofHours(3), "snapshot-all|copy"));
-        assertEachClusterHasCopyOf("20310303T010500Z");
+        assertEachClusterHasCopyOf("20310303T000500Z");
     }
 }

@@ -287,7 +287,8 @@ class ScheduledTest {
     @ValueSource(strings = {"a clone", "100%h", "it's \"${HOME}\" \\n=%h\nb"})
     void systemd_accepts_every_unit(String clone, @TempDir Path units) throws Exception {
         Path typed = Files.createSymbolicLink(folder.resolve(clone), ROOT).resolve("jbang");
-        assertEquals(0, Processes.run(folder, typed.toString(), "scheduled", "--cluster", C, "--systemd", units.toString())
+        // In a background job, Processes goes through env, which takes a path with = for an assignment.
+        assertEquals(0, Processes.run(folder, "sh", typed.toString(), "scheduled", "--cluster", C, "--systemd", units.toString())
                 .code());
         List<String> command = new ArrayList<>(List.of("systemd-analyze", "verify", "--man=no"));
         try (Stream<Path> files = Files.list(units)) {
