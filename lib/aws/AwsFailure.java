@@ -306,7 +306,16 @@ public final class AwsFailure extends RuntimeException {
 
     /** Whether the region or the volume has as many pending snapshots as EC2 allows. This lasts as long as snapshots do. */
     public boolean isTooManyPending() {
-        return code.equals(TOO_MANY) || code.equals(TOO_MANY_OF_VOLUME);
+        return code.equals(TOO_MANY) || isTooManyPendingOfVolume();
+    }
+
+    public boolean isTooManyPendingOfVolume() {
+        return code.equals(TOO_MANY_OF_VOLUME);
+    }
+
+    /** Whether a call for several volumes was definitely refused, and might be accepted for some of them. */
+    public boolean mayBeAboutOneVolume() {
+        return kind == Kind.REJECTED || isTooManyPendingOfVolume();
     }
 
     /** Whether the same call may succeed a moment later. */

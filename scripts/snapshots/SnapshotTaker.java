@@ -83,10 +83,7 @@ public final class SnapshotTaker {
 
     /** Makes every call, all at once. A call that fails keeps no other from being made. */
     private void take(List<SnapshotCall> calls, Map<Source, Snapshot> all) {
-        List<Supplier<Taking>> made = new ArrayList<>();
-        calls.forEach(call -> made.add(Connection.beside(() -> new Taking(call).made())));
-        for (Supplier<Taking> each : made) {
-            Taking taking = each.get();
+        for (Taking taking : makeAll(calls)) {
             for (Source source : taking.call.sources()) {
                 Snapshot snapshot = taking.found.get(source.volume().id());
                 if (snapshot != null) {
@@ -97,6 +94,20 @@ public final class SnapshotTaker {
         }
     }
 
+    private List<Taking> makeAll(List<SnapshotCall> calls) {
+        List<Supplier<List<Taking>>> begun = calls.stream().map(call -> Connection.beside(() -> make(call))).toList();
+        return begun.stream().flatMap(each -> each.get().stream()).toList();
+    }
+
+    /** EC2 refuses CreateSnapshots as a whole if it objects to one volume. The node's other volumes must still be saved. */
+    private List<Taking> make(SnapshotCall call) {
+        Taking taking = new Taking(call).made();
+        if (call.instance().isEmpty() || !taking.isRefused) {
+            return List.of(taking);
+        }
+        return makeAll(call.sources().stream().map(source -> new SnapshotCall("", List.of(source), List.of())).toList());
+    }
+
     /** What one call is to take, and what of it is there: of a call whose reply got lost, or of another run. */
     private final class Taking implements Retries.Step {
         private final SnapshotCall call;
@@ -104,6 +115,7 @@ public final class SnapshotTaker {
         private final Set<String> ofOthers = new HashSet<>();
         private boolean mayBeOurs;
         private int failures;
+        private boolean isRefused;
 
         private Optional<AwsFailure> failure = Optional.empty();
 
@@ -118,9 +130,15 @@ public final class SnapshotTaker {
                     failure = Optional.of(AwsFailure.notMade("snapshotting " + String.join(" and ", call.volumes())));
                 } catch (AwsFailure why) {
                     failure = Optional.of(why);
+                    isRefused = why.mayBeAboutOneVolume() && hasMadeNothing();
                 }
             }
             return this;
+        }
+
+        /** After a lost reply, snapshots may exist that EC2 does not show yet. */
+        private boolean hasMadeNothing() {
+            return !mayBeOurs && found.isEmpty();
         }
 
         /** @param snapshot null where there is none */
@@ -174,6 +192,9 @@ public final class SnapshotTaker {
         @Override
         public Optional<Duration> pause(AwsFailure failure, int attempt) {
             mayBeOurs |= failure.mayHaveHadEffect();
+            if (failure.isTooManyPendingOfVolume() && !call.instance().isEmpty() && hasMadeNothing()) {
+                return Optional.empty(); // Only that volume must wait.
+            }
             if (failure.isTooManyPending()) {
                 return isLate.getAsBoolean() ? Optional.empty() : Optional.of(Admission.PAUSE);
             }
