@@ -118,9 +118,11 @@ final class MemberZones {
                 || isTie && !keepsPattern(member, volume);
     }
 
-    /** Whether the spec or an earlier attachment shows that the member belongs in this zone. */
+    /** Whether the spec, an earlier attachment or its snapshot puts the member in this zone. */
     private boolean isConfirmed(String etcd, String member, Volume volume) {
-        return ledger.specifiedZone(etcd, member).equals(Optional.of(volume.zone()))
+        Optional<String> zone = Optional.of(volume.zone());
+        return ledger.specifiedZone(etcd, member).equals(zone)
+                || ledger.facts().recordOf(volume).flatMap(SnapshotRecord::zone).equals(zone)
                 || ledger.facts().wasOnNode(volume);
     }
 

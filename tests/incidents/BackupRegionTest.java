@@ -143,6 +143,31 @@ class BackupRegionTest {
         account.verify().mustEnd("healthy", 0);
     }
 
+    /** copy-snapshots then records another zone for member b, against the pattern of the names. */
+    @Test
+    void a_region_without_zone_b_gets_its_volumes_in_the_recorded_zones() {
+        World world = World.empty("backup", "a region with only copies", Worlds.REGION).plus(copies);
+        world =
+                world.withSnapshots(
+                        copy ->
+                                copy.tags().get("etcd-ops/member").equals("b")
+                                        ? copy.tag("etcd-ops/zone", Worlds.REGION + "d")
+                                        : copy);
+        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick())) {
+            String[] all = {"--etcd", "main", "--stage", "all", "--accept-skew"};
+            Harness.Ran plan =
+                    Harness.in(cloud)
+                            .restoreVolume(RestoreFixture.with(all, "--cluster", C, "--set", "s1"));
+
+            assertEquals(
+                    List.of("a", "c", "d"),
+                    plan.mustEnd("planned", 0).json().get("changes").findValuesAsText("zone").stream()
+                            .map(zone -> zone.substring(Worlds.REGION.length()))
+                            .sorted()
+                            .toList());
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"bca", "acb", "aba", "bac"})
     void copies_are_restored_in_the_zones_of_the_blank_volumes(String letters) {
