@@ -98,6 +98,11 @@ public final class StateStoreReader implements AutoCloseable {
                 "Check the file. If the bucket is versioned, restore its last intact version.");
     }
 
+    /** No permission would help. */
+    private static Problem unlocated(String etcd, String why) {
+        return Problem.note(ProblemCode.STORE_UNREAD, etcd, why, "");
+    }
+
     private static Problem unread(String resource, String why) {
         return new Problem(
                 ProblemCode.STORE_UNREAD.word(),
@@ -227,14 +232,14 @@ public final class StateStoreReader implements AutoCloseable {
 
         private Entry backupStore(String etcd, String location) {
             if (!location.matches(BackupStores.BUCKET)) {
-                return failed(etcd, unread(etcd, "its backup store is not in S3"));
+                return failed(etcd, unlocated(etcd, "its backup store is not in S3"));
             }
             try {
                 StoreReader.Listing listing =
                         connection.ask("reading " + location, () -> s3().list(location));
                 if (isSpecDamaged && listing.sizes().isEmpty()) {
-                    return failed(
-                            etcd, unread(etcd, "the location of its backup store is unknown"));
+                    String why = "its backup store is unknown, because the cluster spec is damaged";
+                    return failed(etcd, unlocated(etcd, why));
                 }
                 BackupStore store =
                         BackupStore.ofFiles(

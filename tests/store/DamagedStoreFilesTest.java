@@ -53,6 +53,14 @@ class DamagedStoreFilesTest {
         assertFalse(ran.shown().contains("hunter2"), ran.shown());
     }
 
+    @Test
+    void a_damaged_spec_gets_no_advice_on_permissions() {
+        World elsewhere = LOST.withoutObjects(StateStore.backups(Worlds.CLUSTER, "main"));
+        Harness.Ran ran = restoreWith(elsewhere, SPEC, "spec: [").mustEnd("planned", 0);
+        assertTrue(ran.out().contains("because the cluster spec is damaged"), ran.shown());
+        assertFalse(ran.out().contains("s3:GetObject"), ran.shown());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {SPEC, CONTROL + "etcd-cluster-spec"})
     void an_oversized_file_does_not_switch_off_the_safety_checks(String file) {
