@@ -137,7 +137,8 @@ public final class PruneSnapshots extends PlannedCommand {
         String cluster = namedCluster();
         boolean hasVolumes = QuorumJudgement.clusters(seen).contains(cluster);
         List<Snapshot> snapshots = isDeletedCluster ? List.of() : session().queries().snapshotsOfCluster(cluster);
-        isBackupRegion = onlyCopies && !snapshots.isEmpty() || !hasVolumes && Copies.newestIfCopy(snapshots).isPresent();
+        boolean hasOnlyCopies = !hasVolumes && Copies.newestIfCopy(snapshots).isPresent();
+        isBackupRegion = hasOnlyCopies || onlyCopies && !snapshots.isEmpty();
         List<String> clusters = names().clusters(seen, !isBackupRegion);
         if (isDeletedCluster) {
             return ofDeletedCluster(seen, cluster);
@@ -161,7 +162,8 @@ public final class PruneSnapshots extends PlannedCommand {
 
     @Override
     protected List<EtcdCluster> reportVolumes(Facts facts, String cluster) {
-        return isBackupRegion ? List.of() : super.reportVolumes(facts, cluster);
+        boolean hasNoVolumesOnPurpose = isBackupRegion || isDeletedCluster && !QuorumJudgement.clusters(facts).contains(cluster);
+        return hasNoVolumesOnPurpose ? List.of() : super.reportVolumes(facts, cluster);
     }
 
     private RetentionPlanner.Seen seen(Facts look, List<EtcdCluster> judged, String cluster, Set<String> unusable) {

@@ -79,6 +79,15 @@ class DeletedClusterTest {
         }
     }
 
+    @Test
+    void the_plan_does_not_report_an_outage() {
+        try (Cloud cloud = start(deleted())) {
+            String shown = prune(cloud, GONE, "-o", "table").out();
+            assertTrue(shown.startsWith("PLANNED"), shown);
+            assertTrue(shown.lines().noneMatch(line -> line.matches(".*(LOST|kops update).*")), shown);
+        }
+    }
+
     private static String verify(Cloud cloud) {
         String[] line = {"--cluster", C, "--max-age", "30m"};
         Harness.Ran ran = Harness.in(cloud).verifySnapshots(line);
