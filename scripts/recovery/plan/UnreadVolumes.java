@@ -205,7 +205,10 @@ record UnreadVolumes(RebuildSources sources, Observation now, Choice choice) {
                     "EC2 cannot snapshot it."
                             + snapshot.map(each -> " " + each.whyFailed()).orElse(""));
         }
-        if (sources.readings().areSnapshotsRefused()) {
+        // Once completed, the last copy of a deleted volume can be restored without being read.
+        boolean isWorthWaiting =
+                snapshot.filter(Snapshot::isPending).isPresent() && now.facts().isGone(volume);
+        if (sources.readings().areSnapshotsRefused() && !isWorthWaiting) {
             return unread.apply(its + " cannot be read. " + Readings.PERMISSIONS)
                     .because(Obstacle.DENIED);
         }
