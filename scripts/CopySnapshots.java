@@ -149,7 +149,7 @@ public final class CopySnapshots extends PlannedCommand {
             }
             List<Problem> lasting = today.lastingFailures();
             if (!lasting.isEmpty()) {
-                throw refuse(lasting, commands().same(List.of()));
+                throw refuse(lasting, commands().same(List.of())).leavingDecision();
             }
             chosen = today.unfinished(SnapshotSets.of(cluster, snapshots)).orElse(chosen);
         }

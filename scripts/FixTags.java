@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import ec2.Ec2Writer;
 import change.Lookout;
@@ -151,12 +152,18 @@ public final class FixTags extends VolumeCommand {
         if (of.isEmpty() || !refusal.is(Reason.Code.DUPLICATE_MEMBER)) {
             return refusal;
         }
-        TagFixes.ByHand named = new TagFixes.ByHand(id, of.get().etcd(), of.get().member());
+        // Both volumes get the same hint, so that the table asks once.
+        String choices = fixes.refusals().stream().map(Problem::resource).distinct().filter(each -> fixes.contestedMember(each).equals(of))
+                .map(each -> choices(each, of.get(), facts, cluster)).collect(Collectors.joining());
+        return Problem.error(Reason.Code.DUPLICATE_MEMBER, id, refusal.summary(), refusal.hint() + choices);
+    }
+
+    private String choices(String id, Membership of, Facts facts, String cluster) {
+        TagFixes.ByHand named = new TagFixes.ByHand(id, of.etcd(), of.member());
         Proposal use = Proposals.ofTags(TagFixes.of(facts, cluster, scope().generation(), Set.of(named.etcd()), Optional.of(named)));
         Proposal giveUp = new Proposals(facts, cluster, List.of()).ofSpare(id);
-        String hint = refusal.hint() + choice("To use " + id + ", losing any later writes on the other volume", use)
+        return choice("To use " + id + ", losing any later writes on the other volume", use)
                 + choice("To use the other volume, retire " + id + " before you re-run fix-tags", giveUp);
-        return Problem.error(Reason.Code.DUPLICATE_MEMBER, id, refusal.summary(), hint);
     }
 
     private String choice(String purpose, Proposal proposal) {
@@ -184,7 +191,7 @@ public final class FixTags extends VolumeCommand {
         Names volumes = new Names(new Clusters(facts).volumes(cluster).stream().map(Volume::id).toList());
         return refuse(List.of(Problem.error(ProblemCode.VOLUME_UNSEEN, volume, "the volume was not found in this region",
                 "etcd volumes of " + CommandWords.quoted(cluster) + ": " + volumes.nearestInWords(volume))),
-                commands().verify(cluster));
+                commands().verify(cluster)).leavingDecision();
     }
 
     /** What proves the fixes, and what remains to be done. */

@@ -52,6 +52,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
+import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
 import report.Launcher;
@@ -63,6 +64,7 @@ import restore.Proposal;
 import restore.Proposals;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
+import restore.Rollback;
 import restore.VolumeSpec.Wish;
 import sets.RecoveryPoint;
 import sets.SetProof;
@@ -242,10 +244,10 @@ public final class RestoreVolume extends VolumeCommand {
         if (set != null && first.isRefusedFor(ProblemCode.NOTHING_LOST, ProblemCode.LIVE_QUORUM) && isHealthy(facts)) {
             report().next(commands().withStore(List.of("recover", "--cluster", cluster, "--to", set)));
         }
-        if (first.refusals().stream().anyMatch(refusal -> refusal.code().equals(ProblemCode.NO_RESTORABLE_SET.word()))) {
-            guide(cluster, facts, List.of()); // a surviving volume or another tool's snapshots may be left
+        if (discardsSurvivors && set == null && !isOfOneMember()) {
+            askForSet(first, sets);
         }
-        Restore restore = first.restore().orElseThrow(() -> nothingToRestore(first.refusals().get(0), proposals(facts, sets)));
+        Restore restore = first.restore().orElseThrow(() -> nothingToRestore(first.refusals().get(0), facts, sets));
         String source = Restores.source(restore.id());
         listSet(sets, source);
         checkVolumes(restore, source);
@@ -269,6 +271,20 @@ public final class RestoreVolume extends VolumeCommand {
             maker.labelsLeftOut().forEach(report()::add);
             tell(restore, recovery, ended, CreatedVolumes.report(report(), maker.lastSeen().orElse(known)));
         });
+    }
+
+    /** The latest set was probably taken after the damage. It is proposed only for a lost quorum, with this warning. */
+    private void askForSet(Proposal proposal, List<SnapshotSet> sets) {
+        List<String> restorable = sets.stream().filter(SnapshotSet::hasCompletedQuorum).map(SnapshotSet::set).distinct().limit(5).toList();
+        String why = "--discard-survivors needs a snapshot set by name, because the latest one may have the unwanted data";
+        String hint = "choose one from before the damage with --set. Latest first: " + String.join(", ", restorable);
+        if (proposal.isRefusedFor(ProblemCode.NOTHING_LOST) && !restorable.isEmpty()) {
+            throw refuse(List.of(Problem.error(ProblemCode.SET_NOT_NAMED, cluster, why, hint)),
+                    commands().withStore(List.of("list-snapshots", "--cluster", cluster))).leavingDecision();
+        }
+        if (restorable.size() > 1) {
+            report().add(Problem.warning(ProblemCode.SET_NOT_NAMED, cluster, why, hint));
+        }
     }
 
     private boolean isHealthy(Facts facts) {
@@ -356,7 +372,7 @@ public final class RestoreVolume extends VolumeCommand {
             restore.inTerraform(ended.done(), encryptedByEc2).forEach(report()::add);
             notes(etcd, ProblemCode.LEADER);
             followUp(etcd, recovery);
-            next(restore);
+            next(restore, ended.done());
         }
     }
 
@@ -375,15 +391,18 @@ public final class RestoreVolume extends VolumeCommand {
                 ProblemCode.NO_SNAPSHOT, snapshot, "the snapshot was not found in this region", "check the account and the region")));
     }
 
-    private RuntimeException nothingToRestore(Problem refusal, Proposals proposals) {
+    private RuntimeException nothingToRestore(Problem refusal, Facts facts, List<SnapshotSet> sets) {
         stateStore.problems().forEach(report()::add);
-        Optional<MissingMember> missing = empty ? Optional.empty() : proposals.missingMember(refusal, scope().etcds());
+        Optional<MissingMember> missing = empty ? Optional.empty() : proposals(facts, sets).missingMember(refusal, scope().etcds());
         missing.flatMap(MissingMember::instead).ifPresent(instead -> report().next(commands().withStore(instead.words())));
+        if (report().next().isEmpty()) {
+            guide(cluster, facts, List.of());
+        }
         return refused(missing.map(MissingMember::refusal).orElse(refusal));
     }
 
     private RuntimeException refused(Problem problem) {
-        return refuse(List.of(problem), commands().verify(cluster));
+        return refuse(List.of(problem), commands().verify(cluster)).leavingDecision();
     }
 
     /** A proposal that may be shown, and not be carried out as it is. */
@@ -419,7 +438,7 @@ public final class RestoreVolume extends VolumeCommand {
         Stream.of(codes).forEach(code -> report().add(Problem.note(code, code.remedy().replace("STORE", store))));
     }
 
-    private void next(Restore restore) {
+    private void next(Restore restore, List<PlannedChange> done) {
         report().next(commands().verify(cluster));
         for (Problem problem : report().problems()) {
             // A recovered volume has its old tags, and would now be a duplicate of the new one.
@@ -427,7 +446,8 @@ public final class RestoreVolume extends VolumeCommand {
                 report().undo(problem.hint());
             }
         }
-        report().undo(commands().withStore(List.of("restore-volume", "--cluster", cluster, "--rollback", restore.id())));
+        List<String> rollback = Rollback.options(restore.id(), done.stream().map(PlannedChange::etcd).toList());
+        report().undo(commands().of(List.of("restore-volume", "--cluster", cluster), rollback, commands().stateStore()));
     }
 
     /** Which zones there are is left to EC2. */

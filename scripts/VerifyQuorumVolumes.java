@@ -195,7 +195,7 @@ public final class VerifyQuorumVolumes extends OpsCommand {
                 Comparator<SnapshotSet> byData = Comparator.<SnapshotSet, Instant>comparing(rolledBack::timeOf)
                         .thenComparing(s -> s.newestStartAt().orElseThrow(), Comparator.reverseOrder());
                 Optional<SnapshotSet> set = sets.stream().filter(s -> s.etcd().equals(store.etcd())
-                        && s.verdict() == SnapshotSet.Verdict.RESTORABLE).max(byData);
+                        && s.onceCompleted().verdict() == SnapshotSet.Verdict.RESTORABLE).max(byData);
                 Optional<String> survivor = etcd.members().stream().filter(Member::counted).map(Member::name).findFirst();
                 Optional<Instant> takenAt = set.map(rolledBack::timeOf);
                 BackupFindings.newestWay(store, survivor, set.map(SnapshotSet::set), takenAt, console().time().instant())

@@ -111,7 +111,7 @@ public abstract class PlannedCommand extends OpsCommand {
     /** The refusal to throw, after the report has all that is known. */
     private Foreseen refused(ProposedPlan proposal, Lookout lookout, Consumer<Ended> afterwards) {
         String look = commands().verify(proposal.cluster());
-        Foreseen refusal = refuse(proposal.refusals(), look);
+        Foreseen refusal = refuse(proposal.refusals(), look).leavingDecision();
         List<EtcdCluster> judged = reportVolumes(proposal.facts(), proposal.cluster());
         guide(proposal.cluster(), proposal.facts(), List.of());
         afterwards.accept(new Ended(Outcome.REFUSED, judged, List.of()));

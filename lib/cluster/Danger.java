@@ -3,6 +3,7 @@ package cluster;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Warns against what destroys data while a quorum is lost or in doubt, and chooses the runbook. */
 public final class Danger {
@@ -10,14 +11,17 @@ public final class Danger {
 
     private Danger() {}
 
-    public static Optional<Problem> of(List<EtcdCluster> judged) {
+    /**
+     * @param deleted the kops clusters that have neither volumes nor nodes
+     */
+    public static Optional<Problem> of(List<EtcdCluster> judged, Set<String> deleted) {
         return judged.stream()
                 .max(Comparator.comparing(EtcdCluster::verdict))
                 .filter(worst -> worst.verdict().compareTo(Verdict.AT_RISK) >= 0)
-                .map(Danger::of);
+                .map(worst -> warning(runbook(worst, deleted)));
     }
 
-    private static Problem of(EtcdCluster worst) {
+    private static Problem warning(String runbook) {
         return new Problem(
                 CODE,
                 Problem.Severity.WARNING,
@@ -25,10 +29,13 @@ public final class Danger {
                 "kops and Terraform can create empty volumes, which nodes mount in place of the missing ones",
                 "do not run kops update, kops reconcile or terraform apply until the cluster is"
                         + " healthy. Runbook: "
-                        + runbook(worst));
+                        + runbook);
     }
 
-    private static String runbook(EtcdCluster worst) {
+    private static String runbook(EtcdCluster worst, Set<String> deleted) {
+        if (deleted.contains(worst.cluster())) {
+            return "runbooks/cluster-deleted.md";
+        }
         if (worst.verdict() != Verdict.LOST) {
             return "runbooks/volumes-not-mounted.md";
         }

@@ -7,7 +7,8 @@ package cluster;
 public enum ProblemCode implements ReportCode {
     START_ORDER("these members must elect a leader before the others start",
             "start the newest quorum, wait for a leader, then start the rest"),
-    CLUSTER_UNSEEN("the cluster has no etcd volumes in this region", "check the account and region"),
+    CLUSTER_UNSEEN("the cluster has no etcd volumes in this region",
+            "check the account and region. If the cluster was deleted, see runbooks/cluster-deleted.md"),
     EVENTS_UNSEEN("no volumes found for the events etcd cluster",
             "unless the cluster spec omits events (kops creates it by default), check it explicitly: --etcd events"),
     MADE_ANEW("the quorum's volumes were recreated empty after the members had data; an S3 restore may have filled them",

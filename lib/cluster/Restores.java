@@ -206,6 +206,17 @@ public final class Restores {
         return Times.earliest(createdBy(restore), Trace::createdAt);
     }
 
+    /** The etcd clusters for which the restore created its first volume after this time. */
+    public Set<String> begunSince(String restore, Instant since) {
+        Set<String> etcds = new TreeSet<>();
+        List<Trace> created = createdBy(restore);
+        created.forEach(trace -> etcds.add(trace.of().etcd()));
+        created.stream()
+                .filter(trace -> !trace.createdAt().isAfter(since))
+                .forEach(trace -> etcds.remove(trace.of().etcd()));
+        return etcds;
+    }
+
     /**
      * The volumes that a resumed restore can reuse for this member, according to our tags. One in
      * the state error is omitted, so that it is replaced.

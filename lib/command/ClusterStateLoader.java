@@ -246,9 +246,7 @@ public record ClusterStateLoader(
     }
 
     public void checkRecycleBin(List<EtcdCluster> statuses, String cluster) {
-        if (statuses.stream()
-                .flatMap(e -> e.members().stream())
-                .noneMatch(m -> m.claims().isEmpty())) {
+        if (statuses.stream().noneMatch(ClusterStateLoader::lacksVolume)) {
             return;
         }
         try {
@@ -260,6 +258,11 @@ public record ClusterStateLoader(
         } catch (AwsFailure failure) {
             note(ProblemCode.BIN_UNREAD, "", failure.getMessage());
         }
+    }
+
+    private static boolean lacksVolume(EtcdCluster etcd) {
+        return etcd.members().isEmpty()
+                || etcd.members().stream().anyMatch(member -> member.claims().isEmpty());
     }
 
     private void reportDeleted(DeletedData data) {
@@ -316,6 +319,9 @@ public record ClusterStateLoader(
         Findings.of(statuses, scope.etcds(), index.facts()).forEach(report::add);
         ValueForms.ignoredTags(index, cluster).forEach(report::add);
         report.status().add(statuses);
+        if (index.volumes(cluster).isEmpty() && index.facts().nodes(cluster).isEmpty()) {
+            report.status().addDeleted(cluster);
+        }
         return statuses;
     }
 }

@@ -303,11 +303,10 @@ public abstract class ReportingCommand {
 
     private Outcome fail(Foreseen foreseen) {
         report.add(foreseen.problem());
-        if (report.next().isEmpty()) {
-            String heading = foreseen.problem().id().isEmpty() ? foreseen.problem().code() : foreseen.problem().id();
-            report.next(foreseen.outcome() == Outcome.REFUSED
-                    ? Launcher.readLine("docs/codes.md", heading, console.env())
-                    : foreseen.tryCommand());
+        if (foreseen.leavesDecision()) {
+            report.leaveDecision(foreseen.problem());
+        } else if (report.next().isEmpty()) {
+            report.next(foreseen.tryCommand());
         }
         console.error(foreseen.getMessage(), foreseen.tryCommand());
         isSaid = console.outIsTerminal() && console.errIsTerminal() && report.isOnly(foreseen);

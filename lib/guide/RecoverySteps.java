@@ -1,5 +1,6 @@
 package guide;
 
+import cluster.CommandWords;
 import cluster.Facts;
 import cluster.PlannedChange;
 import cluster.VolumeSummary;
@@ -11,11 +12,14 @@ import report.Launcher;
 import report.RecoverySection.WayStep;
 import report.Report;
 
+import restore.PendingSet;
+
 import sets.SetProof;
 import sets.SnapshotSet;
 
 import steps.CommandStep;
 import steps.NodeStep;
+import steps.PendingWait;
 import steps.PlanningState;
 import steps.Question;
 import steps.QuestionStep;
@@ -29,6 +33,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Reports the steps that lead to a healthy cluster. */
@@ -60,16 +65,32 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
                         Map.of(),
                         now);
         Recovery recovery = RecoveryPlanner.plan(state, done, RecoveryPlanner.MAX_STEPS);
-        List<Step> steps = new ArrayList<>(recovery.steps());
-        int shown = !steps.isEmpty() && steps.get(0) instanceof CommandStep.Save ? 2 : 1;
-        steps.stream().limit(shown).forEach(step -> report.next(line(step, cluster, store)));
-        recovery.aid().ifPresent(step -> report.next(line(step, cluster, store)));
-        recovery.followUp().ifPresent(steps::add);
-        report.recovery().addSteps(describe(steps, recovery.inQuestion(), cluster, store));
-        if (!steps.isEmpty()) {
+        List<Step> steps = recovery.steps();
+        Optional<PendingWait> wait = PendingWait.among(steps, state);
+        List<WayStep> way = new ArrayList<>();
+        if (wait.isPresent()) {
+            way.addAll(describe(wait.get().before(), List.of(), cluster, store));
+            way.add(describe(wait.get().pending()));
+        } else {
+            way.addAll(describe(steps, recovery.inQuestion(), cluster, store));
+        }
+        int due = !steps.isEmpty() && steps.get(0) instanceof CommandStep.Save ? 2 : 1;
+        way.stream().limit(due).forEach(step -> report.next(step.line()));
+        if (wait.isEmpty()) {
+            recovery.aid().ifPresent(step -> report.next(line(step, cluster, store)));
+            way.addAll(describe(recovery.followUp().stream().toList(), recovery.inQuestion(), cluster, store));
+        }
+        report.recovery().addSteps(way);
+        if (!way.isEmpty()) {
             report.recovery().recheck(line(recovery.recheck(), cluster, store));
         }
         return recovery;
+    }
+
+    private WayStep describe(PendingSet pending) {
+        String ids = CommandWords.quoted(pending.snapshots());
+        String line = "aws ec2 wait snapshot-completed --snapshot-ids " + ids;
+        return new WayStep(line + commands.awsOptions(), pending.advice(), Duration.ZERO);
     }
 
     public List<WayStep> describe(

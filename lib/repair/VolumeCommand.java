@@ -9,6 +9,7 @@ import change.ProposedPlan;
 
 import cluster.Facts;
 import cluster.PlannedChange;
+import cluster.ProblemCode;
 
 import guide.RecoverySteps;
 
@@ -22,7 +23,10 @@ import restore.Restore;
 import sets.SetProof;
 import sets.SnapshotSet;
 
+import steps.StopFirst;
+
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -47,12 +51,35 @@ public abstract class VolumeCommand extends PlannedCommand {
             Lookout lookout,
             ChangeMaker maker,
             Consumer<Ended> afterwards) {
+        Optional<StopFirst> stop = StopFirst.of(proposal, planner);
+        // The runbooks read this before they stop etcd.
+        stop.ifPresent(first -> report().count("ready_after_stop", first.helps() ? 1 : 0));
         return carryOut(
-                planOf(proposal),
+                planOf(stop.map(first -> withAdvice(proposal, first)).orElse(proposal)),
                 planner.andThen(VolumeCommand::planOf),
                 lookout,
                 maker,
-                afterwards);
+                afterwards.andThen(ended -> stop.ifPresent(this::suggest)));
+    }
+
+    /** The check of one volume cannot know which nodes must stop, or whether that is enough. */
+    private Proposal withAdvice(Proposal refused, StopFirst stop) {
+        String hint =
+                stop.helps()
+                        ? "stop etcd, but leave the nodes running: " + command(stop)
+                        : "do not stop etcd, because " + stop.obstacle();
+        return refused.withHint(ProblemCode.STILL_ATTACHED, hint);
+    }
+
+    private void suggest(StopFirst stop) {
+        if (stop.helps() && report().next().isEmpty()) {
+            report().next(command(stop));
+            report().next(commands().same(List.of()));
+        }
+    }
+
+    private String command(StopFirst first) {
+        return commands().onNodes(namedCluster(), first.stop().etcds(), first.stop().words());
     }
 
     private static ProposedPlan planOf(Proposal proposal) {

@@ -10,6 +10,7 @@ public final class Foreseen extends RuntimeException {
     private final Outcome outcome;
     private final transient Problem problem;
     private final String tryCommand;
+    private boolean leavesDecision;
 
     /** @param tryCommand a whole command line that helps */
     public Foreseen(Outcome outcome, ReportCode code, String error, String tryCommand) {
@@ -27,6 +28,16 @@ public final class Foreseen extends RuntimeException {
         this.outcome = outcome;
         this.problem = problem;
         this.tryCommand = tryCommand;
+    }
+
+    /** For a refusal that the command to try does not resolve. The report then ends in the problem's hint instead. */
+    public Foreseen leavingDecision() {
+        leavesDecision = true;
+        return this;
+    }
+
+    public boolean leavesDecision() {
+        return leavesDecision;
     }
 
     public Outcome outcome() {

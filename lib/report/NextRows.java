@@ -38,10 +38,10 @@ record NextRows(Report report, boolean isVerbose) {
     private List<Row> next() {
         List<Row> rows = new ArrayList<>();
         report.danger().ifPresent(danger -> rows.add(Row.comment("WARNING: " + danger.hint())));
-        rows.addAll(steps());
         report.recovery()
                 .rechecks()
                 .forEach(line -> rows.add(Row.commentedOut(line).and("After each step")));
+        rows.addAll(steps());
         List<String> other = new ArrayList<>(report.next());
         other.removeAll(report.undo());
         report.recovery().steps().forEach(step -> other.remove(step.line()));

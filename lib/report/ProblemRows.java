@@ -2,43 +2,129 @@ package report;
 
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.Reason;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What is wrong and what to do about it. What is wrong with several volumes is said once. */
-final class ProblemRows {
+/**
+ * What is wrong and what to do about it. What is wrong with several volumes is said once.
+ *
+ * @param isShort whether notes are said without what to do
+ */
+record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
     /** How a sentence about a member begins. */
     private static final Pattern MEMBER = Pattern.compile("(\\S+/\\S+) of ([^ :]+): (.*)");
 
     private static final Pattern UNDOES = Pattern.compile("--rollback|cancel_restore|delete-tags");
 
-    private ProblemRows() {}
+    /** A finding about more volumes than this names only their members. */
+    private static final int MOST_IDS = 4;
 
-    /**
-     * @param isShort whether notes are said without what to do
-     * @param areMany whether the problems are of several clusters
-     * @param undo the commands that would undo what this run did
-     */
-    static List<Row> of(
-            List<Problem> problems, boolean isShort, boolean areMany, List<String> undo) {
+    /** The line of {@code next} for a refusal that no command resolves. */
+    static String decision(Problem refusal) {
+        String advice = refusal.hint().isEmpty() ? refusal.summary() : refusal.hint();
+        if (hasCommand(advice)) {
+            advice = "decide whether to run the command in its hint";
+        }
+        return "# " + RowText.comment(refusal.code() + ": " + advice);
+    }
+
+    private static boolean hasCommand(String hint) {
+        return Advice.rows(hint).stream().anyMatch(row -> row.kind() == Row.Kind.COMMAND);
+    }
+
+    /** All findings, without the warning that precedes the next commands. */
+    List<Rows> except(Predicate<Problem> isShownElsewhere) {
+        List<Problem> problems = new ArrayList<>(problems());
+        problems.removeIf(isShownElsewhere);
+        return block(findings(problems), problems);
+    }
+
+    /** One finding for each of the most urgent codes. */
+    List<Rows> ofCodes(int most) {
+        List<Problem> problems = problems();
+        List<List<Problem>> findings = new ArrayList<>(findings(problems));
+        findings.sort(Comparator.comparing(finding -> urgency(finding.get(0))));
+        Set<String> codes = new HashSet<>();
+        findings.removeIf(finding -> !codes.add(finding.get(0).code()));
+        return block(findings.subList(0, Math.min(most, findings.size())), problems);
+    }
+
+    /** The first error comes first, then what endangers a recovery, then the rest by severity. */
+    private int urgency(Problem problem) {
+        if (report.failure().filter(problem::equals).isPresent()) {
+            return -2;
+        }
+        return problem.isDanger() ? -1 : problem.severity().ordinal();
+    }
+
+    private List<Rows> block(List<List<Problem>> findings, List<Problem> problems) {
+        List<Row> rows = new ArrayList<>(findings.stream().map(this::row).toList());
+        List<Problem> others = new ArrayList<>(problems);
+        findings.forEach(others::removeAll);
+        if (!others.isEmpty()) {
+            List<String> codes = others.stream().map(Problem::code).distinct().toList();
+            rows.add(Row.prose("More with --verbose: " + String.join(", ", codes)));
+        }
+        String title = findings.isEmpty() ? "" : "Details";
+        return rows.isEmpty() ? List.of() : List.of(new Rows(title, rows));
+    }
+
+    private List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>(report.problems());
+        report.danger().ifPresent(problems::remove);
+        problems.removeIf(p -> p.is(ProblemCode.SET_KEPT)); // The retention table shows these.
+        problems.removeIf(problem -> !isVerbose && isSaidElsewhere(problem));
+        return problems;
+    }
+
+    private boolean isSaidElsewhere(Problem problem) {
+        if (problem.is(Reason.Code.DUPLICATE_NAME)) {
+            return report.problems().stream()
+                    .filter(other -> other.is(Reason.Code.DUPLICATE_MEMBER))
+                    .anyMatch(other -> other.resource().contains(problem.resource()));
+        }
+        if (problem.is(ProblemCode.OVERRIDDEN) && !problem.resource().isEmpty()) {
+            // The row "Data loss" names each member whose volume is discarded.
+            return isShort && !report.recovery().points().isEmpty();
+        }
+        // The member's own line says that it has no volume.
+        return problem.is(Reason.Code.NO_VOLUME);
+    }
+
+    /** Whether it is only named: it is said each time, or of changes that were refused. */
+    private boolean isMinor(Problem problem) {
+        if (problem.is(ProblemCode.OVERRIDDEN)) {
+            return report.outcome() == Outcome.REFUSED;
+        }
+        boolean isGeneral = areMany() || isShort && problem.resource().isEmpty();
+        return isGeneral && problem.severity() == Problem.Severity.NOTE;
+    }
+
+    private boolean areMany() {
+        return report.clusters().size() > 1;
+    }
+
+    /** The problems that differ only in the member, in the order of their first ones. */
+    private List<List<Problem>> findings(List<Problem> problems) {
         Map<Problem, List<Problem>> alike = new LinkedHashMap<>();
         for (Problem problem : problems) {
-            alike.computeIfAbsent(common(problem), p -> new ArrayList<>()).add(problem);
+            if (isVerbose || !isMinor(problem)) {
+                alike.computeIfAbsent(common(problem), p -> new ArrayList<>()).add(problem);
+            }
         }
-        List<Row> rows = new ArrayList<>();
-        alike.forEach(
-                (common, all) -> {
-                    boolean isAlone = all.size() == 1;
-                    String of = isAlone || !areMany ? "" : " of " + common.resource();
-                    rows.add(row(isAlone ? all.get(0) : common, all, of, isShort, undo));
-                });
-        return rows;
+        return List.copyOf(alike.values());
     }
 
     /** The problem without the member that it is about. */
@@ -52,27 +138,56 @@ final class ProblemRows {
         return new Problem(problem.code(), problem.severity(), cluster, fault, problem.hint());
     }
 
-    private static Row row(
-            Problem said, List<Problem> all, String ofCluster, boolean isShort, List<String> undo) {
-        List<String> about = new ArrayList<>();
-        for (Problem problem : all) {
-            Matcher ofMember = MEMBER.matcher(problem.summary());
-            boolean isNamed = all.size() > 1 && ofMember.matches();
-            String member = isNamed ? ofMember.group(1) : "";
-            boolean isVolume = !problem.resource().equals(member);
-            about.add((member + (isVolume ? " " + problem.resource() : "")).strip());
-        }
+    private Row row(List<Problem> all) {
+        boolean isAlone = all.size() == 1;
+        Problem said = isAlone ? all.get(0) : common(all.get(0));
         String prefix = said.resource() + ": ";
         boolean isRepeated = said.summary().startsWith(prefix); // The head names it.
         String fault = said.summary().substring(isRepeated ? prefix.length() : 0);
         List<Row> below = new ArrayList<>(List.of(Row.prose(fault)));
-        boolean isImport = said.code().equals(ProblemCode.TERRAFORM.word());
-        if (!isShort || isImport || said.severity() != Problem.Severity.NOTE) {
-            Advice.rows(said.hint()).forEach(row -> below.add(disarmed(row, undo)));
+        if (showsHint(said)) {
+            Advice.rows(said.hint()).forEach(row -> below.add(disarmed(row, report.undo())));
         }
         String severity = said.severity().name().toLowerCase(Locale.ROOT);
         Row head = Row.of(Tone.of(said.severity()), severity).and(said.code());
-        return head.and(String.join(", ", about) + ofCluster).with(below);
+        if (isAlone) {
+            return head.and(said.resource()).with(below);
+        }
+        String ofCluster = areMany() ? " of " + said.resource() : "";
+        return head.and(subjects(all) + ofCluster).with(below);
+    }
+
+    private boolean showsHint(Problem problem) {
+        if (isInNext(problem)) {
+            return false;
+        }
+        boolean isNote = problem.severity() == Problem.Severity.NOTE;
+        return !isShort || !isNote || problem.is(ProblemCode.TERRAFORM);
+    }
+
+    private boolean isInNext(Problem problem) {
+        boolean isDecision = !hasCommand(problem.hint()) && report.next().contains(decision(problem));
+        boolean endsInNextCommand = report.next().stream().anyMatch(problem.hint()::endsWith);
+        return isDecision || problem.is(ProblemCode.STILL_ATTACHED) && endsInNextCommand;
+    }
+
+    /** Each member once, with its volumes. */
+    private String subjects(List<Problem> all) {
+        Map<String, Set<String>> volumes = new LinkedHashMap<>();
+        for (Problem problem : all) {
+            Matcher ofMember = MEMBER.matcher(problem.summary());
+            String member = ofMember.matches() ? ofMember.group(1) : "";
+            Set<String> ids = volumes.computeIfAbsent(member, any -> new LinkedHashSet<>());
+            ids.addAll(List.of(problem.resource().split(", ")));
+            ids.removeIf(id -> id.equals(member) || problem.summary().contains(id));
+        }
+        if (!isVerbose && volumes.values().stream().mapToInt(Set::size).sum() > MOST_IDS) {
+            return String.join(", ", volumes.keySet());
+        }
+        List<String> subjects = new ArrayList<>();
+        volumes.forEach(
+                (member, ids) -> subjects.add((member + " " + String.join(" and ", ids)).strip()));
+        return String.join(", ", subjects);
     }
 
     /** Comments out advice that would undo a change if it were pasted with its block. */

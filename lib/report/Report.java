@@ -50,6 +50,7 @@ public final class Report {
     private String restore = "";
     private Duration took = Duration.ZERO;
     private String qualifier = "";
+    private Optional<Problem> undecided = Optional.empty();
     private final Map<String, Object> summary = new LinkedHashMap<>();
     private final List<Problem> problems = new ArrayList<>();
     private final List<String> next = new ArrayList<>();
@@ -144,6 +145,11 @@ public final class Report {
         }
     }
 
+    /** Ends the report in the decision that this refusal needs, unless it has a next command. */
+    public synchronized void leaveDecision(Problem refusal) {
+        undecided = Optional.of(refusal);
+    }
+
     /** A comment can contain other people's text, in which a newline would begin a command. */
     static String pastable(String line) {
         return line.startsWith("# ") ? TerminalText.line(line) : line;
@@ -168,6 +174,9 @@ public final class Report {
     /** Replaces the names of runbooks and docs in the hints by their paths for this user. */
     public synchronized void locate(UnaryOperator<String> pathOf) {
         problems.replaceAll(problem -> located(problem, pathOf));
+        if (next.isEmpty()) {
+            undecided.ifPresent(refusal -> next(ProblemRows.decision(located(refusal, pathOf))));
+        }
     }
 
     private static Problem located(Problem problem, UnaryOperator<String> pathOf) {
@@ -185,7 +194,7 @@ public final class Report {
                 problems.stream().map(new ExpectedProblems(this)::restated).distinct().toList();
         problems.clear();
         problems.addAll(restated);
-        Danger.of(status.all()).ifPresent(this::add);
+        status.danger().ifPresent(this::add);
     }
 
     public synchronized Outcome outcome() {

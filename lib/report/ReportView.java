@@ -4,13 +4,14 @@ import cluster.EtcdCluster;
 import cluster.Generation;
 import cluster.Plural;
 import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.Snapshot;
 import cluster.Times;
 import cluster.Verdict;
 import cluster.Volume;
+
+import report.ChangeSection.Change;
 
 import sets.KeepUntil;
 import sets.SnapshotSet;
@@ -21,7 +22,6 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,6 +38,17 @@ public record ReportView(Report report, boolean isVerbose) {
     /** Of many sets, these are only counted. */
     private static final Set<SnapshotSet.Verdict> SOUND =
             EnumSet.of(SnapshotSet.Verdict.RESTORABLE, SnapshotSet.Verdict.PENDING);
+
+    /** The size of a report whose answer is no, without --verbose. */
+    private static final int MOST_LINES = 50;
+
+    private static final int COLUMNS = 80;
+
+    /** The account on stderr, and the verdict. */
+    private static final int HEAD_LINES = 2;
+
+    /** Error and Try on stderr. */
+    private static final int ERROR_LINES = 7;
 
     /** How many clusters are named in one line. */
     private static final int MOST_NAMES = 5;
@@ -98,6 +109,37 @@ public record ReportView(Report report, boolean isVerbose) {
 
     /** What was found and done. */
     public List<Rows> found() {
+        List<Rows> all = found(true, problems());
+        boolean isNo = report.outcome().exitCode() == Outcome.REFUSED.exitCode();
+        return isVerbose || !isNo || fits(all) ? all : shortened();
+    }
+
+    /**
+     * Shows one finding of each code, and then ever fewer codes. The volumes are the answer of a
+     * check, but only the background of a refusal, which therefore gives them up first.
+     */
+    private List<Rows> shortened() {
+        boolean isCheck = report.outcome() != Outcome.REFUSED;
+        int codes = (int) report.problems().stream().map(Problem::code).distinct().count();
+        List<List<Rows>> forms = new ArrayList<>();
+        for (int most = codes; most >= (isCheck ? 1 : codes); most--) {
+            forms.add(found(true, details().ofCodes(most)));
+        }
+        for (int most = codes; most >= Math.min(1, codes); most--) {
+            forms.add(found(false, details().ofCodes(most)));
+        }
+        return forms.stream().filter(this::fits).findFirst().orElse(forms.get(forms.size() - 1));
+    }
+
+    private boolean fits(List<Rows> found) {
+        List<Rows> screen = new ArrayList<>(first());
+        screen.addAll(found);
+        screen.addAll(next());
+        int above = report.outcome() == Outcome.REFUSED ? HEAD_LINES + ERROR_LINES : HEAD_LINES;
+        return above + RowText.height(screen, COLUMNS) <= MOST_LINES;
+    }
+
+    private List<Rows> found(boolean showsVolumes, List<Rows> problems) {
         List<Rows> found = new ArrayList<>();
         Set<String> changed = new TreeSet<>();
         report.changes().all().forEach(change -> changed.add(change.etcd()));
@@ -121,9 +163,9 @@ public record ReportView(Report report, boolean isVerbose) {
             String sets = "snapshot sets of " + Plural.of(sound.getValue(), "etcd cluster");
             found.add(Rows.of(counted(sets, Tone.of(sound.getKey()), sound.getKey().word())));
         }
-        found.addAll(clusters());
+        clusters().forEach(etcd -> found.add(showsVolumes ? etcd : headOf(etcd)));
         add(found, planned(), changes());
-        found.addAll(problems());
+        found.addAll(problems);
         if (!isShort() && !report.status().all().isEmpty() && report.sets().all().isEmpty()) {
             cannotProve(found);
         }
@@ -136,6 +178,10 @@ public record ReportView(Report report, boolean isVerbose) {
                 !report.recovery().points().isEmpty()
                         && set.verdict() == SnapshotSet.Verdict.RESTORABLE;
         return !isNamed && (changed.isEmpty() || changed.contains(set.etcd()));
+    }
+
+    private static Rows headOf(Rows block) {
+        return Rows.of(block.rows().get(0).with(List.of()));
     }
 
     private static void add(List<Rows> found, String title, List<Row> rows) {
@@ -246,7 +292,7 @@ public record ReportView(Report report, boolean isVerbose) {
         return areMany() && !isNamedAbove ? "of " + cluster : "";
     }
 
-    private static List<Row> member(EtcdCluster.Member member) {
+    private List<Row> member(EtcdCluster.Member member) {
         Row mark = member.counted() ? Row.of(Tone.GOOD, "ok") : Row.of(Tone.BAD, "--");
         Row named = mark.and(member.name());
         if (member.claims().isEmpty()) {
@@ -256,9 +302,14 @@ public record ReportView(Report report, boolean isVerbose) {
         for (EtcdCluster.Claim claim : member.claims()) {
             Row claimed = claim(claim);
             String[] place = claimed.cells().stream().map(Row.Cell::text).toArray(String[]::new);
-            rows.add(named.and(place).with(claimed.below()));
+            boolean isObvious = !isVerbose && member.claims().size() > 1 && isOnlyDuplicate(claim);
+            rows.add(named.and(place).with(isObvious ? List.of() : claimed.below()));
         }
         return rows;
+    }
+
+    private static boolean isOnlyDuplicate(EtcdCluster.Claim claim) {
+        return claim.reasons().stream().allMatch(r -> r.code() == Reason.Code.DUPLICATE_NAME);
     }
 
     private static Row claim(EtcdCluster.Claim claim) {
@@ -307,12 +358,21 @@ public record ReportView(Report report, boolean isVerbose) {
     }
 
     private List<Row> changes() {
+        List<Change> changes = new ArrayList<>(report.changes().all());
+        int all = changes.size();
+        changes.removeIf(change -> !isVerbose && change.status() == Change.Status.NOT_REACHED);
+        List<Row> rows = new ArrayList<>();
         if (report.changes().planId().isEmpty()) {
-            return ChangeRows.open(report.changes().all());
+            rows.addAll(ChangeRows.open(changes));
+        } else {
+            rows.addAll(isShort() ? ChangeRows.inShort(changes) : ChangeRows.planned(changes));
         }
-        return isShort()
-                ? ChangeRows.inShort(report.changes().all())
-                : ChangeRows.planned(report.changes().all());
+        // A refusal says that nothing was changed.
+        if (changes.size() < all && report.outcome() != Outcome.REFUSED) {
+            String left = Plural.of(all - changes.size(), "change");
+            rows.add(Row.prose("Not reached: " + left + ". Add --verbose to list them."));
+        }
+        return rows;
     }
 
     /** The problems, without the warning that precedes the next commands. */
@@ -321,40 +381,11 @@ public record ReportView(Report report, boolean isVerbose) {
     }
 
     public List<Rows> problemsExcept(Predicate<Problem> isShownElsewhere) {
-        List<Problem> problems = new ArrayList<>(report.problems());
-        problems.removeIf(isShownElsewhere);
-        report.danger().ifPresent(problems::remove);
-        problems.removeIf(p -> p.is(ProblemCode.SET_KEPT)); // The retention table shows these.
-        List<String> general = new ArrayList<>();
-        if (!isVerbose) {
-            // The member's own line says that it has no volume.
-            problems.removeIf(p -> p.code().equals(Reason.Code.NO_VOLUME.word()));
-        }
-        if (isShort() && !report.recovery().points().isEmpty()) {
-            // The row "Data loss" names each member whose volume is discarded.
-            String overridden = ProblemCode.OVERRIDDEN.word();
-            problems.removeIf(p -> p.code().equals(overridden) && !p.resource().isEmpty());
-        }
-        if (isShort() || areMany() && !isVerbose) {
-            problems.stream().filter(this::isGeneral).forEach(p -> general.add(p.code()));
-            problems.removeIf(this::isGeneral);
-        }
-        List<Row> rows =
-                new ArrayList<>(ProblemRows.of(problems, isShort(), areMany(), report.undo()));
-        String title = rows.isEmpty() ? "" : "Details";
-        if (!general.isEmpty()) {
-            rows.add(
-                    Row.prose(
-                            "More with --verbose: "
-                                    + String.join(", ", new LinkedHashSet<>(general))));
-        }
-        return rows.isEmpty() ? List.of() : List.of(new Rows(title, rows));
+        return details().except(isShownElsewhere);
     }
 
-    /** It is said each time, whatever the cluster, or of each of many clusters. */
-    private boolean isGeneral(Problem problem) {
-        return problem.severity() == Problem.Severity.NOTE
-                && (areMany() || problem.resource().isEmpty());
+    private ProblemRows details() {
+        return new ProblemRows(report, isVerbose, isShort());
     }
 
     /** It holds for every cluster, and would push the verdict off the screen. */

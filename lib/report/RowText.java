@@ -1,6 +1,7 @@
 package report;
 
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,13 @@ public final class RowText {
         this.out = out;
         this.colour = colour;
         this.width = width;
+    }
+
+    /** How many lines the blocks take on a terminal, which also wraps long commands. */
+    static int height(List<Rows> blocks, int width) {
+        StringWriter text = new StringWriter();
+        blocks.forEach(new RowText(new PrintWriter(text), false, width)::print);
+        return text.toString().lines().mapToInt(line -> 1 + (line.length() - 1) / width).sum();
     }
 
     /** The verdict, and what it is about. */

@@ -2,7 +2,9 @@ package report;
 
 import static report.Report.emptyAsNull;
 
+import cluster.Danger;
 import cluster.EtcdCluster;
+import cluster.Problem;
 import cluster.Reader;
 import cluster.Reason;
 import cluster.Volume;
@@ -11,13 +13,26 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** The status of the volumes of each etcd cluster: the field {@code etcd_clusters}. */
 public final class StatusSection {
     private final List<EtcdCluster> etcdClusters = new ArrayList<>();
+    private final Set<String> deleted = new HashSet<>();
 
     StatusSection() {}
+
+    /** Records that a kops cluster has neither etcd volumes nor control-plane nodes. */
+    public synchronized void addDeleted(String cluster) {
+        deleted.add(cluster);
+    }
+
+    synchronized Optional<Problem> danger() {
+        return Danger.of(etcdClusters, deleted);
+    }
 
     public synchronized void add(List<EtcdCluster> judged) {
         etcdClusters.addAll(judged);

@@ -1,7 +1,6 @@
 package restore;
 
 import cluster.Clusters;
-import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.Facts;
@@ -214,8 +213,8 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
                 ProblemCode.DISCARD_BEGUN,
                 restore,
                 etcd.etcd() + " of " + etcd.cluster() + ": " + ProblemCode.DISCARD_BEGUN.sentence(),
-                "roll it back: restore-volume --rollback "
-                        + CommandWords.quoted(restore)
+                "roll it back: "
+                        + Rollback.inWords(restore, etcd.etcd())
                         + ". Only if you accept losing all writes since its snapshot set,"
                         + " finish it by re-running the same command");
     }

@@ -54,6 +54,14 @@ public record Proposal(
         return new Proposal(kind, facts, cluster, plan, all, words, restore);
     }
 
+    /** A copy in which the refusals with this code have another hint. */
+    public Proposal withHint(ReportCode code, String hint) {
+        List<Problem> all = new ArrayList<>(refusals);
+        all.replaceAll(
+                old -> old.is(code) ? Problem.error(code, old.resource(), old.summary(), hint) : old);
+        return new Proposal(kind, facts, cluster, plan, all, words, restore);
+    }
+
     /** Whether the command is accepted and has something left to change. */
     public boolean wouldChange() {
         return refusals.isEmpty() && !plan.open(facts).isEmpty();

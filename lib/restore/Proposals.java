@@ -19,6 +19,7 @@ import sets.SetProof;
 import sets.SnapshotSet;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,10 @@ public final class Proposals {
         public static final Options NONE =
                 new Options(
                         Optional.empty(), VolumeSpec.Wish.NONE, Set.of(), set -> SetProof.UNREAD);
+
+        Options withoutInspections() {
+            return new Options(generation, wish, overrides, NONE.inspections);
+        }
     }
 
     private final QuorumJudgement judgement;
@@ -97,10 +102,16 @@ public final class Proposals {
         RestoreChoice choice = choice(etcds);
         Map<String, Set<String>> newest = choice.newestRestorable();
         if (newest.isEmpty()) {
-            return refused(Kind.RESTORE, choice.whyNoSet(), restoreCommand(etcds));
+            Problem why =
+                    pendingSet(choice.lost()).map(PendingSet::refusal).orElseGet(choice::whyNoSet);
+            return refused(Kind.RESTORE, why, restoreCommand(etcds));
         }
         String set = newest.keySet().iterator().next();
         Set<String> first = newest.get(set);
+        Optional<PendingSet> pending = pendingSet(first);
+        if (pending.isPresent()) {
+            return refused(Kind.RESTORE, pending.get().refusal(), restoreCommand(etcds));
+        }
         if (first.containsAll(choice.lost())) {
             return ofSet(choice, set, etcds, stage, List.of("--set", set));
         }
@@ -111,6 +122,32 @@ public final class Proposals {
         first.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
         words.addAll(List.of("--set", set));
         return ofSet(choice(first), set, first, stage, words);
+    }
+
+    /** The set that one of these lost etcd clusters would be restored from, were it completed. */
+    public Optional<PendingSet> pendingSet(Collection<String> etcds) {
+        if (sets.stream().flatMap(set -> set.snapshots().stream()).noneMatch(Snapshot::isPending)) {
+            return Optional.empty();
+        }
+        // A pending snapshot cannot be read, so both choices go by tags and times.
+        Options unread = options.withoutInspections();
+        List<SnapshotSet> completed = sets.stream().map(SnapshotSet::onceCompleted).toList();
+        for (String etcd : etcds) {
+            Optional<String> now = newestRestorable(sets, etcd, unread);
+            Optional<String> later = newestRestorable(completed, etcd, unread);
+            if (later.isPresent() && !later.equals(now)) {
+                return sets.stream()
+                        .filter(set -> set.set().equals(later.get()) && set.etcd().equals(etcd))
+                        .findFirst()
+                        .map(set -> new PendingSet(set, now));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> newestRestorable(List<SnapshotSet> among, String etcd, Options with) {
+        RestoreChoice choice = new RestoreChoice(judgement, among, Set.of(etcd), with);
+        return choice.newestRestorable().keySet().stream().findFirst();
     }
 
     /**

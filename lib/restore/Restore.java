@@ -14,6 +14,7 @@ import cluster.Reason;
 import cluster.Restores;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Trace;
 import cluster.Volume;
 import cluster.VolumeName;
 
@@ -215,8 +216,8 @@ public final class Restore {
                 volume.id(),
                 volume.id()
                         + " was already restored from this snapshot set and keeps its later writes",
-                "to restore it again, first run: restore-volume --rollback "
-                        + CommandWords.quoted(id()));
+                "to restore it again, first run: "
+                        + Rollback.inWords(id(), Trace.of(volume).of().etcd()));
     }
 
     /**

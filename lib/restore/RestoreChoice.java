@@ -171,7 +171,8 @@ final class RestoreChoice {
      */
     Problem whyNoSet() {
         List<String> seen = statuses.stream().map(EtcdCluster::etcd).toList();
-        if (!seen.containsAll(List.of("main", "events")) || !lost().isEmpty()) {
+        boolean isAnyUnseen = selected.isEmpty() && !seen.containsAll(List.of("main", "events"));
+        if (isAnyUnseen || !lost().isEmpty()) {
             return Problem.error(
                     ProblemCode.NO_RESTORABLE_SET,
                     cluster,
@@ -181,7 +182,10 @@ final class RestoreChoice {
         return Problem.error(
                 ProblemCode.NOTHING_LOST,
                 cluster,
-                "no etcd cluster of " + cluster + " has lost quorum",
+                "no %s of %s has lost quorum"
+                        .formatted(
+                                selected.isEmpty() ? "etcd cluster" : "selected etcd cluster",
+                                cluster),
                 isAtRisk
                         ? "correct the tags before a node restarts: fix-tags"
                         : goingBackTo("NAME"));

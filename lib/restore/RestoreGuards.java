@@ -436,8 +436,8 @@ final class RestoreGuards {
                         + request.restore()
                         + " began",
                 !creator.isEmpty()
-                        ? "roll that restore back first: restore-volume --rollback "
-                                + CommandWords.quoted(creator)
+                        ? "roll that restore back first: "
+                                + Rollback.inWords(creator, request.etcd())
                         : "use a snapshot set taken since then");
     }
 }

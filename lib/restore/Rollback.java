@@ -1,5 +1,6 @@
 package restore;
 
+import cluster.CommandWords;
 import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Ledger;
@@ -15,11 +16,13 @@ import cluster.VolumeName;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Rolls back a restore. First every new volume loses its discovery tags, then every old volume gets
@@ -91,6 +94,21 @@ public final class Rollback {
             return EtcdTag.isOn(trace.volume());
         }
         return trace.hasDiscoveryTag() || !trace.isRolledBack();
+    }
+
+    /**
+     * The options that roll a restore back. etcd clusters that are restored from one snapshot set
+     * share the restore's name, even days apart, so the name alone would roll back all of them.
+     */
+    public static List<String> options(String restore, Collection<String> etcds) {
+        List<String> words = new ArrayList<>(List.of("--rollback", restore));
+        new TreeSet<>(etcds).forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
+        return words;
+    }
+
+    /** The command for a hint. */
+    static String inWords(String restore, String etcd) {
+        return "restore-volume " + CommandWords.quoted(options(restore, List.of(etcd)));
     }
 
     Ledger ledger() {

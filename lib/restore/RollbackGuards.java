@@ -121,8 +121,8 @@ final class RollbackGuards {
         return trace.createdBy().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "first roll back the restore that created it: restore-volume --rollback "
-                                + CommandWords.quoted(trace.createdBy()));
+                        "first roll back the restore that created it: "
+                                + Rollback.inWords(trace.createdBy(), trace.of().etcd()));
     }
 
     private void checkNewVolume(Trace created) {
@@ -135,7 +135,8 @@ final class RollbackGuards {
                     ProblemCode.LATER_RESTORE,
                     created.volume().id(),
                     description + " was retired by restore " + created.retiredBy(),
-                    "roll back that restore first");
+                    "roll back that restore first: "
+                            + Rollback.inWords(created.retiredBy(), created.of().etcd()));
         }
     }
 

@@ -6,6 +6,7 @@
 //SOURCES MissingMember.java
 //SOURCES NewVolumes.java
 //SOURCES NodeZones.java
+//SOURCES PendingSet.java
 //SOURCES PredictedStatus.java
 //SOURCES Proposal.java
 //SOURCES Proposals.java

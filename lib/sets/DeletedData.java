@@ -41,11 +41,20 @@ public record DeletedData(Deleted deleted, String etcd, String member, boolean i
             }
         }
         for (Deleted deleted : bin) {
+            Optional<Membership> of = Optional.ofNullable(records.get(deleted.id())).flatMap(SnapshotRecord::membership);
+            if (of.isPresent() && hasNoMembers(of.get().etcd(), judged)) {
+                found.add(new DeletedData(deleted, of.get().etcd(), of.get().member(), true));
+            }
             if (deleted.description().startsWith(SnapshotTags.description(cluster, ""))) {
                 found.add(new DeletedData(deleted, "", "", true));
             }
         }
         return found;
+    }
+
+    /** Once all volumes are deleted, only the snapshots name the members. */
+    private static boolean hasNoMembers(String etcd, List<EtcdCluster> judged) {
+        return judged.stream().anyMatch(each -> each.etcd().equals(etcd) && each.members().isEmpty());
     }
 
     public String id() {

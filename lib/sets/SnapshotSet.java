@@ -112,9 +112,17 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
     /** Whether a restore could bring a quorum back, even if the other members have no snapshot. */
     public boolean hasCompletedQuorum() {
         long members = parts.stream()
-                .filter(p -> p.snapshot.isCompleted() && !SnapshotRecord.isMaybeEmpty(p.snapshot) && !SnapshotRecord.hidesItsAge(p.snapshot))
+                .filter(p -> p.snapshot.isCompleted())
+                .filter(p -> !SnapshotRecord.isMaybeEmpty(p.snapshot) && !SnapshotRecord.hidesItsAge(p.snapshot))
                 .map(Part::member).filter(membersExpected::contains).distinct().count();
         return members >= quorum() && !isMarked();
+    }
+
+    /** The set as it will be if EC2 completes its pending snapshots. */
+    public SnapshotSet onceCompleted() {
+        List<Part> completed = parts.stream()
+                .map(p -> p.snapshot.isPending() ? new Part(p.member, p.zone, p.snapshot.inState("completed")) : p).toList();
+        return new SnapshotSet(set, cluster, etcd, membersExpected, completed);
     }
 
     public SnapshotSet withoutFailed() {

@@ -33,10 +33,7 @@ public record Recovery(
         return steps.stream()
                 .filter(step -> !(step instanceof CommandStep.Save))
                 .findFirst()
-                .filter(
-                        step ->
-                                !(step instanceof QuestionStep asked)
-                                        || asked.question().asksForBackup())
+                .filter(step -> !(step instanceof QuestionStep) || step.asksForBackup())
                 .isPresent();
     }
 }

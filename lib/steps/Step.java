@@ -41,6 +41,11 @@ public sealed interface Step permits CommandStep, NodeStep, QuestionStep {
                                         && point.loss() != RecoveryPoint.DataLoss.NONE);
     }
 
+    /** Whether it is a question that arises because no snapshot set can be restored. */
+    default boolean asksForBackup() {
+        return this instanceof QuestionStep asked && asked.question().asksForBackup();
+    }
+
     /** Whether etcd is stopped and its volumes are detached when the step ends. */
     default boolean leavesEtcdStopped() {
         return false;

@@ -271,7 +271,8 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                 lines.add(commands().same(List.of("--token", copy.copy().token())));
             }
             lines.forEach(report()::next);
-            throw refuse(refusals, lines.isEmpty() ? commands().same(List.of()) : lines.get(0));
+            throw refuse(refusals, lines.isEmpty() ? commands().same(List.of()) : lines.get(0))
+                    .leavingDecision();
         }
         choice.newerBackups().forEach((etcd, backup) -> report().add(newer(backup, choice)));
         try {

@@ -151,7 +151,7 @@ class PrintedRemediesTest {
                             .mustEnd("refused", 20);
             String node = Worlds.instanceId(Worlds.CLUSTER, "c");
             assertTrue(
-                    refused.out().contains("commands.sh; ETCD=events stop_etcd " + node),
+                    refused.next().get(0).matches(".*ETCD=events .*commands.sh stop_etcd " + node),
                     refused.out());
             assertFalse(refused.out().contains("stop-instances"), refused.out());
         }

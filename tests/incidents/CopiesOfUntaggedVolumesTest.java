@@ -80,6 +80,13 @@ class CopiesOfUntaggedVolumesTest {
     }
 
     @Test
+    void the_question_is_asked_for_one_member_at_a_time() {
+        String shown = tool.onTerminal().fixTags().shown();
+        assertTrue(shown.lines().count() <= 50, shown);
+        assertEquals(2, shown.lines().filter(line -> line.contains("fix-tags --cluster")).count(), shown);
+    }
+
+    @Test
     void every_printed_command_is_accepted_and_only_plans() {
         List<String> printed = printed("--volume");
         assertEquals(12, printed.size(), printed.toString());
@@ -204,7 +211,7 @@ class CopiesOfUntaggedVolumesTest {
 
     /** The options of the printed fix-tags commands. The harness adds the region and endpoint. */
     private List<String> printed(String option) {
-        return tool.fixTags("-o", "table")
+        return tool.fixTags("-o", "table", "--verbose")
                 .out()
                 .lines()
                 .map(String::strip)

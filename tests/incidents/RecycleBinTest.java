@@ -61,6 +61,19 @@ class RecycleBinTest {
     }
 
     @Test
+    void the_check_of_a_deleted_cluster_looks_in_the_bin_and_names_its_runbook() throws Exception {
+        List<String> volumes = LOST.volumes().stream().map(World.Volume::id).sorted().toList();
+        assertTrue(new Harness(cloud.endpoint()).verify().out().contains("runbooks/quorum-lost.md"));
+        for (String volume : volumes) {
+            delete("Volume", volume);
+        }
+        Harness.Ran ran = new Harness(cloud.endpoint()).verify("--cluster", Worlds.CLUSTER).mustEnd("lost", 20);
+        assertEquals(volumes, ofTheBin(ran).stream().map(found -> found.split(" ")[1]).sorted().toList());
+        assertTrue(ran.out().contains("Runbook: runbooks/cluster-deleted.md"), ran.out());
+        assertEquals(-1, ran.out().indexOf("quorum-lost.md"), ran.out());
+    }
+
+    @Test
     void a_deleted_snapshot_of_a_set_is_named() throws Exception {
         Harness harness = new Harness(cloud.endpoint());
         harness.snapshotAll("--set", "tonight", "--no-wait");

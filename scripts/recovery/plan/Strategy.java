@@ -160,11 +160,7 @@ public record Strategy(
 
     /** Whether the steps end by asking for a backup, because no snapshot set can be restored. */
     public boolean asksForBackup() {
-        return volumeSteps().stream().anyMatch(Strategy::asksForBackup);
-    }
-
-    private static boolean asksForBackup(Step step) {
-        return step instanceof QuestionStep asked && asked.question().asksForBackup();
+        return volumeSteps().stream().anyMatch(Step::asksForBackup);
     }
 
     /** The latest comparison of the S3 backup with the survivors, in this plan or before it. */

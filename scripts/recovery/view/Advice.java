@@ -19,6 +19,8 @@ import report.Launcher;
 import report.Outcome;
 import report.Report;
 
+import restore.Rollback;
+
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.Doubt;
@@ -47,6 +49,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -472,10 +475,10 @@ public record Advice(
         Restores restores = Ledger.of(run.now().facts(), cluster()).restores();
         Instant since = run.record().startedAt().minus(CLOCK_SKEW);
         for (String name : restores.standing()) {
-            if (restores.begunAt(name).filter(since::isBefore).isPresent()) {
-                List<String> words =
-                        List.of("restore-volume", "--cluster", cluster(), "--rollback", name);
-                report.undo(commands.withStore(words));
+            Set<String> etcds = restores.begunSince(name, since);
+            if (!etcds.isEmpty()) {
+                List<String> command = List.of("restore-volume", "--cluster", cluster());
+                report.undo(commands.of(command, Rollback.options(name, etcds), store));
             }
         }
     }

@@ -1,0 +1,45 @@
+package restore;
+
+import cluster.CommandWords;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+
+import sets.SnapshotSet;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The snapshot set with the latest data of an etcd cluster, while EC2 is still completing it. EC2
+ * needs no source volume for that, so the set is worth waiting for even if the volumes are gone.
+ *
+ * @param older the latest set that is restorable now
+ */
+public record PendingSet(SnapshotSet set, Optional<String> older) {
+    /** The ids of the snapshots to wait for. */
+    public List<String> snapshots() {
+        return set.snapshots().stream().filter(Snapshot::isPending).map(Snapshot::id).toList();
+    }
+
+    /** Why to wait, and the alternative. */
+    public String advice() {
+        String wait =
+                "wait for snapshot set %s, which has the latest data of %s"
+                        .formatted(set.set(), set.etcd());
+        return older.map(name -> wait + ". " + alternative(name)).orElse(wait);
+    }
+
+    private String alternative(String name) {
+        return "Only if it does not complete, give up its writes with restore-volume "
+                + CommandWords.quoted(List.of("--etcd", set.etcd(), "--set", name));
+    }
+
+    Problem refusal() {
+        return Problem.error(
+                ProblemCode.SNAPSHOT_NOT_COMPLETED,
+                set.set(),
+                "the latest snapshot set of " + set.etcd() + " is still pending",
+                advice());
+    }
+}

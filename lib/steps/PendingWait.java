@@ -1,0 +1,41 @@
+package steps;
+
+import cluster.EtcdCluster;
+
+import restore.PendingSet;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Ends the steps that an operator takes by hand with a wait, if they would go on to restore older
+ * data than that of a pending snapshot set. recover waits for such a set by itself.
+ *
+ * @param before the steps that need not wait
+ */
+public record PendingWait(List<Step> before, PendingSet pending) {
+    public static Optional<PendingWait> among(List<Step> steps, PlanningState state) {
+        if (steps.isEmpty()) {
+            return Optional.empty();
+        }
+        PlanBuilder plan = new PlanBuilder(state);
+        for (int n = 0; n < steps.size(); n++) {
+            Step step = steps.get(n);
+            List<String> etcds =
+                    plan.selected().stream()
+                            .map(EtcdCluster::etcd)
+                            .filter(etcd -> step.restoresQuorum(etcd) || step.asksForBackup())
+                            .toList();
+            Optional<PendingSet> pending = plan.proposals().pendingSet(etcds);
+            if (pending.isPresent()) {
+                return Optional.of(new PendingWait(untilStop(steps.subList(0, n)), pending.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The API may be up, and must not stay down for as long as EC2 takes. */
+    private static List<Step> untilStop(List<Step> steps) {
+        return steps.stream().takeWhile(step -> !step.leavesEtcdStopped()).toList();
+    }
+}
