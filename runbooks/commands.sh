@@ -468,6 +468,32 @@ as_planned() { # report
     jq -nr 'input | [(.sets[0].set // empty | "--set", .), "--yes", "--plan", .plan_id // "none"] | join(" ")' "$1" || echo "--plan none"
 }
 
+# Succeeds if this restore-volume or fix-tags command has changes to make, now or once etcd is stopped. Otherwise prints why not.
+check_plan() ( # command...
+    folder=$(mktemp -d) || exit
+    trap 'rm -r "$folder"' EXIT
+    "$@" -o table --report "$folder/report" >"$folder/table" 2>&1
+    # Without a name, the plan would use the latest snapshot set, which may have the unwanted data.
+    unnamed=$(jq -r '.problems[] | select(.code == "SET_NOT_NAMED") | .summary, .hint' "$folder/report" 2>/dev/null)
+    if [ -n "$unnamed" ]; then
+        printf '%s\n' "$unnamed" 'Put its name into SET. Nothing was stopped' >&2 && exit 1
+    fi
+    if ! jq -ne 'input | .outcome == "planned" or .summary.ready_after_stop == 1' "$folder/report" >/dev/null 2>&1; then
+        cat "$folder/table" && echo 'There is no plan to apply. Nothing was stopped' >&2 && exit 1
+    fi
+    echo 'A plan exists'
+)
+
+# Fails for a node whose etcd volumes all work, because stopping it by mistake can cost the quorum.
+check_failed() ( # node...
+    are_named "$@" || exit
+    for node; do
+        probed=$(call_node "$node" probe_volumes) || exit
+        printf '%s\n' "$probed" | grep -v -E ' (works|slow)$' && continue
+        echo "$node has no failed etcd volume. Nothing was stopped" >&2 && exit 1
+    done
+)
+
 # Sets LOST to the etcd clusters for which this plan makes volumes, LIVING to the nodes of their other members, and NODE to the node
 # that is to take the volumes: one in their zone that holds none of these etcd clusters.
 read_plan() { # report of verify-quorum-volumes, report with the plan

@@ -125,6 +125,21 @@ class RunbookSequencesTest {
     }
 
     @Test
+    void the_rollback_of_events_leaves_main_on_its_restored_volumes() throws Exception {
+        type(". runbooks/commands.sh");
+        for (String etcd : List.of("main", "events")) {
+            restoreByHand("SET=night-1 DISCARD=--discard-survivors ETCDS=" + etcd, false);
+            type("mv \"$EVIDENCE/3-restore.json\" \"$EVIDENCE/$ETCDS.json\"");
+        }
+        section("roll-back-a-restore", "Procedure").forEach(block -> type(block.text()));
+        type("echo \"$RESTORE of $ETCDS\"", "night-1.1 of events");
+        type(section("roll-back-a-restore", "Start etcd again").get(0).text());
+        type("on_any_node etcdctl get " + SHOP, "before the snapshots");
+        type("./jbang verify-quorum-volumes | jq -r .outcome", "healthy");
+        follow("in-turn", "tests/rehearsal/incidents/bad-data.sh");
+    }
+
+    @Test
     void the_bad_data_of_a_single_member_is_replaced_by_the_same_procedure() throws Exception {
         type(". runbooks/commands.sh");
         restoreByHand(

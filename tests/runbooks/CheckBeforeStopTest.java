@@ -1,0 +1,105 @@
+package runbooks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import disk.NoDisks;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import practice.Cloud;
+import practice.CommandRunner;
+import practice.PracticeFixture;
+import practice.World;
+import practice.Worlds;
+
+import support.Processes;
+import support.RestoreFixture;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** A runbook checks its values, and that a plan exists, before it stops etcd. */
+class CheckBeforeStopTest {
+    private static final Pattern BLOCK = Pattern.compile("(?s)```(?:sh|shell)\n(.*?)```");
+    private static final Pattern STOP = Pattern.compile("\\b(stop_etcd|cancel_restore)\\b");
+    private static final Pattern CHECKED =
+            Pattern.compile("(?m)^(check_plan|check_failed|pending_restores) (.*\n  )+.*(stop_etcd|cancel_restore)");
+
+    @TempDir private Path folder;
+
+    @Test
+    void every_stop_depends_on_a_check() {
+        List<String> unchecked = new ArrayList<>();
+        for (RunbookPage page : RunbookPage.all().filter(RunbookPage::isForIncidents).toList()) {
+            BLOCK.matcher(String.join("\n", page.lines()))
+                    .results()
+                    .map(MatchResult::group)
+                    .filter(STOP.asPredicate().and(CHECKED.asPredicate().negate()))
+                    .forEach(block -> unchecked.add(page.name()));
+        }
+
+        // An etcd that has lost its data must stop before it accepts writes, whatever follows.
+        assertEquals(List.of("runbooks/restore-troubleshooting.md"), unchecked);
+    }
+
+    /** Runs the page's own step against a healthy cluster, up to the stop. */
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({
+        "manual-restore, SET= DISCARD=--discard-survivors, false, Latest first: s1",
+        "manual-restore, SET=s2 DISCARD=--discard-survivors, false, NO_SNAPSHOT",
+        "manual-restore, SET=s1 DISCARD=, false, LIVE_QUORUM",
+        "manual-restore, SET=s1 DISCARD=--discard-survivors, true, A plan exists",
+        "roll-back-a-restore, RESTORE=s1.1, false, UNKNOWN_RUN"
+    })
+    void nothing_is_stopped_without_a_plan(String page, String values, boolean stops, String said)
+            throws Exception {
+        assumeTrue(PracticeFixture.isInstalled("jq"), "jq is not installed");
+        String step =
+                RunbookPage.read("runbooks/" + page + ".md").section("Procedure").stream()
+                        .map(RunbookPage.Block::text)
+                        .filter(STOP.asPredicate())
+                        .findFirst()
+                        .orElseThrow()
+                        .replaceFirst("(?s)sh runbooks/commands.sh stop_etcd.*", "echo STOPPED");
+        World world = RestoreFixture.withSet(Worlds.named("three-masters"));
+        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick().disks(NoDisks.unreadable()))) {
+            Map<String, String> settings = new CommandRunner(cloud, world, Map.of()).settings();
+            String export = "export KOPS_CLUSTER_NAME=" + Worlds.CLUSTER + "; ETCDS=main ";
+
+            List<String> commands = List.of(". runbooks/commands.sh", export + values, step);
+            List<String> shown = RunbookShell.run(commands, settings, folder).answers().get(2);
+
+            assertEquals(stops, shown.contains("STOPPED"), shown.toString());
+            assertTrue(shown.toString().contains(said), shown.toString());
+        }
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({"read_only, 0", "works, 1", "slow, 1"})
+    void a_node_whose_volumes_work_is_not_taken_for_a_failed_one(String probed, int code)
+            throws Exception {
+        StubShell shell = new StubShell(folder);
+        shell.program("aws", "for word; do case $word in i-*) echo $word ;; esac; done");
+        shell.ssh(
+                "echo vol-1 works; case $1 in i-1) echo vol-2 io_errors ;; *) echo vol-2 "
+                        + probed
+                        + " ;; esac");
+
+        Processes.Ended ended = shell.run("sh -c", "check_failed i-1 i-2");
+
+        assertEquals(code, ended.code(), ended.err());
+        assertEquals(code == 1, ended.err().contains("i-2 has no failed etcd volume"), ended.err());
+    }
+}
