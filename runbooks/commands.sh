@@ -484,13 +484,15 @@ check_plan() ( # command...
     echo 'A plan exists'
 )
 
-# Fails for a node whose etcd volumes all work, because stopping it by mistake can cost the quorum.
+# Fails for a node whose volume of this etcd cluster works, because stopping it by mistake can cost the quorum.
 check_failed() ( # node...
     are_named "$@" || exit
     for node; do
-        probed=$(call_node "$node" probe_volumes) || exit
-        printf '%s\n' "$probed" | grep -v -E ' (works|slow)$' && continue
-        echo "$node has no failed etcd volume. Nothing was stopped" >&2 && exit 1
+        volumes=$(attached_volumes "$node") && probed=$(call_node "$node" probe_volumes) || exit
+        for volume in $volumes; do
+            printf '%s\n' "$probed" | grep -q -x -F -e "$volume works" -e "$volume slow" || continue
+            echo "The ${ETCD:-main} volume of $node, $volume, has not failed. Nothing was stopped" >&2 && exit 1
+        done
     done
 )
 

@@ -276,13 +276,16 @@ public final class RestoreVolume extends VolumeCommand {
     /** The latest set was probably taken after the damage. It is proposed only for a lost quorum, with this warning. */
     private void askForSet(Proposal proposal, List<SnapshotSet> sets) {
         List<String> restorable = sets.stream().filter(SnapshotSet::hasCompletedQuorum).map(SnapshotSet::set).distinct().limit(5).toList();
+        if (restorable.isEmpty()) {
+            return;
+        }
         String why = "--discard-survivors needs a snapshot set by name, because the latest one may have the unwanted data";
         String hint = "choose one from before the damage with --set. Latest first: " + String.join(", ", restorable);
-        if (proposal.isRefusedFor(ProblemCode.NOTHING_LOST) && !restorable.isEmpty()) {
+        if (proposal.isRefusedFor(ProblemCode.NOTHING_LOST, ProblemCode.SNAPSHOT_NOT_COMPLETED)) {
             throw refuse(List.of(Problem.error(ProblemCode.SET_NOT_NAMED, cluster, why, hint)),
                     commands().withStore(List.of("list-snapshots", "--cluster", cluster))).leavingDecision();
         }
-        if (restorable.size() > 1) {
+        if (restorable.size() > 1 || !proposal.refusals().isEmpty()) {
             report().add(Problem.warning(ProblemCode.SET_NOT_NAMED, cluster, why, hint));
         }
     }
@@ -446,7 +449,9 @@ public final class RestoreVolume extends VolumeCommand {
                 report().undo(problem.hint());
             }
         }
-        List<String> rollback = Rollback.options(restore.id(), done.stream().map(PlannedChange::etcd).toList());
+        // Without --etcd, the restore also includes etcd clusters that were restored from the set earlier.
+        List<String> etcds = scope().etcds().isEmpty() ? done.stream().map(PlannedChange::etcd).toList() : restore.etcds();
+        List<String> rollback = Rollback.options(restore.id(), etcds);
         report().undo(commands().of(List.of("restore-volume", "--cluster", cluster), rollback, commands().stateStore()));
     }
 

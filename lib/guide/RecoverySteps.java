@@ -66,7 +66,7 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
                         now);
         Recovery recovery = RecoveryPlanner.plan(state, done, RecoveryPlanner.MAX_STEPS);
         List<Step> steps = recovery.steps();
-        Optional<PendingWait> wait = PendingWait.among(steps, state);
+        Optional<PendingWait> wait = PendingWait.among(steps, state).filter(this::isWanted);
         List<WayStep> way = new ArrayList<>();
         if (wait.isPresent()) {
             way.addAll(describe(wait.get().before(), List.of(), cluster, store));
@@ -85,6 +85,12 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
             report.recovery().recheck(line(recovery.recheck(), cluster, store));
         }
         return recovery;
+    }
+
+    /** An operator who names another set has decided not to wait. */
+    private boolean isWanted(PendingWait wait) {
+        List<String> named = commands.invocation().given().getOrDefault("--set", List.of());
+        return named.isEmpty() || named.contains(wait.pending().set().set());
     }
 
     private WayStep describe(PendingSet pending) {

@@ -31,6 +31,20 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
     /** A finding about more volumes than this names only their members. */
     private static final int MOST_IDS = 4;
 
+    /** Each of these needs its own remedy, or etcd-manager discards the data at its start. */
+    private static final ProblemCode[] OF_EACH_STORE = {
+        ProblemCode.MARKER_MISSING, ProblemCode.MARKER_EMPTY, ProblemCode.COMMAND_WAITING
+    };
+
+    /** These say where the latest data is, or how it can still be lost. */
+    private static final ProblemCode[] OF_LATEST_DATA = {
+        ProblemCode.IN_RECYCLE_BIN,
+        ProblemCode.KEY_UNUSABLE,
+        ProblemCode.MADE_ANEW,
+        ProblemCode.NEWEST_SET,
+        ProblemCode.NEWEST_WAY_BACK
+    };
+
     /** The line of {@code next} for a refusal that no command resolves. */
     static String decision(Problem refusal) {
         String advice = refusal.hint().isEmpty() ? refusal.summary() : refusal.hint();
@@ -51,22 +65,30 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
         return block(findings(problems), problems);
     }
 
-    /** One finding for each of the most urgent codes. */
-    List<Rows> ofCodes(int most) {
+    /** The essential findings, and one finding each for this many other codes, errors first. */
+    List<Rows> shortened(int otherCodes) {
         List<Problem> problems = problems();
         List<List<Problem>> findings = new ArrayList<>(findings(problems));
-        findings.sort(Comparator.comparing(finding -> urgency(finding.get(0))));
+        findings.sort(Comparator.comparing(finding -> finding.get(0).severity()));
         Set<String> codes = new HashSet<>();
-        findings.removeIf(finding -> !codes.add(finding.get(0).code()));
-        return block(findings.subList(0, Math.min(most, findings.size())), problems);
+        List<List<Problem>> shown = new ArrayList<>();
+        int room = otherCodes;
+        for (List<Problem> finding : findings) {
+            Problem first = finding.get(0);
+            boolean isNew = codes.add(first.code()) || first.is(OF_EACH_STORE);
+            if (isNew && isEssential(first)) {
+                shown.add(finding);
+            } else if (isNew && room > 0) {
+                shown.add(finding);
+                room--;
+            }
+        }
+        return block(shown, problems);
     }
 
-    /** The first error comes first, then what endangers a recovery, then the rest by severity. */
-    private int urgency(Problem problem) {
-        if (report.failure().filter(problem::equals).isPresent()) {
-            return -2;
-        }
-        return problem.isDanger() ? -1 : problem.severity().ordinal();
+    private boolean isEssential(Problem problem) {
+        boolean isFirstError = report.failure().filter(problem::equals).isPresent();
+        return isFirstError || problem.is(OF_EACH_STORE) || problem.is(OF_LATEST_DATA);
     }
 
     private List<Rows> block(List<List<Problem>> findings, List<Problem> problems) {
@@ -158,17 +180,24 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
     }
 
     private boolean showsHint(Problem problem) {
-        if (isInNext(problem)) {
+        if (isDecision(problem)) {
             return false;
+        }
+        if (problem.is(ProblemCode.STILL_ATTACHED) && !isVerbose) {
+            return isFirstWithHint(problem) && report.next().stream().noneMatch(problem.hint()::endsWith);
         }
         boolean isNote = problem.severity() == Problem.Severity.NOTE;
         return !isShort || !isNote || problem.is(ProblemCode.TERRAFORM);
     }
 
-    private boolean isInNext(Problem problem) {
-        boolean isDecision = !hasCommand(problem.hint()) && report.next().contains(decision(problem));
-        boolean endsInNextCommand = report.next().stream().anyMatch(problem.hint()::endsWith);
-        return isDecision || problem.is(ProblemCode.STILL_ATTACHED) && endsInNextCommand;
+    private boolean isDecision(Problem problem) {
+        return !hasCommand(problem.hint()) && report.next().contains(decision(problem));
+    }
+
+    private boolean isFirstWithHint(Problem problem) {
+        return report.problems().stream()
+                .takeWhile(other -> !other.equals(problem))
+                .noneMatch(other -> other.hint().equals(problem.hint()));
     }
 
     /** Each member once, with its volumes. */

@@ -122,11 +122,11 @@ public record ReportView(Report report, boolean isVerbose) {
         boolean isCheck = report.outcome() != Outcome.REFUSED;
         int codes = (int) report.problems().stream().map(Problem::code).distinct().count();
         List<List<Rows>> forms = new ArrayList<>();
-        for (int most = codes; most >= (isCheck ? 1 : codes); most--) {
-            forms.add(found(true, details().ofCodes(most)));
+        for (int most = codes; most >= (isCheck ? 0 : codes); most--) {
+            forms.add(found(true, details().shortened(most)));
         }
-        for (int most = codes; most >= Math.min(1, codes); most--) {
-            forms.add(found(false, details().ofCodes(most)));
+        for (int most = codes; most >= 0; most--) {
+            forms.add(found(false, details().shortened(most)));
         }
         return forms.stream().filter(this::fits).findFirst().orElse(forms.get(forms.size() - 1));
     }

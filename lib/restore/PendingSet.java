@@ -30,9 +30,9 @@ public record PendingSet(SnapshotSet set, Optional<String> older) {
         return older.map(name -> wait + ". " + alternative(name)).orElse(wait);
     }
 
-    private String alternative(String name) {
-        return "Only if it does not complete, give up its writes with restore-volume "
-                + CommandWords.quoted(List.of("--etcd", set.etcd(), "--set", name));
+    private static String alternative(String name) {
+        return "Only if it does not complete, give up its writes: run restore-volume with --set "
+                + CommandWords.quoted(name);
     }
 
     Problem refusal() {

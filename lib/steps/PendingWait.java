@@ -19,11 +19,14 @@ public record PendingWait(List<Step> before, PendingSet pending) {
             return Optional.empty();
         }
         PlanBuilder plan = new PlanBuilder(state);
+        // Events are not worth keeping the API down for.
+        boolean isMainDown = steps.stream().anyMatch(step -> step.starts("main"));
         for (int n = 0; n < steps.size(); n++) {
             Step step = steps.get(n);
             List<String> etcds =
                     plan.selected().stream()
                             .map(EtcdCluster::etcd)
+                            .filter(etcd -> !isMainDown || !etcd.equals("events"))
                             .filter(etcd -> step.restoresQuorum(etcd) || step.asksForBackup())
                             .toList();
             Optional<PendingSet> pending = plan.proposals().pendingSet(etcds);
@@ -34,8 +37,11 @@ public record PendingWait(List<Step> before, PendingSet pending) {
         return Optional.empty();
     }
 
-    /** The API may be up, and must not stay down for as long as EC2 takes. */
+    /** The API may be up, and must not be stopped only to wait for EC2. */
     private static List<Step> untilStop(List<Step> steps) {
+        if (steps.stream().anyMatch(step -> !step.recoveryPoints().isEmpty())) {
+            return steps;
+        }
         return steps.stream().takeWhile(step -> !step.leavesEtcdStopped()).toList();
     }
 }

@@ -23,30 +23,30 @@ import java.util.function.Function;
  */
 public record StopFirst(NodeStep stop, Proposal afterwards) {
     /**
-     * Stops only the nodes that hold a blocking volume, if that is enough.
+     * A restore from snapshots needs every node stopped, because a running one would attach a new
+     * volume at once. For other commands, the nodes that hold the blocking volumes are enough.
      *
      * @param planner what the command proposes for other facts
-     * @return empty if no running etcd blocks the command
+     * @return empty if no etcd on a control-plane node blocks the command
      */
     public static Optional<StopFirst> of(Proposal refused, Function<Facts, Proposal> planner) {
-        if (!refused.isRefusedFor(ProblemCode.STILL_ATTACHED, ProblemCode.LIVE_QUORUM)) {
-            return Optional.empty();
-        }
         List<String> running =
                 refused.facts().runningNodes(refused.cluster()).stream().map(Instance::id).toList();
-        List<String> holders = running.stream().filter(node -> blocks(node, refused)).toList();
-        StopFirst fewest = stopping(holders, refused, planner);
-        if (fewest.afterwards.isRefusedFor(ProblemCode.STILL_ATTACHED, ProblemCode.LIVE_QUORUM)) {
-            return Optional.of(stopping(running, refused, planner));
+        List<String> holders = holders(refused);
+        boolean isBlocked = !holders.isEmpty() || refused.isRefusedFor(ProblemCode.LIVE_QUORUM);
+        if (!isBlocked || !running.containsAll(holders)) {
+            return Optional.empty();
         }
-        return Optional.of(fewest);
+        List<String> nodes = refused.kind() == Proposal.Kind.RESTORE ? running : holders;
+        return Optional.of(stopping(nodes, refused, planner));
     }
 
-    private static boolean blocks(String node, Proposal refused) {
+    private static List<String> holders(Proposal refused) {
         return refused.refusals().stream()
                 .filter(refusal -> refusal.is(ProblemCode.STILL_ATTACHED))
                 .flatMap(refusal -> refused.facts().volume(refusal.resource()).stream())
-                .anyMatch(volume -> volume.attachedTo().equals(Optional.of(node)));
+                .flatMap(volume -> volume.attachedTo().stream())
+                .toList();
     }
 
     private static StopFirst stopping(
@@ -63,18 +63,20 @@ public record StopFirst(NodeStep stop, Proposal afterwards) {
 
     /** Whether the command then has a plan that it accepts. */
     public boolean helps() {
-        return afterwards.wouldChange();
+        return refusal().isEmpty() && !afterwards.plan().open(afterwards.facts()).isEmpty();
     }
 
     /** Why it does not help. */
     public String obstacle() {
-        return afterwards.refusals().stream()
-                .findFirst()
-                .map(refusal -> "the command would then fail with " + describe(refusal))
+        return refusal()
+                .map(why -> "the command would then fail with " + why.code() + ": " + why.summary())
                 .orElse("the command would then have nothing to change");
     }
 
-    private static String describe(Problem refusal) {
-        return refusal.code() + ": " + refusal.summary();
+    /** SET_NOT_NAMED refuses only --yes, and the plan names the set. */
+    private Optional<Problem> refusal() {
+        return afterwards.refusals().stream()
+                .filter(refusal -> !refusal.is(ProblemCode.SET_NOT_NAMED))
+                .findFirst();
     }
 }

@@ -100,13 +100,40 @@ class PendingSetTest {
     @Test
     void the_older_set_is_the_alternative() {
         loseMainAfterSnapshot(WITH_YESTERDAY);
-        String alternative = "restore-volume --etcd main --set yesterday";
 
-        assertTrue(run("verify-quorum-volumes").texts("way", "does").toString().contains(alternative));
+        assertTrue(run("verify-quorum-volumes").out().contains("run restore-volume with --set yesterday"));
 
-        Harness.Ran plan = run(alternative);
+        Harness.Ran plan = run("restore-volume --set yesterday");
         assertTrue(plan.warnings().contains("NEWEST_SET"), plan.shown());
         applyAndExpect(plan, "yesterday");
+    }
+
+    @Test
+    void the_alternative_does_not_lead_back_to_the_wait() {
+        start(WITH_YESTERDAY);
+        run("snapshot-all --set today --no-wait");
+        lose("b", "c");
+        assertWaitsForToday(run("restore-volume --set today"));
+
+        Harness.Ran ran = run("restore-volume --set yesterday").mustEnd("refused", 20);
+
+        assertTrue(ran.next().toString().contains("stop_etcd"), ran.shown());
+        assertFalse(ran.out().contains(WAIT), ran.out());
+    }
+
+    @Test
+    void main_does_not_wait_for_the_snapshots_of_events() {
+        World world = RestoreFixture.nodesGone(WITH_YESTERDAY);
+        for (World.Snapshot each : Worlds.set("today", THREE, Instant.now().minusSeconds(60))) {
+            boolean isOfEvents = each.tags().get("etcd-ops/etcd").equals("events");
+            world = world.plus(isOfEvents ? each.state("pending", "10%") : each).without(each.volumeId());
+        }
+        start(world);
+
+        Harness.Ran ran = run("verify-quorum-volumes");
+
+        assertTrue(ran.next().get(0).contains("--etcd main --set today"), ran.shown());
+        assertFalse(ran.out().contains(WAIT), ran.out());
     }
 
     @Test

@@ -118,6 +118,18 @@ class UndoTest {
         assertEquals(events, discoverable("events"));
     }
 
+    @Test
+    void a_resumed_restore_of_both() {
+        account = RestoreFixture.start(RestoreFixture.nodesGone(HEALTHY));
+        String both = "restore-volume --set s1 --discard-survivors --yes --etcd main,events";
+        run(both).mustEnd("done", 0);
+        account.tag(account.only("main/c").id(), "etcd-ops/state", "inert");
+
+        apply(run(both).mustEnd("done", 0).json().at("/undo/0").asText());
+
+        account.oldVolumesMustHaveTheirOldTags();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"main", "events"})
     void empty_volumes(String undone) throws Exception {

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import practice.Cloud;
+import practice.PracticeFixture;
 import practice.Settings;
 import practice.StateStore;
 import practice.World;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
 class RefusalScreensTest {
     private static final int MOST_LINES = 50;
     private static final int COLUMNS = 80;
+    private static final String MARKER = "/control/etcd-cluster-created";
     private static final World THREE = Worlds.named("three-masters");
     private static final List<String> COMMANDS =
             List.of(
@@ -143,6 +145,24 @@ class RefusalScreensTest {
                     Pattern.compile("vol-\\w+").matcher(head).results().map(MatchResult::group).sorted().toList();
 
             assertEquals(world.volumes().stream().map(World.Volume::id).sorted().toList(), ids);
+        }
+    }
+
+    @Test
+    void the_recycle_bin_and_each_missing_marker_stay_on_the_screen() throws Exception {
+        World world = Worlds.named("quorum-lost");
+        for (String etcd : List.of("main", "events")) {
+            world = world.withoutObjects(StateStore.backups(Worlds.CLUSTER, etcd) + MARKER);
+        }
+        try (Cloud cloud = Cloud.start(world, Settings.defaults().recycleBin(Duration.ofDays(7)))) {
+            for (World.Volume volume : world.volumes()) {
+                PracticeFixture.send(cloud, "Action=DeleteVolume&VolumeId=" + volume.id(), "practice");
+            }
+
+            String shown = onTerminal(cloud, "verify-quorum-volumes --state-store " + StateStore.URL).out();
+
+            assertTrue(shown.contains("warning  IN_RECYCLE_BIN"), shown);
+            assertTrue(shown.contains("/main" + MARKER) && shown.contains("/events" + MARKER), shown);
         }
     }
 

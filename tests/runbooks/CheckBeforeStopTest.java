@@ -33,7 +33,7 @@ class CheckBeforeStopTest {
     private static final Pattern BLOCK = Pattern.compile("(?s)```(?:sh|shell)\n(.*?)```");
     private static final Pattern STOP = Pattern.compile("\\b(stop_etcd|cancel_restore)\\b");
     private static final Pattern CHECKED =
-            Pattern.compile("(?m)^(check_plan|check_failed|pending_restores) (.*\n  )+.*(stop_etcd|cancel_restore)");
+            Pattern.compile("(check_plan|check_failed|pending_restores) (.*\n  )+.*(stop_etcd|cancel_restore)");
 
     @TempDir private Path folder;
 
@@ -88,18 +88,25 @@ class CheckBeforeStopTest {
     @Tag("ci")
     @ParameterizedTest
     @CsvSource({"read_only, 0", "works, 1", "slow, 1"})
-    void a_node_whose_volumes_work_is_not_taken_for_a_failed_one(String probed, int code)
+    void a_node_whose_volume_works_is_not_taken_for_a_failed_one(String probed, int code)
             throws Exception {
         StubShell shell = new StubShell(folder);
-        shell.program("aws", "for word; do case $word in i-*) echo $word ;; esac; done");
+        shell.program(
+                "aws",
+                """
+                case $* in
+                    *describe-volumes*) echo vol-main ;;
+                    *) for word; do case $word in i-*) echo $word ;; esac; done ;;
+                esac
+                """);
         shell.ssh(
-                "echo vol-1 works; case $1 in i-1) echo vol-2 io_errors ;; *) echo vol-2 "
+                "echo vol-events read_only; case $1 in i-1) echo vol-main io_errors ;; *) echo vol-main "
                         + probed
                         + " ;; esac");
 
         Processes.Ended ended = shell.run("sh -c", "check_failed i-1 i-2");
 
         assertEquals(code, ended.code(), ended.err());
-        assertEquals(code == 1, ended.err().contains("i-2 has no failed etcd volume"), ended.err());
+        assertEquals(code == 1, ended.err().contains("i-2, vol-main, has not failed"), ended.err());
     }
 }

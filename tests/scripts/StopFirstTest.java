@@ -44,6 +44,19 @@ class StopFirstTest {
     }
 
     @Test
+    void a_restore_from_snapshots_stops_every_node() {
+        World lost = HEALTHY.without(TruthTable.vol("main", "b")).without(TruthTable.vol("main", "c"));
+        try (RestoreFixture account = RestoreFixture.start(lost)) {
+            Harness.Ran ran = run(account, "--etcd main --yes");
+
+            assertEquals(1, readyAfterStop(ran));
+            String hint = ran.json().at("/problems/0/hint").asText();
+            assertTrue(hint.matches(".* stop_etcd( i-\\w+){3}"), hint);
+            assertTrue(run(account, "--discard-survivors").warnings().contains("SET_NOT_NAMED"));
+        }
+    }
+
+    @Test
     void the_only_member_is_not_stopped_for_an_empty_volume() {
         try (RestoreFixture account = RestoreFixture.start(Worlds.named("single-master"))) {
             Harness.Ran ran = run(account, "--etcd main --member a --empty");
