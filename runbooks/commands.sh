@@ -1415,12 +1415,43 @@ read_objects() ( # namespace, [kind/name...]
     [ -z "$unread" ] || fail "$(rules unread_lines -r "$COPY/objects.json")"
 )
 
+# Prints EC2's answer, or {"error": ...}, for each list of volume ids.
+describe_ebs() ( # lists, action, argument...
+    lists=$1 && shift
+    for ids in $lists; do
+        run_aws ec2 "$@" --filters "Name=volume-id,Values=$ids" --output json </dev/null 2>"$COPY/errors" || jq -Rs '{error: .}' "$COPY/errors"
+    done
+)
+
+# Writes $COPY/ec2.json, the $ec2 of objects.jq.
+read_ebs() { # lists of the volumes to describe, lists of the volumes whose snapshots to describe
+    describe_ebs "$1" describe-volumes >"$COPY/ebs-volumes.json" &&
+        describe_ebs "$2" describe-snapshots --owner-ids self >"$COPY/ebs-snapshots.json" &&
+        jq -n --slurpfile volumes "$COPY/ebs-volumes.json" --slurpfile snapshots "$COPY/ebs-snapshots.json" '{$volumes, $snapshots}' >"$COPY/ec2.json"
+}
+
+# Succeeds if EC2 shows that $RESTORED_VOLUME can replace the volume of this claim. A choice of restore_objects begins with it.
+check_restored_volume() ( # claim
+    fail() { printf '%s\n' "$*" >&2 && exit 1; }
+    rules() {
+        program=$1 && shift
+        jq -L "$etcd_ops_folder/runbooks" -r --arg claim "$claim" --arg id "${RESTORED_VOLUME:-}" "$@" \
+            'include "objects"; .details[$claim].volume | '"$program" "$COPY/objects.json"
+    }
+    claim=$1
+    original=$(rules '[ebs_id] | id_batches') && [ -n "$original" ] || fail 'That claim is not selected. Try: read_objects "$NAMESPACE" $OBJECTS'
+    read_ebs "$(rules '[$id, ebs_id] | id_batches')" "$original" || exit
+    refusal=$(rules 'restored_volume_lines($id; $ec2[0])' --slurpfile ec2 "$COPY/ec2.json") || exit
+    [ -z "$refusal" ] || fail "$refusal"
+)
+
 # Compares the live objects with those of read_objects. With --yes, it first creates the missing ones. It changes no other object.
 restore_objects() ( # [--yes]
     fail() { printf '%s\n' "$*" >&2 && exit 1; }
     rules() {
         jq -L "$etcd_ops_folder/runbooks" -rc --slurpfile found "$COPY/live.json" --rawfile resources "$COPY/resources" \
-            --rawfile refused "$COPY/refused" "include \"objects\"; (\$found | map(items) | by_id) as \$live | $1" "$COPY/objects.json"
+            --rawfile refused "$COPY/refused" --slurpfile ec2 "$COPY/ec2.json" \
+            "include \"objects\"; (\$found | map(items) | by_id) as \$live | .ec2 = \$ec2[0] | $1" "$COPY/objects.json"
     }
     # A user who may not read these can still restore objects. Any other error shows again in read_live.
     check_containers() {
@@ -1433,6 +1464,10 @@ restore_objects() ( # [--yes]
         kubectl get -f "$COPY/references.json" --ignore-not-found -o json --show-managed-fields >"$COPY/found.json" 2>"$COPY/errors" ||
             fail "$(cat "$COPY/errors")"
         sed -E "$QUOTE_INTEGERS" "$COPY/found.json" >"$COPY/live.json" || exit
+    }
+    read_ec2() {
+        all_ids=$(rules 'ebs_ids($live) | id_batches') && gone_ids=$(rules 'gone_ebs_ids($live) | id_batches') || exit
+        read_ebs "$all_ids" "$gone_ids" || exit
     }
     # Without --raw, kubectl would rewrite last-applied-configuration, and the next apply would remove what its file lacks.
     create() { # condition
@@ -1460,17 +1495,19 @@ restore_objects() ( # [--yes]
     case $* in '' | --yes) ;; *) fail "Usage: restore_objects [--yes]" ;; esac
     [ -n "${COPY:-}" ] && [ -s "$COPY/objects.json" ] && jq -e '.objects != []' "$COPY/objects.json" >/dev/null ||
         fail 'No objects are selected. Try: read_objects "$NAMESPACE" $OBJECTS'
-    : >"$COPY/live.json" && : >"$COPY/refused" || exit
+    for file in live.json refused ec2.json; do : >"$COPY/$file" || exit; done
     check_containers
     read_live
     if [ "$*" = --yes ]; then
         [ -z "$(rules '.objects[] | select(kind == "persistentvolume") | id')" ] || create 'kind == "persistentvolume"'
         # A claim's volume cannot be changed later, so the reader chooses it first.
         create 'is_prerequisite and (is_volume_gone($live) | not)'
+        read_ec2
         blockers=$(rules 'blocker_lines($live)') || exit
         if [ -z "$blockers" ]; then create 'is_prerequisite | not'; else printf '%s\n' "$blockers"; fi
         restore_owners
     else
+        read_ec2
         rules left_out_lines
     fi
     write_patches

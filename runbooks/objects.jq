@@ -211,28 +211,104 @@ def account_finding($account):
 
 def is_volume_gone($live): is_claim and .spec.volumeName != null and $live[volume_id] == null;
 
-def ebs_id: .spec | .csi.volumeHandle // .awsElasticBlockStore.volumeID // "" | match("vol-[0-9a-f]+$").string;
-def zone: first(.spec.nodeAffinity.required.nodeSelectorTerms[]?.matchExpressions[]? | select(.key | endswith("/zone")).values[0]);
+# The rules from here to restored_volume_lines take a PersistentVolume. $ec2 has the answers of EC2: {volumes, snapshots}.
+
+def ebs_field: if .spec.csi then ".spec.csi.volumeHandle" else ".spec.awsElasticBlockStore.volumeID" end;
+def ebs_id: .spec | (.csi | select(.driver == "ebs.csi.aws.com").volumeHandle) // .awsElasticBlockStore.volumeID | values | sub(".*/"; "");
+def is_ebs_id($prefix): test("\\A\($prefix)-[0-9a-f]+\\z");
+def zones: [.spec.nodeAffinity.required.nodeSelectorTerms[]?.matchExpressions[]? | select(.operator == "In" and (.key | endswith("/zone"))).values[]];
+
+# The arguments of read_ebs, in lists that EC2 accepts in a filter. Any other text could widen the search.
+def id_batches: map(select(is_ebs_id("vol"))) | unique | range(0; length; 200) as $from | .[$from:$from + 200] | join(",");
+
+def ec2_error: first(.[].error | values | gsub("\\s+"; " ") | ltrimstr(" ") | rtrimstr(" ") | @sh) // null;
+def ec2_volume($id): first(.volumes[].Volumes[]? | select(.VolumeId == $id)) // null;
+def newest_snapshot($id): [.snapshots[].Snapshots[]? | select(.VolumeId == $id and .State == "completed")] | max_by(.StartTime);
+
+# Why Pods could not use this EBS volume, if there is a reason. Kubernetes binds a claim to it without asking EC2.
+# kops lets the CSI driver attach only volumes with the cluster's tag (v1.36.2, pkg/model/iam/iam_builder.go). The original has been attached before.
+def ebs_fault($id; $original; $ec2):
+    ($ec2 | ec2_volume($id)) as $ebs | ($ec2.volumes | ec2_error) as $error
+    | ($ebs.Tags // [] | from_entries.KubernetesCluster) as $cluster
+    | if $id | is_ebs_id("snap") then {reason: "is a snapshot, not a volume"}
+    elif $id | is_ebs_id("vol") | not then {reason: "is not the id of an EBS volume"}
+    elif $ebs == null and $error then
+        {reason: "could not be checked in EC2: \($error)", is_unknown: true, command: "aws ec2 describe-volumes --volume-ids \($id)"}
+    elif $ebs == null then {reason: "does not exist in this account and region"}
+    elif $ebs.State | IN("creating", "available", "in-use") | not then {reason: "is in the state \($ebs.State)"}
+    elif zones != [] and (zones | index($ebs.AvailabilityZone) | not) then
+        {reason: "is in \($ebs.AvailabilityZone), but must be in \(zones | map(shell_word) | join(" or "))"}
+    elif $id == $original then empty
+    elif $cluster == null then {
+        reason: "lacks the tag KubernetesCluster",
+        command: "aws ec2 create-tags --resources \($id) --tags \"Key=KubernetesCluster,Value=$KOPS_CLUSTER_NAME\""
+    }
+    elif $cluster != env.KOPS_CLUSTER_NAME then {reason: "belongs to the cluster \($cluster | shell_word)"}
+    else empty end;
+
+def create_volume_command($snapshot):
+    "RESTORED_VOLUME=$(aws ec2 create-volume --snapshot-id \($snapshot) --availability-zone \((zones[0] | values | shell_word) // "\"$ZONE\"")"
+    + " --volume-type gp3 --tag-specifications \"ResourceType=volume,Tags=[{Key=KubernetesCluster,Value=$KOPS_CLUSTER_NAME}]\""
+    + " --query VolumeId --output text)";
+
+def is_original_usable($ec2): [ebs_fault(ebs_id; ebs_id; $ec2)] == [];
+
+# How to get a RESTORED_VOLUME. The last choice loses the least data.
+def source_choices($ec2):
+    ebs_id as $id | ($ec2 | newest_snapshot($id)) as $newest
+    | {
+        purpose: "list the snapshots of \($id)",
+        command: ("aws ec2 describe-snapshots --owner-ids self --filters Name=volume-id,Values=\($id)"
+            + " --query 'Snapshots[].[StartTime,SnapshotId]' --output text")
+    }, (select($newest) | {
+        purpose: ("create a volume from its newest snapshot, of \($newest.StartTime)"
+            + if zones == [] then ". First set ZONE, because the PersistentVolume names none" else "" end),
+        command: create_volume_command($newest.SnapshotId)
+    }), (select(is_original_usable($ec2)) | {
+        purpose: "take the original volume, which is newer than its snapshots",
+        command: "RESTORED_VOLUME=\($id)"
+    });
+
+# Why $id cannot replace the EBS volume, and what to run. Nothing if it can.
+def restored_volume_lines($id; $ec2):
+    ebs_id as $original
+    | first(
+        (select($id == "") | {reason: "is not set"}),
+        ebs_fault($id; $original; $ec2),
+        (select($id != $original and ($ec2 | ec2_volume($id).State) == "in-use") | {reason: "is attached to an instance"})
+    ) as $fault
+    # The snapshot that the reader has chosen, by naming it or a volume that was created from it.
+    | (($id | select(is_ebs_id("snap"))) // ($ec2 | ec2_volume($id).SnapshotId | select(IN($ec2.snapshots[].Snapshots[]?.SnapshotId))) // null) as $snapshot
+    | "Nothing was changed, because RESTORED_VOLUME\(if $id == "" then "" else " (\($id | shell_word))" end) \($fault.reason).",
+        if $fault.command then "Try: " + $fault.command
+        elif $snapshot then "Try: " + create_volume_command($snapshot)
+        else "Try: " + last(source_choices($ec2)).command end,
+        "Then paste the choice again.";
 
 # A claim that was bound before accepts only a volume with its UID. The variable is unset, so that no second claim gets the same volume.
-def old_volume_choices($volume; $claim):
+def old_volume_choices($volume; $claim; $ec2):
     (".details[\(id | tojson)].volume" + if $claim then " | .spec.claimRef.uid = \($claim.metadata.uid | tojson)" else "" end) as $template
-    | (if $volume.spec.csi then ".spec.csi.volumeHandle" else ".spec.awsElasticBlockStore.volumeID" end) as $field
     | "\"$COPY/objects.json\" | kubectl create -f -" as $create
-    | (($volume | ebs_id) as $ebs | {
-        purpose: "list the snapshots of \($ebs)",
-        command: ("aws ec2 describe-snapshots --filters Name=volume-id,Values=\($ebs)"
-            + " --query 'Snapshots[].[StartTime,SnapshotId]' --output text")
-    }, {
-        purpose: "use a restored EBS volume. First set RESTORED_VOLUME, as in the runbook under Deleted volumes",
-        command: "jq --arg id \"${RESTORED_VOLUME:?}\" \("\($template) | \($field) = $id" | @sh) \($create) && unset RESTORED_VOLUME"
-    }) // {purpose: "use its old storage, if that still exists", command: "jq \($template | @sh) \($create)"};
+    | if any($volume | ebs_id; is_ebs_id("vol")) then
+        ($volume | source_choices($ec2)), {
+            purpose: "use a restored EBS volume, the one in RESTORED_VOLUME",
+            command: ("check_restored_volume \(id | shell_word) && jq --arg id \"$RESTORED_VOLUME\" "
+                + "\("\($template) | \($volume | ebs_field) = $id" | @sh) \($create) && unset RESTORED_VOLUME")
+        }
+    else {purpose: "use its old storage, if that still exists", command: "jq \($template | @sh) \($create)"} end;
 
-def gone_volume_finding($volume; $claim): {
-    line: ("waits for its volume \(.spec.volumeName | shell_word), which is gone"
-        + ($volume | (". It was the EBS volume " + ebs_id + ((" in " + (zone | shell_word)) // "")) // "")),
+def gone_volume_text($ec2):
+    ebs_id as $id | ($ec2.snapshots | ec2_error) as $error
+    | ". It was the EBS volume \($id | shell_word)" + ((zones[0] | values | " in " + shell_word) // "")
+        + if is_original_usable($ec2) then ", which still exists"
+        elif $ec2 | newest_snapshot($id) then ""
+        elif $error then ". Its snapshots could not be listed: \($error)"
+        else ". It has no completed snapshot" end;
+
+def gone_volume_finding($volume; $claim; $ec2): {
+    line: ("waits for its volume \(.spec.volumeName | shell_word), which is gone" + (($volume | gone_volume_text($ec2)) // "")),
     blocks: ($claim == null),
-    choices: [(select($volume) | old_volume_choices($volume; $claim)), {
+    choices: [(select($volume) | old_volume_choices($volume; $claim; $ec2)), {
         purpose: "accept an EMPTY volume from its StorageClass",
         command: ([($claim | values | delete_command), edit_command(".spec | .volumeName, .selector, .dataSource, .dataSourceRef")]
             | join(" && "))
@@ -262,6 +338,33 @@ def recreated_claim_finding($claim; $live): {
 };
 
 def keep_choice: {purpose: "keep the live object", command: edit_command(".")};
+
+def live_volume($live):
+    if is_claim then $live[volume_id] elif kind == "persistentvolume" then $live[id] else null end | values;
+
+def gone_ebs_ids($live): .details as $details | [.objects[] | select(is_volume_gone($live)) | $details[id].volume | ebs_id];
+def ebs_ids($live): [.objects[] | live_volume($live) | ebs_id] + gone_ebs_ids($live);
+
+# A PersistentVolume cannot be given another EBS volume. Once it is deleted, the reader chooses again.
+def discard_volume_choice($volume; $claim): {
+    purpose: "DELETE the claim and its PersistentVolume, and retain the EBS volume. First stop what uses the claim",
+    command: ([
+        ($volume | save_command, patch_command({spec: {persistentVolumeReclaimPolicy: "Retain"}})),
+        ($claim | values | delete_command),
+        "kubectl delete \($volume | target) --timeout 1m"
+    ] | join(" && "))
+};
+
+def ebs_finding($details; $live; $ec2):
+    live_volume($live) as $volume | ($volume | ebs_id) as $id
+    | ((if is_claim then $details.volume else . end | ebs_id) // null) as $original
+    | ($volume | ebs_fault($id; $original; $ec2)) as $fault
+    | {
+        line: "uses \($id | shell_word), which \($fault.reason)",
+        blocks: ($fault.is_unknown | not),
+        command: $fault.command,
+        choices: [keep_choice, (select(is_claim and $fault.command == null) | discard_volume_choice($volume; $live[id]))]
+    };
 
 # An owner must not start on its old data with a password that was generated since.
 def difference_finding($found; $lacks_owner):
@@ -297,13 +400,13 @@ def status_finding($details):
     | {choices: [keep_choice, patch_choice("restore its status, if its operator cannot rebuild it"; {status: ($wanted | merge_patch($actual))}; $options)]}
     + if $actual | IN(null, {}) then {line: "lacks its status"} else {line: "has a different status", is_note: true} end;
 
-def finding($details; $live):
+def finding($details; $live; $ec2):
     $live[id] as $found
     | (is_claim and .spec.volumeName != null) as $had_volume
     | if $found.metadata.deletionTimestamp then
         {line: "is being deleted", blocks: holds_back_workloads, command: "kubectl wait --for delete --timeout 10m \(target)"}
     elif $had_volume and $found and .spec.volumeName != $found.spec.volumeName then recreated_claim_finding($found; $live)
-    elif is_volume_gone($live) then gone_volume_finding($details.volume; $found)
+    elif is_volume_gone($live) then gone_volume_finding($details.volume; $found; $ec2)
     elif $found == null then {line: "is missing", blocks: holds_back_workloads}
     elif $had_volume and $found.status.phase != "Bound" then unbound_finding($found; $live[volume_id])
     elif $found | awaits_owners then {line: "is unfinished"}
@@ -317,12 +420,14 @@ def finding($details; $live):
         ($found | status_finding($details))
     end;
 
-def findings($live): .details as $details | [.objects[] | {id: id} + finding($details[id]; $live)];
+def findings($live):
+    .details as $details | (.ec2 // {volumes: [], snapshots: []}) as $ec2
+    | [.objects[] | {id: id} + (finding($details[id]; $live; $ec2), ebs_finding($details[id]; $live; $ec2))];
 def mismatches: map(select(.is_note | not).id) | unique;
 
 def blocker_lines($live):
     select(any(.objects[]; (is_prerequisite | not) and $live[id] == null))
-    | [findings($live)[] | select(.blocks).id] | select(length > 0)
+    | [findings($live)[] | select(.blocks).id] | unique | select(length > 0)
     | "No workload is created until these are right:", "  " + (.[] | shell_word);
 
 def refusal_choices:
