@@ -1451,7 +1451,9 @@ restore_objects() ( # [--yes]
     rules() {
         jq -L "$etcd_ops_folder/runbooks" -rc --slurpfile found "$COPY/live.json" --rawfile resources "$COPY/resources" \
             --rawfile refused "$COPY/refused" --slurpfile ec2 "$COPY/ec2.json" \
-            "include \"objects\"; (\$found | map(items) | by_id) as \$live | .ec2 = \$ec2[0] | $1" "$COPY/objects.json"
+            --slurpfile owners "$COPY/owners.json" --rawfile unread_owners "$COPY/unread-owners" \
+            'include "objects"; ($owners + $found | map(items) | by_id) as $live
+                | .ec2 = $ec2[0] | .unread_owners = ($unread_owners | split("\n")) | '"$1" "$COPY/objects.json"
     }
     # A user who may not read these can still restore objects. Any other error shows again in read_live.
     check_containers() {
@@ -1465,13 +1467,22 @@ restore_objects() ( # [--yes]
             fail "$(cat "$COPY/errors")"
         sed -E "$QUOTE_INTEGERS" "$COPY/found.json" >"$COPY/live.json" || exit
     }
+    # One call each, because kubectl reads nothing if one kind is unknown. An owner whose kind is unknown does not exist.
+    read_owners() {
+        namespace=$(rules .namespace) && owners=$(rules 'unselected_owners | one_line') || exit
+        [ -z "$owners" ] || printf '%s\n' "$owners" | while read -r owner; do
+            kubectl get -n "$namespace" --ignore-not-found -o json -- "$owner" >>"$COPY/owners.json" 2>"$COPY/errors" ||
+                grep -q "doesn't have a resource type" "$COPY/errors" || printf '%s\n' "$owner" >>"$COPY/unread-owners"
+        done
+    }
     read_ec2() {
         all_ids=$(rules 'ebs_ids($live) | id_batches') && gone_ids=$(rules 'gone_ebs_ids($live) | id_batches') || exit
         read_ebs "$all_ids" "$gone_ids" || exit
     }
     # Without --raw, kubectl would rewrite last-applied-configuration, and the next apply would remove what its file lacks.
     create() { # condition
-        rules ".objects[] | select($1)"' | select($live[id] == null) | (id, collection($resources) | one_line), del(.metadata.managedFields)' |
+        rules '.details as $details | .objects[] | select('"$1"') | select($live[id] == null)
+            | (id, collection($resources) | one_line), new_object($details[id]; $live)' |
             sed -E "$UNQUOTE_INTEGERS" | while read -r id && read -r url && read -r object; do
             if printf '%s\n' "$object" | kubectl create --raw "$url?fieldManager=etcd-ops" -f - >/dev/null 2>"$COPY/errors"; then
                 printf '%s created\n' "$id"
@@ -1495,9 +1506,10 @@ restore_objects() ( # [--yes]
     case $* in '' | --yes) ;; *) fail "Usage: restore_objects [--yes]" ;; esac
     [ -n "${COPY:-}" ] && [ -s "$COPY/objects.json" ] && jq -e '.objects != []' "$COPY/objects.json" >/dev/null ||
         fail 'No objects are selected. Try: read_objects "$NAMESPACE" $OBJECTS'
-    for file in live.json refused ec2.json; do : >"$COPY/$file" || exit; done
+    for file in live.json refused owners.json unread-owners ec2.json; do : >"$COPY/$file" || exit; done
     check_containers
     read_live
+    read_owners
     if [ "$*" = --yes ]; then
         [ -z "$(rules '.objects[] | select(kind == "persistentvolume") | id')" ] || create 'kind == "persistentvolume"'
         # A claim's volume cannot be changed later, so the reader chooses it first.

@@ -5,6 +5,7 @@ def items: if .kind == "List" then .items[] else . end;
 # The kind as kubectl prints it. Its group tells a custom resource from a built-in one.
 def kind: [(.kind | ascii_downcase), (.apiVersion | split("/")[:-1][])] | join(".");
 def id: kind + "/" + .metadata.name;
+def owner_id: kind + "/" + .name;
 def by_id: map({key: id, value: .}) | from_entries;
 
 # Kubernetes allows almost any character in the name of a role, and in a claim's volumeName. A newline would end a comment.
@@ -81,11 +82,17 @@ def definitions: split("\n") | map(split(" ") - [""] | select(length > 1)
 # With Retain, a rollback does not delete the volume that the reader has restored.
 def volume_template: manifest | del(.metadata["managedFields", "finalizers"]) | .spec.persistentVolumeReclaimPolicy = "Retain";
 
+# The owners to link it to again. A StatefulSet links its claims itself, by its current retention policy, and a claim would end with a Pod.
+def lasting_owners:
+    if kind == "secret" then .metadata.ownerReferences
+    elif is_claim then [.metadata.ownerReferences[]? | select(kind | IN("pod", "statefulset.apps") | not)]
+    else null end;
+
 # What the manifest lacks, and a printed command can bring back.
 def details($definitions; $volumes): {
     definition: $definitions[kind],
     status: (if $definitions[kind] then .status else null end),
-    owners: (if kind == "secret" then .metadata.ownerReferences else null end),
+    owners: lasting_owners,
     volume: ((select(is_claim) | $volumes[volume_id] | values | volume_template) // null)
 };
 
@@ -142,6 +149,17 @@ def references:
     .objects[]
     | {apiVersion, kind, metadata: (.metadata | {name, namespace})},
         (select(is_claim).spec.volumeName | values | {apiVersion: "v1", kind: "PersistentVolume", metadata: {name: .}});
+
+def unselected_owners: .details as $details | [.objects[] | $details[id].owners[]? | owner_id] - [.objects[] | id] | unique[];
+
+# Those of these ownerReferences whose owner exists, with its current UID.
+def live_owners($live): [.[]? | .uid = ($live[owner_id].metadata | select(.deletionTimestamp | not).uid // "") | select(.uid != "")];
+
+# Some operators refuse a Secret that they do not own (sops-secrets-operator#226), so it is linked from the start if its owner exists.
+def new_object($details; $live):
+    ($details.owners | live_owners($live)) as $owners
+    | del(.metadata.managedFields)
+    | if kind == "secret" and $owners != [] then .metadata.ownerReferences = $owners else . end;
 
 # The creator of an object owns all its fields. Server-side apply needs their earlier owners.
 def awaits_owners: any(.metadata.managedFields[]?; .manager == "etcd-ops");
@@ -383,11 +401,22 @@ def difference_finding($found; $lacks_owner):
         ]
     };
 
-# Some operators refuse a Secret that they do not own (sops-secrets-operator#226). The owner's new UID is known only once it exists.
-def owner_finding($owners; $live):
-    [$owners[]? | .uid = ($live[kind + "/" + .name].metadata | select(.deletionTimestamp | not).uid // "") | select(.uid != "")] as $linked
-    | select($linked != [] and .metadata.ownerReferences == null)
-    | {line: "is not linked to its owner", command: patch_command({metadata: {ownerReferences: $linked}})};
+def has_status: .status | IN(null, {}) | not;
+
+# CloudNativePG finds its claims by their owner (v1.30.0, getManagedPVCs). A Cluster without a status adopts only claims that have none
+# (reconcileRestoredCluster), so a claim is linked after the status is back.
+def owner_finding($details; $live):
+    select(.metadata.ownerReferences == null)
+    | ($details.owners | live_owners($live)) as $owners
+    | [$details.owners[]? | owner_id | select(IN($details.unread_owners[]?))] as $unread
+    | if $unread != [] then {
+        line: "may not be linked to its owner, which could not be read",
+        command: "kubectl get -n \(.metadata.namespace | shell_word) -- \($unread | map(shell_word) | join(" "))",
+        choices: [keep_choice]
+    }
+    elif $owners == [] then empty
+    elif is_claim and any($owners[]; owner_id | IN($details.awaiting_status[]?)) then {line: "is not linked to its owner, which needs its status first"}
+    else {line: "is not linked to its owner", command: patch_command({metadata: {ownerReferences: $owners}})} end;
 
 # A new object counts its generations from 1, so the old number would claim that the operator has seen later changes.
 def unobserved: if type == "object" and has("observedGeneration") then .observedGeneration = 0 else . end;
@@ -414,15 +443,18 @@ def finding($details; $live; $ec2):
         # One at a time, because a patch makes the next one out of date.
         first(
             (select(id == "serviceaccount/default") | account_finding($found)),
-            difference_finding($found; any($details.owners[]?; $live[kind + "/" + .name] == null)),
-            ($found | owner_finding($details.owners; $live))
+            # A claim that has its old volume is the same claim, whatever else differs. A Secret that differs may be somebody else's.
+            (select(is_claim) | $found | owner_finding($details; $live)),
+            difference_finding($found; kind == "secret" and any($details.owners[]?; $live[owner_id] == null)),
+            ($found | owner_finding($details; $live))
         ),
         ($found | status_finding($details))
     end;
 
 def findings($live):
     .details as $details | (.ec2 // {volumes: [], snapshots: []}) as $ec2
-    | [.objects[] | {id: id} + (finding($details[id]; $live; $ec2), ebs_finding($details[id]; $live; $ec2))];
+    | {unread_owners, awaiting_status: [.objects[] | id | select(($details[.] | has_status) and ($live[.] | has_status | not))]} as $owners
+    | [.objects[] | {id: id} + (finding($details[id] + $owners; $live; $ec2), ebs_finding($details[id]; $live; $ec2))];
 def mismatches: map(select(.is_note | not).id) | unique;
 
 def blocker_lines($live):
