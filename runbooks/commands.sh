@@ -1463,6 +1463,7 @@ restore_objects() ( # [--yes]
     }
     read_live() {
         : >"$COPY/live.json" && rules references >"$COPY/references.json" || exit
+        [ -s "$COPY/references.json" ] || return 0
         kubectl get -f "$COPY/references.json" --ignore-not-found -o json --show-managed-fields >"$COPY/found.json" 2>"$COPY/errors" ||
             fail "$(cat "$COPY/errors")"
         sed -E "$QUOTE_INTEGERS" "$COPY/found.json" >"$COPY/live.json" || exit
@@ -1500,12 +1501,12 @@ restore_objects() ( # [--yes]
         read_live
     }
     write_patches() {
-        rules 'findings($live)[].choices[]? | select(.file) | .file, .patch' | sed -E "$UNQUOTE_INTEGERS" |
-            while read -r file && read -r patch; do printf '%s\n' "$patch" >"$COPY/$file"; done
+        rules 'findings($live) | choices | select(.file) | .file + " " + .lines[]' | sed -E "$UNQUOTE_INTEGERS" >"$COPY/patches" || exit
+        cut -d ' ' -f 1 "$COPY/patches" | while read -r file; do : >"$COPY/$file"; done
+        while read -r file line; do printf '%s\n' "$line" >>"$COPY/$file"; done <"$COPY/patches"
     }
     case $* in '' | --yes) ;; *) fail "Usage: restore_objects [--yes]" ;; esac
-    [ -n "${COPY:-}" ] && [ -s "$COPY/objects.json" ] && jq -e '.objects != []' "$COPY/objects.json" >/dev/null ||
-        fail 'No objects are selected. Try: read_objects "$NAMESPACE" $OBJECTS'
+    [ -n "${COPY:-}" ] && [ -s "$COPY/objects.json" ] || fail 'No objects are selected. Try: read_objects "$NAMESPACE" $OBJECTS'
     for file in live.json refused owners.json unread-owners ec2.json; do : >"$COPY/$file" || exit; done
     check_containers
     read_live

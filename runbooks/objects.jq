@@ -191,10 +191,12 @@ def comparable_to($wanted):
     elif has_node_ports and ($wanted | has_node_ports | not) then del(.spec.ports[].nodePort, .spec.healthCheckNodePort)
     else . end;
 
-def target: (id | shell_word) + (if .metadata.namespace then " -n " + (.metadata.namespace | shell_word) else "" end);
+def namespace_option: if .metadata.namespace then " -n " + (.metadata.namespace | shell_word) else "" end;
+def target: (id | shell_word) + namespace_option;
 
-# The patch fails if the object has changed since.
+# The patch fails with a conflict if the object has changed since. restore_objects then prints a new one.
 def guarded($patch): $patch * {metadata: {resourceVersion: .metadata.resourceVersion}};
+def or_compare_again: . + " || { echo 'Try: restore_objects' >&2; false; }";
 def patch_command($patch): "kubectl patch \(target) --type merge -p \(guarded($patch) | tojson | @sh)";
 def save_command: "kubectl get \(target) -o json >>\"$COPY/replaced.json\"";
 
@@ -202,17 +204,18 @@ def save_command: "kubectl get \(target) -o json >>\"$COPY/replaced.json\"";
 def delete_command: "\(patch_command({})) && \(save_command) && kubectl delete \(target) --timeout 1m";
 
 # restore_objects writes this patch to a file, because its values may be secret.
-def patch_choice($purpose; $patch; $options):
-    "\($patch | if has("status") then "status" else "patch" end)-\(.metadata.resourceVersion).json" as $file
+def overwrite_choice($patch):
+    "patch-\(.metadata.resourceVersion).json" as $file
     | {
-        $purpose, $file, patch: guarded($patch),
-        command: "\(save_command) && kubectl patch \(target)\($options) --type merge --patch-file \"$COPY/\($file)\""
+        purpose: "OVERWRITE the live values", $file, lines: [guarded($patch) | tojson],
+        command: ("\(save_command) && kubectl patch \(target) --type merge --patch-file \"$COPY/\($file)\"" | or_compare_again)
     };
+
+def selection_command($filter): "jq \($filter | @sh) \"$COPY/objects.json\" >|\"$COPY/edited\" && mv -f \"$COPY/edited\" \"$COPY/objects.json\"";
 
 # Deletes these fields of the object from objects.json, or with "." the object.
 def edit_command($fields):
-    "del(.objects[] | select([.apiVersion, .kind, .metadata.name] == \([.apiVersion, .kind, .metadata.name])) | \($fields))"
-    | "jq \(@sh) \"$COPY/objects.json\" >|\"$COPY/edited\" && mv -f \"$COPY/edited\" \"$COPY/objects.json\"";
+    selection_command("del(.objects[] | select([.apiVersion, .kind, .metadata.name] == \([.apiVersion, .kind, .metadata.name])) | \($fields))");
 
 # A finding has a line. It may have a command that is needed, and choices that only the reader can make.
 
@@ -224,7 +227,7 @@ def account_finding($account):
     | select($merged != $found)
     | {
         line: "lacks its settings", blocks: true,
-        command: ($account | patch_command($merged | del(.apiVersion, .kind, .metadata["name", "namespace"])))
+        command: ($account | patch_command($merged | del(.apiVersion, .kind, .metadata["name", "namespace"])) | or_compare_again)
     };
 
 def is_volume_gone($live): is_claim and .spec.volumeName != null and $live[volume_id] == null;
@@ -329,7 +332,7 @@ def gone_volume_finding($volume; $claim; $ec2): {
     choices: [(select($volume) | old_volume_choices($volume; $claim; $ec2)), {
         purpose: "accept an EMPTY volume from its StorageClass",
         command: ([($claim | values | delete_command), edit_command(".spec | .volumeName, .selector, .dataSource, .dataSourceRef")]
-            | join(" && "))
+            | join(" && ") | or_compare_again)
     }]
 };
 
@@ -338,7 +341,7 @@ def unbound_finding($claim; $volume):
     ($volume.spec.claimRef | {name, namespace}) as $reserved
     | if $volume.status.phase == "Released" and $reserved == ($claim.metadata | {name, namespace}) then {
         line: "waits for its retained volume",
-        command: ($volume | patch_command({spec: {claimRef: {uid: null, resourceVersion: null}}}))
+        command: ($volume | patch_command({spec: {claimRef: {uid: null, resourceVersion: null}}}) | or_compare_again)
     } else {
         line: "is not bound to \(.spec.volumeName | shell_word) yet",
         command: "kubectl wait \(target) --for 'jsonpath={.status.phase}=Bound' || kubectl describe \(target)"
@@ -351,7 +354,7 @@ def recreated_claim_finding($claim; $live): {
     blocks: true,
     choices: [{purpose: "keep the new claim", command: edit_command(".")}, {
         purpose: "DELETE the new claim, and retain its volume. First stop what uses or recreates it",
-        command: ($claim | [(select(.spec.volumeName) | retain_command), delete_command] | join(" && "))
+        command: ($claim | [(select(.spec.volumeName) | retain_command), delete_command] | join(" && ") | or_compare_again)
     }]
 };
 
@@ -370,7 +373,7 @@ def discard_volume_choice($volume; $claim): {
         ($volume | save_command, patch_command({spec: {persistentVolumeReclaimPolicy: "Retain"}})),
         ($claim | values | delete_command),
         "kubectl delete \($volume | target) --timeout 1m"
-    ] | join(" && "))
+    ] | join(" && ") | or_compare_again)
 };
 
 def ebs_finding($details; $live; $ec2):
@@ -396,8 +399,8 @@ def difference_finding($found; $lacks_owner):
             keep_choice,
             # Most of their fields cannot be changed, and deleting them would lose data or work.
             if kind | IN("pod", "job.batch", "persistentvolume", "persistentvolumeclaim") then empty
-            elif $is_immutable then {purpose: "DELETE the live object, which cannot be changed", command: ($found | delete_command)}
-            else $found | patch_choice("OVERWRITE the live values"; $wanted | merge_patch($actual); "") end
+            elif $is_immutable then {purpose: "DELETE the live object, which cannot be changed", command: ($found | delete_command | or_compare_again)}
+            else $found | overwrite_choice($wanted | merge_patch($actual)) end
         ]
     };
 
@@ -416,7 +419,7 @@ def owner_finding($details; $live):
     }
     elif $owners == [] then empty
     elif is_claim and any($owners[]; owner_id | IN($details.awaiting_status[]?)) then {line: "is not linked to its owner, which needs its status first"}
-    else {line: "is not linked to its owner", command: patch_command({metadata: {ownerReferences: $owners}})} end;
+    else {line: "is not linked to its owner", command: (patch_command({metadata: {ownerReferences: $owners}}) | or_compare_again)} end;
 
 # A new object counts its generations from 1, so the old number would claim that the operator has seen later changes.
 def unobserved: if type == "object" and has("observedGeneration") then .observedGeneration = 0 else . end;
@@ -424,10 +427,35 @@ def unobserved: if type == "object" and has("observedGeneration") then .observed
 # Most operators write a new status, so one that only differs is no failure.
 def status_finding($details):
     ($details.status | unobserved) as $wanted | (.status | unobserved) as $actual
-    | (if $details.definition.has_status_subresource then " --subresource status" else "" end) as $options
-    | select($wanted | IN(null, {}, $actual) | not)
-    | {choices: [keep_choice, patch_choice("restore its status, if its operator cannot rebuild it"; {status: ($wanted | merge_patch($actual))}; $options)]}
-    + if $actual | IN(null, {}) then {line: "lacks its status"} else {line: "has a different status", is_note: true} end;
+    | select(($details | has_status) and $wanted != $actual)
+    | {status: {object: ., definition: $details.definition, patch: guarded({status: ($wanted | merge_patch($actual))})}}
+    + if has_status then {line: "has a different status", is_note: true} else {line: "lacks its status"} end;
+
+# Takes the statuses of one kind. Their patches are in a file, because a terminal limits the length of a line. A conflict stops only its object.
+def status_choice($purpose):
+    .[0] as {$object, $definition}
+    | "status-\($object.metadata.resourceVersion).txt" as $file
+    | "\($object | kind | shell_word) \"$name\"\($object | namespace_option)" as $target
+    | (if $definition.has_status_subresource then " --subresource status" else "" end) as $options
+    | {
+        $purpose, $file, lines: map("\(.object.metadata.name) \(.patch)"),
+        command: ("(code=0; while read -r name patch; do kubectl get \($target) -o json >>\"$COPY/replaced.json\""
+            + " && printf %s \"$patch\" | kubectl patch \($target)\($options) --type merge --patch-file /dev/stdin || code=1;"
+            + " done <\"$COPY/\($file)\" && exit $code)" | or_compare_again)
+    };
+
+# Takes the findings. A status that the operator has written is overwritten only by a choice of its own.
+def status_choices:
+    map(.status | values) | group_by(.object | kind)[]
+    | map(select(.object | has_status | not)) as $missing | map(select(.object | has_status)) as $different
+    | {id: (.[0].object | kind)} + (
+        (select($missing != []) | {
+            purpose: "keep each object without its old status",
+            command: selection_command("del(.details[] | select(.definition.name == \(.[0].definition.name | tojson)).status)")
+        }),
+        ($missing | select(. != []) | status_choice("for each object that lacks it, restore its status, if the operator cannot rebuild it")),
+        ($different | select(. != []) | status_choice("OVERWRITE each status that is different"))
+    );
 
 def finding($details; $live; $ec2):
     $live[id] as $found
@@ -455,6 +483,7 @@ def findings($live):
     .details as $details | (.ec2 // {volumes: [], snapshots: []}) as $ec2
     | {unread_owners, awaiting_status: [.objects[] | id | select(($details[.] | has_status) and ($live[.] | has_status | not))]} as $owners
     | [.objects[] | {id: id} + (finding($details[id] + $owners; $live; $ec2), ebs_finding($details[id]; $live; $ec2))];
+def choices: (.[] | {id} + .choices[]?), status_choices;
 def mismatches: map(select(.is_note | not).id) | unique;
 
 def blocker_lines($live):
@@ -470,9 +499,10 @@ def refusal_choices:
 # $refused has the ids of the objects that the API server did not create.
 def comparison_lines($live; $refused):
     findings($live) as $findings | (.objects | length) as $count | ($findings | mismatches | length) as $mismatches
-    | [($findings[] | {id} + .choices[]?), (.objects[] | select(id | IN($refused[])) | {id: id} + refusal_choices)] as $choices
+    | [($findings | choices), (.objects[] | select(id | IN($refused[])) | {id: id} + refusal_choices)] as $choices
     | ($findings[] | (.id | shell_word) + " " + .line),
-        "\($count - $mismatches) of \($count) objects match the copy\(if any($findings[]; .is_note) then ", apart from status" else "" end).",
+        if $count == 0 then "Nothing is left to restore, because you have kept or left out every selected object."
+        else "\($count - $mismatches) of \($count) objects match the copy\(if any($findings[]; .is_note) then ", apart from status" else "" end)." end,
         ([$findings[].command | values] | select(length > 0) | "", "# Run these commands:", .[]),
         (select($choices != []) | "", "# To make a choice, paste its command without the leading #."),
         ($choices[] | "", "# Choice for \(.id | shell_word): \(.purpose).", "#   " + .command),
