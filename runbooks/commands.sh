@@ -1301,8 +1301,21 @@ use_profile() { # profile
 }
 
 # Serves a recovery point of main on a private API server, for restore-objects.md. Sets $COPY to a folder with a kubectl for it.
+# An earlier copy is closed only once the new one serves, because it has the objects that a rollback needs.
 open_copy() { # recovery point, [encryption configuration]
-    close_copy && COPY=$(mktemp -d "${TMPDIR:-/tmp}/etcd-ops-$$-copy.XXXXXX") && : >"$COPY/open" || return
+    earlier_copy=${COPY:-}
+    if start_copy "$@"; then
+        (COPY=$earlier_copy && close_copy)
+    else
+        COPY=$earlier_copy
+        [ ! -e "$COPY/open" ] || echo "The earlier copy is still open in $COPY." >&2
+        return 1
+    fi
+}
+
+start_copy() { # recovery point, [encryption configuration]
+    [ -n "${1:-}" ] || { echo 'Name a recovery point. Try: ./jbang list-snapshots --all -o table' >&2 && return 1; }
+    COPY=$(mktemp -d "${TMPDIR:-/tmp}/etcd-ops-$$-copy.XXXXXX") && : >"$COPY/open" || return
     : >"$COPY/${COPY##*/}.temporary" # After a power loss, this lets a later command delete the folder.
     # The folder has every Secret. This process deletes it however the shell ends.
     ( (
@@ -1319,7 +1332,7 @@ open_copy() { # recovery point, [encryption configuration]
         done
         umask 077 && server=$COPY/server && mkdir "$server" || exit
         [ -z "${2:-}" ] || cp "$2" "$server/encryption.yaml" || exit
-        "$etcd_ops_folder/jbang" inspect-snapshot --set "${1:?name a recovery point}" --etcd main \
+        "$etcd_ops_folder/jbang" inspect-snapshot --set "$1" --etcd main \
             --export "$server/export" -o json >"$server/report.json" ||
             { jq -er '.exports[0].backup' "$server/report.json" >/dev/null 2>&1 && echo "WARNING: the copy lacks the last writes of $1." >&2; } ||
             fail "$1 was not opened. Try: ./jbang list-snapshots --all -o table"
@@ -1455,6 +1468,21 @@ restore_objects() ( # [--yes]
             'include "objects"; ($owners + $found | map(items) | by_id) as $live
                 | .ec2 = $ec2[0] | .unread_owners = ($unread_owners | split("\n")) | '"$1" "$COPY/objects.json"
     }
+    # The UID of kube-system tells clusters apart. It also changes with a reset, so a context with the cluster's name is enough.
+    check_cluster() {
+        context=$(kubectl config current-context 2>/dev/null)
+        [ -z "$context" ] || [ "$context" != "${KOPS_CLUSTER_NAME:-}" ] || return 0
+        set -- get namespace kube-system -o 'jsonpath={.metadata.uid}'
+        if ! live_uid=$(kubectl "$@" 2>/dev/null) || ! copy_uid=$("$COPY/kubectl" "$@" 2>/dev/null); then
+            echo "WARNING: the namespace kube-system could not be read, so it is unknown whether kubectl reaches the cluster of the copy." >&2
+        elif [ "$live_uid" != "$copy_uid" ] && ! grep -qsxF -e "$live_uid" "$COPY/accepted-cluster"; then
+            fail "Nothing was changed, because kubectl (context $(shell_words "$context")) reaches another cluster than that of the copy.
+Try: kubectl config use-context $(shell_words "${KOPS_CLUSTER_NAME:-}")
+
+# Choice: restore into this cluster anyway, for example after a reset.
+#   echo $(shell_words "$live_uid") >|\"\$COPY/accepted-cluster\""
+        fi
+    }
     # A user who may not read these can still restore objects. Any other error shows again in read_live.
     check_containers() {
         containers=$(rules 'containers[]') || exit
@@ -1508,6 +1536,7 @@ restore_objects() ( # [--yes]
     case $* in '' | --yes) ;; *) fail "Usage: restore_objects [--yes]" ;; esac
     [ -n "${COPY:-}" ] && [ -s "$COPY/objects.json" ] || fail 'No objects are selected. Try: read_objects "$NAMESPACE" $OBJECTS'
     for file in live.json refused owners.json unread-owners ec2.json; do : >"$COPY/$file" || exit; done
+    check_cluster
     check_containers
     read_live
     read_owners
