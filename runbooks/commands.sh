@@ -509,6 +509,7 @@ read_plan() { # report of verify-quorum-volumes, report with the plan
 
 # kops writes a comment before the JSON.
 cluster_spec() {
+    command -v kops >/dev/null || return 127
     full_spec=$(kops get cluster "$KOPS_CLUSTER_NAME" --full --output json) && printf '%s\n' "$full_spec" | grep -v '^//'
 }
 
