@@ -1,6 +1,7 @@
 package runbooks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import support.Checkout;
 import support.MarkerShell;
@@ -28,8 +30,9 @@ class ObjectRulesTest {
             include "objects";
             def object($apiVersion; $kind): {$apiVersion, $kind, metadata: {name: "db", namespace: "shop"}};
             def core($kind): object("v1"; $kind);
-            def owned_by($kind): {metadata: {ownerReferences: [{$kind, controller: true}]}};
+            def owned_by($kind): {metadata: {ownerReferences: [{apiVersion: "apps/v1", $kind, controller: true}]}};
             def selection($is_whole): selection($is_whole; {}; {});
+            def finding($details; $live): finding($details; $live; {volumes: [], snapshots: []});
             def finding($live): finding({}; $live);
             def deleted: {metadata: {deletionTimestamp: "2026-12-30T09:15:00Z"}};
             def token: core("Secret") + {type: "kubernetes.io/service-account-token"};
@@ -94,6 +97,46 @@ class ObjectRulesTest {
         }
     }
 
+    /** An owner reference, a volume's handle and zone, and a tag are free text too. */
+    @ParameterizedTest
+    @ValueSource(strings = {"sh", "bash", "zsh"})
+    void no_line_about_a_volume_or_an_owner_runs_one_of_its_values(
+            String name, @TempDir Path folder) throws Exception {
+        String program =
+                """
+                "z$(beacon)'$(beacon)'\\nbeacon #" as $marker
+                | def ebs($volumeHandle): {spec: {csi: {driver: "ebs.csi.aws.com", $volumeHandle}, nodeAffinity: {required: {
+                    nodeSelectorTerms: [{matchExpressions: [{key: "a/zone", operator: "In", values: [$marker, "a"]}]}]}}}};
+                {
+                    volumes: [{error: $marker, Volumes: [{VolumeId: "vol-2", State: "available", AvailabilityZone: ("b", "a"),
+                        Tags: [{Key: "KubernetesCluster", Value: $marker}]}]}],
+                    snapshots: [{Snapshots: [{VolumeId: "vol-1", SnapshotId: "snap-1", State: "completed"}]}]
+                } as $ec2
+                | (ebs("vol-1") | restored_volume_lines($marker, "vol-2", "vol-3"; $ec2)),
+                    (claim("old") | gone_volume_finding(ebs("vol-1", $marker); null; $ec2) | .line, .choices[].command),
+                    (core("Secret") | [{apiVersion: "v1", kind: $marker, name: $marker}] as $owners
+                        | owner_finding({$owners, unread_owners: [$owners[] | owner_id]}; {}).command)
+                """;
+        MarkerShell shell = new MarkerShell(folder);
+
+        List<String> lines = jq(program).lines().filter(line -> line.contains("beacon")).toList();
+
+        assertTrue(lines.size() > 6, lines.toString());
+        for (String line : lines) {
+            String command = line.replaceFirst("^Try: ", "");
+            assertFalse(shell.paste(name, Map.of(), command).hasMarkerRun(), line);
+        }
+    }
+
+    @Test
+    void EC2_is_asked_only_for_volume_ids_and_for_200_at_most() throws Exception {
+        String program =
+                """
+                ["vol-\\(range(201))", "vol-*", "vol-1,x"] | [id_batches | split(",") | length]
+                """;
+        assertEquals("[200,1]", jq(program));
+    }
+
     @Test
     void the_Endpoints_of_a_Service_with_a_selector_are_left_out() throws Exception {
         String program =
@@ -112,7 +155,7 @@ class ObjectRulesTest {
                 """;
         String printed = jq(program);
         assertTrue(printed.contains("1 of 1 objects match the copy, apart from status."), printed);
-        assertTrue(printed.contains("patch widget.example.com/db -n shop --type merge"), printed);
+        assertTrue(printed.contains("patch widget.example.com \"$name\" -n shop --type"), printed);
     }
 
     @ParameterizedTest
@@ -182,7 +225,8 @@ class ObjectRulesTest {
         assertEquals(
                 """
                 kubectl patch persistentvolume/old --type merge -p \
-                '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}},"metadata":{"resourceVersion":"7"}}'""",
+                '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}},"metadata":{"resourceVersion":"7"}}' \
+                || { echo 'Try: restore_objects' >&2; false; }""",
                 jq(program.formatted("Released", "shop")));
         assertEquals("", jq(program.formatted("Released", "billing")));
         assertEquals("", jq(program.formatted("Bound", "shop")));

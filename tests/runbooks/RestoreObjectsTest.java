@@ -68,7 +68,7 @@ class RestoreObjectsTest {
             kubectl wait --for condition=established crd --all
             for name in uploads data; do
               echo "{apiVersion: v1, kind: PersistentVolume, metadata: {name: $name}, spec: {storageClassName: $name,
-                accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, csi: {driver: ebs.csi.aws.com, volumeHandle: $name}}}" | create
+                accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, csi: {driver: csi.example.com, volumeHandle: $name}}}" | create
             done
             await() { kubectl -n shop wait --timeout 2m --for "$@"; }
             await create serviceaccount/default
@@ -107,6 +107,16 @@ class RestoreObjectsTest {
 
     private static final String DATABASE =
             ". '" + Checkout.root().resolve("tests/runbooks/database.sh") + "'\n";
+
+    private static final String RESTORED_VOLUMES =
+            ". '" + Checkout.root().resolve("tests/runbooks/restored-volumes.sh") + "'\n";
+
+    /** Only a copy that opens replaces the earlier one. */
+    private static final String REOPEN =
+            """
+            earlier=$COPY; ! open_copy mistyped && [ "$COPY" = "$earlier" ] && restore_objects &&
+              open_copy "$POINT" $ENCRYPTION && [ ! -e "$earlier" ]
+            """;
 
     /** Our launcher passes an alias of a catalog on to the real JBang. */
     private static final String INSTALLED_JBANG =
@@ -257,11 +267,12 @@ class RestoreObjectsTest {
                 "SKIP=configmap/mistyped; ! { " + leaveOut + "; }",
                 "SKIP=configmap/task; " + leaveOut,
                 "the_reader_finds_the_snapshot",
-                "SNAPSHOT=$(cut -f 2 \"$COPY/snapshots\") ZONE=eu-central-1a",
-                shellBlock(PAGE, "create-volume"),
-                "the_database_comes_back_on_the_restored_volume",
+                RESTORED_VOLUMES + "only_a_volume_in_the_claims_zone_is_accepted",
+                "the_database_comes_back_with_its_volume_status_and_links",
                 "a_recreated_claim_is_replaced_only_by_choice",
-                "a_lost_claim_binds_again",
+                "a_lost_claim_binds_to_a_restored_volume",
+                "a_claim_whose_EBS_volume_is_deleted_starts_over",
+                "a_Secret_is_linked_to_an_owner_that_is_not_selected",
                 "a_changed_secret_is_overwritten_only_by_choice",
                 "a_secret_of_a_deleted_namespace_comes_back");
     }
@@ -296,6 +307,7 @@ class RestoreObjectsTest {
                                 restore));
                 steps.addAll(List.of(SHOP + NEXT_DEPLOY, "! " + restore, PROBES));
                 steps.addAll(databaseSteps());
+                steps.add(REOPEN);
                 steps.add(block.text());
             } else {
                 steps.add(block.text());
@@ -331,13 +343,14 @@ class RestoreObjectsTest {
         assertEquals(!isEncrypted, shown.contains("kept as 0-kept-"), shown);
         assertFalse(shown.contains("s3cr3t") || shown.contains("czNjcjN0"), shown);
         assertEquals(
-                "czNjcjN0 6 7312345678901234567 new data Bound registry",
+                "czNjcjN0 6 7312345678901234567 new data Bound StatefulSet registry",
                 live.shell(
                         """
                 get() { kubectl -n $1 get $2 -o "jsonpath={$3} "; }
                 get billing secret/api-key .data.key; get shop deployment/web .spec.replicas
                 get shop widget/blue .size; get shop configmap/settings .data.colour
                 get shop pvc/data-db-0 .spec.volumeName; get shop pvc/data-db-0 .status.phase
+                get shop pvc/data-db-0 '.metadata.ownerReferences[0].kind'
                 get shop pod/db-0 '.spec.imagePullSecrets[0].name'; get shop ciliumendpoints '.items[*]'
                 [ -n "$(get shop secret/deployer .data.token | tr -d ' ')" ]
                 """));
