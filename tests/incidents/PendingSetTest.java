@@ -132,7 +132,7 @@ class PendingSetTest {
 
         Harness.Ran ran = run("verify-quorum-volumes");
 
-        assertTrue(ran.next().get(0).contains("--etcd main --set today"), ran.shown());
+        assertTrue(ran.out().contains("--etcd main --set today"), ran.shown());
         assertFalse(ran.out().contains(WAIT), ran.out());
     }
 

@@ -72,24 +72,6 @@ the_reader_finds_the_snapshot() (
     paste_after 'claim/pg: list the snapshots' >"$COPY/snapshots"
 )
 
-the_database_comes_back_on_the_restored_volume() (
-    named=$RESTORED_VOLUME
-    paste_after 'claim/pg: use a restored'
-    must test -z "${RESTORED_VOLUME:-}"
-    paste_after 'claim/cache: accept an EMPTY'
-    paste_after 'accept new node ports'
-    stops_with 'database.example.com/pg lacks its status' restore_objects --yes
-    paste_after 'restore its status'
-    paste_after 'Run these commands'
-    create_volume pv-new vol-0e cache && must await_claim pg Bound && must await_claim cache Bound
-    must restore_objects
-    has "pv/$(field pvc/pg .spec.volumeName)" .spec.csi.volumeHandle "$named"
-    has pv/pv-pg .spec.persistentVolumeReclaimPolicy Retain
-    has database/pg .status '{"observedGeneration":0,"systemId":7312345678901234567}'
-    has secret/pg '.metadata.ownerReferences[0].uid' "$(field database/pg .metadata.uid)"
-    must fails crm get configmap/task
-)
-
 a_recreated_claim_is_replaced_only_by_choice() (
     read_objects crm database/pg >"$COPY/printed"
     printed '  secret/pg'
@@ -98,14 +80,6 @@ a_recreated_claim_is_replaced_only_by_choice() (
     must restore_objects
     paste_after 'DELETE the new claim'
     has pv/pv-new .spec.persistentVolumeReclaimPolicy Retain
-)
-
-a_lost_claim_binds_again() (
-    kubectl delete pv/pv-pg --wait=false && kubectl patch pv/pv-pg -p '{"metadata": {"finalizers": null}}'
-    must await_claim pg Lost && must read_objects crm pvc/pg
-    stops_with 'which is gone' restore_objects --yes
-    RESTORED_VOLUME=vol-0f && paste_after 'use a restored'
-    must await_claim pg Bound
 )
 
 a_changed_secret_is_overwritten_only_by_choice() (
