@@ -89,12 +89,14 @@ final class Access {
         }
         Map<String, List<String>> requested = requested(call.form());
         boolean isTagging = action.endsWith("Tags");
+        // A copy is asked for in the region that gets it.
+        Account source = call.gets(OtherAnswer.COPY_SOURCE_IN_DESTINATION) ? account
+                : call.text("SourceRegion").map(account::in).orElse(account);
         for (String id : resources(action, call)) {
             Map<String, List<String>> context = tags(id);
             context.putAll(isTagging ? requested : Map.of());
             call.text("LockDuration").ifPresent(days -> context.put("ec2:SnapshotLockDuration", List.of(days)));
-            // A copy is asked for in the region that gets it.
-            ask("ec2:" + action, call.text("SourceRegion").map(account::in).orElse(account).access.arn(id), context);
+            ask("ec2:" + action, source.access.arn(id), context);
         }
         Optional.ofNullable(MADE.get(action)).map(made -> arn(made, "*")).ifPresent(arn -> {
             ask("ec2:" + action, arn, requested);

@@ -19,22 +19,29 @@ final class Call {
     private final Instant now;
     private final Optional<Fault> fault;
     private final boolean getsEmptyPage;
+    private final Optional<OtherAnswer> answer;
 
     Call(Map<String, String> form, Instant now, Optional<Fault> fault) {
-        this(form, now, fault, false);
+        this(form, now, fault, false, Optional.empty());
     }
 
     /** @param getsEmptyPage whether the page that the call asks for comes empty, although the list goes on */
-    Call(Map<String, String> form, Instant now, Optional<Fault> fault, boolean getsEmptyPage) {
-        this(form, "", now, fault, getsEmptyPage);
+    Call(Map<String, String> form, Instant now, Optional<Fault> fault, boolean getsEmptyPage, Optional<OtherAnswer> answer) {
+        this(form, "", now, fault, getsEmptyPage, answer);
     }
 
-    private Call(Map<String, String> form, String prefix, Instant now, Optional<Fault> fault, boolean getsEmptyPage) {
+    private Call(Map<String, String> form, String prefix, Instant now, Optional<Fault> fault, boolean getsEmptyPage,
+                 Optional<OtherAnswer> answer) {
         this.form = form;
         this.prefix = prefix;
         this.now = now;
         this.fault = fault;
         this.getsEmptyPage = getsEmptyPage;
+        this.answer = answer;
+    }
+
+    boolean gets(OtherAnswer other) {
+        return answer.equals(Optional.of(other));
     }
 
     boolean getsEmptyPage() {
@@ -108,11 +115,11 @@ final class Call {
     }
 
     List<Call> structures(String name) {
-        return numbers(name).map(n -> new Call(form, prefix + name + "." + n + ".", now, fault, false)).toList();
+        return numbers(name).map(n -> new Call(form, prefix + name + "." + n + ".", now, fault, false, answer)).toList();
     }
 
     Call structure(String name) {
-        return new Call(form, prefix + name + ".", now, fault, false);
+        return new Call(form, prefix + name + ".", now, fault, false, answer);
     }
 
     /** Different for different listings, so that a page token of one listing is refused by every other. */

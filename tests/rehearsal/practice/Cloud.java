@@ -457,7 +457,7 @@ public final class Cloud implements AutoCloseable {
         if (settings.throttling() && form.get("Version").equals(QueryProtocol.EC2_VERSION)) {
             throttle.take(action, form, now);
         }
-        Call call = new Call(form, now, fault, emptyPages.isNext(action));
+        Call call = new Call(form, now, fault, emptyPages.isNext(action), settings.answer());
         nodeRole.check(caller, action, call);
         there.access.check(caller, action, call);
         if (call.flag("DryRun")) {

@@ -83,12 +83,28 @@ final class Locks {
     void describe(Call call, Xml out) {
         List<String> ids = call.list("SnapshotId");
         account.snapshots.seen(ids, call);
+        List<String> unlocked = ids.stream().filter(id -> !locks.containsKey(id)).toList();
+        if (!unlocked.isEmpty() && call.gets(OtherAnswer.UNLOCKED_ID_REJECTED)) {
+            throw Ec2Error.value(unlocked.get(0), "SnapshotId", "The snapshot is not locked.");
+        }
+        if (!unlocked.isEmpty() && call.gets(OtherAnswer.UNLOCKED_ID_LISTED)) {
+            out.items("snapshotSet", ids, (id, item) -> writeLockOrId(id, call.now(), item));
+            return;
+        }
         Listing<Lock> listing = new Listing<>("snapshotSet", Lock::snapshot,
                 new Filters<Lock>().on("lock-state", lock -> lock.state(call.now())),
                 (lock, item) -> write(lock, call.now(), item.element("ownerId", account.id)),
                 account.settings.pageCap());
         listing.write(call, locks.values().stream()
                 .filter(lock -> ids.isEmpty() || ids.contains(lock.snapshot)), !ids.isEmpty(), out);
+    }
+
+    private void writeLockOrId(String snapshot, Instant now, Xml out) {
+        if (locks.containsKey(snapshot)) {
+            write(locks.get(snapshot), now, out);
+        } else {
+            out.element("snapshotId", snapshot);
+        }
     }
 
     private static Lock asked(Call call, Snapshots.Taken taken) {

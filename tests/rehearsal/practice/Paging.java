@@ -17,7 +17,8 @@ record Paging<T>(List<T> items, String nextToken) {
      * (boto/boto3#1776; for instances, amazon-archives/aws-sdk-core-ruby#196).
      */
     static boolean isAppliedToPage(Call call, String filter) {
-        return call.text("MaxResults").isPresent() && (filter.equals("tag-key") || filter.startsWith("tag:"));
+        boolean isByTag = filter.equals("tag-key") || filter.startsWith("tag:");
+        return call.text("MaxResults").isPresent() && (isByTag || call.gets(OtherAnswer.PAGE_BEFORE_FILTERS));
     }
 
     static <T> Paging<T> page(Call call, Stream<T> all, Filters<T> filters, Function<T, String> id, boolean namedById, int cap) {

@@ -27,6 +27,8 @@ public final class Settings implements Cloneable {
     private int pendingPerVolume = 5;
     private int pageCap = 1000;
     private boolean emptyPages = true;
+    private int publicSnapshots;
+    private Optional<OtherAnswer> answer = Optional.empty();
     private boolean throttling = true;
     private Map<String, String> keyStates = Map.of();
     private Set<String> impaired = Set.of();
@@ -131,6 +133,19 @@ public final class Settings implements Cloneable {
         return s;
     }
 
+    /** Snapshots that every account sees unless it names an owner. AWS has about 40,000 (cartography-cncf/cartography#799). */
+    public Settings publicSnapshots(int n) {
+        Settings s = copy();
+        s.publicSnapshots = n;
+        return s;
+    }
+
+    public Settings answer(OtherAnswer other) {
+        Settings s = copy();
+        s.answer = Optional.of(other);
+        return s;
+    }
+
     /** The state of a KMS key, such as {@code PendingDeletion}. All other keys are {@code Enabled}. */
     public Settings keyState(String arn, String state) {
         Settings s = copy();
@@ -213,6 +228,14 @@ public final class Settings implements Cloneable {
 
     boolean emptyPages() {
         return emptyPages;
+    }
+
+    int publicSnapshots() {
+        return publicSnapshots;
+    }
+
+    Optional<OtherAnswer> answer() {
+        return answer;
     }
 
     boolean throttling() {

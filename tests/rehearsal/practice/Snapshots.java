@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** EBS snapshots. The call itself fixes the point in time; the snapshot is {@code completed} later. */
@@ -15,6 +16,8 @@ final class Snapshots {
 
     /** The volume id that EC2 gives for every copy. */
     private static final String COPIED = "vol-ffffffff";
+    private static final String PUBLIC = "snap-fffffffff";
+    private static final String PUBLISHER = "999999999999";
     /** EBS quotas, "Pending snapshots per account": not adjustable. */
     private static final int PENDING = 100;
 
@@ -79,7 +82,6 @@ final class Snapshots {
     void describe(Call call, Xml out) {
         List<String> named = call.list("SnapshotId");
         Map<String, Account> shared = account.shared();
-        // No snapshot here is public, so "all" finds none.
         boolean mayRestore = isAmong(call.list("RestorableBy"), Set.of("self", account.id));
         boolean ours = mayRestore && isAmong(call.list("Owner"), Set.of("self", account.id));
         List<String> own = named.stream().filter(id -> !shared.containsKey(id)).toList();
@@ -90,10 +92,22 @@ final class Snapshots {
                 .filter(e -> named.isEmpty() || named.contains(e.getKey()))
                 .filter(e -> isAmong(call.list("Owner"), Set.of(e.getValue().id)))
                 .map(e -> e.getValue().snapshots.get(e.getKey()).tags(Map.of()));
-        listing.write(call, Stream.concat(ours ? found : Stream.of(), others).map(t -> t.at(call.now())), !named.isEmpty(), out);
+        Stream<World.Snapshot> ofAccounts = Stream.concat(ours ? found : Stream.of(), others).map(t -> t.at(call.now()));
+        listing.write(call, Stream.concat(ofAccounts, publicSnapshots(call)), !named.isEmpty(), out);
+    }
+
+    /** Only a request that names no id, owner or user gets these. Their ids sort after all others. */
+    private Stream<World.Snapshot> publicSnapshots(Call call) {
+        boolean isForAll = Stream.of("SnapshotId", "Owner", "RestorableBy").allMatch(name -> call.list(name).isEmpty());
+        return IntStream.range(0, isForAll ? account.settings.publicSnapshots() : 0)
+                .mapToObj(n -> new World.Snapshot(PUBLIC + "%08x".formatted(n), COPIED, "completed", "100%", Instant.EPOCH, 8,
+                        false, "", "standard", "", Map.of()));
     }
 
     private String owner(World.Snapshot s) {
+        if (s.id().startsWith(PUBLIC)) {
+            return PUBLISHER;
+        }
         return account.snapshots.find(s.id()).isPresent() ? account.id : account.shared().getOrDefault(s.id(), account).id;
     }
 

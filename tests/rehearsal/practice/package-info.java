@@ -31,6 +31,7 @@
 //SOURCES Locks.java
 //SOURCES NewSnapshots.java
 //SOURCES NodeRole.java
+//SOURCES OtherAnswer.java
 //SOURCES Paging.java
 //SOURCES PracticeClock.java
 //SOURCES PrivateAddresses.java
