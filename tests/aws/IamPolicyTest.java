@@ -48,6 +48,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Ec2Exception;
 import incidents.SpareVolumeTest;
+import support.Caches;
 import support.Checkout;
 import support.FixTagsFixture;
 import support.Harness;
@@ -208,8 +209,7 @@ class IamPolicyTest {
     /** The simulator is called and never shipped: its licence is the AGPL. */
     @Test
     void another_judge_reads_the_policies_alike() throws Exception {
-        Path tools = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"))
-                .resolve("etcd-ops-test-tools");
+        Path tools = Caches.ofTestTools();
         assumeTrue(Files.exists(tools.resolve("node_modules/@cloud-copilot/iam-simulate")),
                 "the npm package @cloud-copilot/iam-simulate is not in " + tools);
         ArrayNode cases = JSON.createArrayNode();

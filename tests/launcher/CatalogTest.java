@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import practice.Cloud;
 import practice.Worlds;
 import report.Report;
+import support.Caches;
 import support.Checkout;
 import support.Processes;
 
@@ -135,8 +136,7 @@ class CatalogTest {
         Path program = folder.resolve("jbang");
         if (!Files.exists(program)) {
             assertEquals(0, Processes.run(folder, OURS, "version").code()); // fetches JBang
-            Path cache = Path.of(System.getProperty("user.home"), ".cache/etcd-ops");
-            try (Stream<Path> files = Files.list(cache)) {
+            try (Stream<Path> files = Files.list(Caches.ofLauncher())) {
                 Path jar = files.filter(f -> f.getFileName().toString().matches("jbang-[\\d.]+\\.jar")).findFirst().orElseThrow();
                 Files.writeString(program, String.format(INSTALLED, jar));
             }
