@@ -114,6 +114,8 @@ public final class Permissions {
                     "ec2:ListSnapshotsInRecycleBin"),
             row("Look", t -> t.is(PRUNE, LIST), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeLockedSnapshots",
                     "ec2:DescribeImages"),
+            row("Look", t -> changes(t, COPY) && t.has("--lock"), t -> List.of(ANY), List.of(IN_REGION),
+                    "ec2:DescribeLockedSnapshots"),
             row("Look", t -> t.is(COPY), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeAvailabilityZones"),
             row("LookAtKeys", t -> t.is(VERIFY, VERIFY_SETS, LIST, PRUNE, FIX, RESTORE), Permissions::keys, List.of(), "kms:DescribeKey"),
             row("ListStateStore", Permissions::readsStore, t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
@@ -147,8 +149,9 @@ public final class Permissions {
 
             // A snapshot that is being made has no id yet. So this allows to copy from one, and not to make one.
             // The Service Authorization Reference lists no aws:ResourceTag for CopySnapshot, so the source may be any snapshot.
-            row("CopySnapshots", t -> changes(t, COPY), t -> List.of(t.arn("ec2", ":snapshot/snap-*")), List.of(),
-                    "ec2:CopySnapshot"),
+            // AWS does not say in which region IAM sees it, and allows all in its own example ("Example: Copying snapshots").
+            row("CopySnapshots", t -> changes(t, COPY), t -> List.of("arn:" + t.partition() + ":ec2:*::snapshot/snap-*"),
+                    List.of(), "ec2:CopySnapshot"),
             row("MakeCopies", t -> changes(t, COPY), Permissions::copies, List.of(TO_BE_OURS), "ec2:CopySnapshot"),
             row("TagNewCopies", t -> changes(t, COPY), Permissions::copies, List.of(new If("String", "ec2:CreateAction",
                     t -> List.of("CopySnapshot"))), "ec2:CreateTags"),

@@ -1,6 +1,7 @@
 package ec2;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,7 +32,6 @@ import process.Stop;
 
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ec2.model.DescribeLockedSnapshotsResponse;
 import software.amazon.awssdk.services.ec2.model.DescribeSnapshotsResponse;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.InitializationStatusDetails;
@@ -58,7 +58,7 @@ import ec2.EtcdSnapshots.TimePrefixes;
 public final class Ec2Queries implements ClusterSearch {
     private static final Facts NOTHING = new Facts(List.of(), Map.of(), Map.of());
     private static final int PAGE = 500;
-    /** EC2 sends no larger page (API reference, DescribeSnapshots). */
+    /** EC2 sends no larger page (API reference, DescribeSnapshots and DescribeLockedSnapshots). */
     private static final int MOST_ITEMS = 1000;
     /** A search is long if it takes more pages. */
     private static final int FEW_PAGES = 3;
@@ -145,7 +145,7 @@ public final class Ec2Queries implements ClusterSearch {
         // This filter excludes no candidate. moto 5.2.1 finds nothing for two tag keys, but uses only the last filter of a name.
         Filter tagged = wildcards("tag-key", List.of("*"));
         PagedList<Snapshot> list = Pages.read(connection, "searching snapshots in " + region, isEnough, token -> {
-            Page<Snapshot> page = snapshotPage(List.of("self"), token, candidates, tagged);
+            Page<Snapshot> page = snapshotPage(token, candidates, tagged);
             return new Page<>(page.items().stream().filter(EtcdSnapshots::includes).toList(), page.nextToken());
         });
         EtcdSnapshots found = new EtcdSnapshots(list.items());
@@ -222,12 +222,31 @@ public final class Ec2Queries implements ClusterSearch {
         List<Snapshot> records = new ArrayList<>((isOfFleet ? sample : etcdSnapshots()).records());
         if (isOfFleet) {
             Instant newest = empty.stream().map(Volume::createdAt).max(Comparator.naturalOrder()).orElseThrow();
-            records.addAll(described(doing, List.of("self"), wildcards("tag-key", List.of("*etcd*")),
-                    wildcards("start-time", TimePrefixes.before(newest))));
+            Optional<Snapshot> known = records.stream().findFirst();
+            records.addAll(known.flatMap(one -> recordsBefore(doing, newest, one)).orElseGet(() -> etcdSnapshots().records()));
         }
         Map<String, Volume> younger = byId(youngerThanTheirCluster(empty, records), Volume::id);
-        records.addAll(inBatches(younger.keySet(), MOST_VALUES - TimePrefixes.MOST, batch -> untilSeenInUse(doing, batch, younger)));
+        records.addAll(inBatches(younger.keySet(), batch -> untilSeenInUse(doing, batch, younger)));
         return records;
+    }
+
+    /**
+     * The recorded snapshots from before this time; empty if EC2 cannot select them. The API reference names no wildcard for
+     * start-time, so the request also asks for the time of a known snapshot, which must then be among the results.
+     */
+    private Optional<List<Snapshot>> recordsBefore(String doing, Instant at, Snapshot known) {
+        List<String> times = new ArrayList<>(TimePrefixes.before(at));
+        times.add(known.startAt().truncatedTo(ChronoUnit.SECONDS).toString().replace("Z", "*"));
+        try {
+            List<Snapshot> found = described(doing, wildcards("tag-key", List.of("*etcd*")), wildcards("start-time", times));
+            boolean isFilterUnderstood = found.stream().map(Snapshot::id).anyMatch(known.id()::equals);
+            return isFilterUnderstood ? Optional.of(found) : Optional.empty();
+        } catch (AwsFailure failure) {
+            if (failure.kind() != AwsFailure.Kind.REJECTED) {
+                throw failure;
+            }
+            return Optional.empty();
+        }
     }
 
     /** The volumes of which a cluster was seen before they were made. */
@@ -249,9 +268,8 @@ public final class Ec2Queries implements ClusterSearch {
         return younger;
     }
 
-    /** The later snapshots of these volumes, up to the page that shows the last volume in use. */
+    /** The snapshots of these volumes, up to the page that shows the last volume in use. */
     private List<Snapshot> untilSeenInUse(String doing, List<String> ids, Map<String, Volume> volumes) {
-        Instant from = ids.stream().map(id -> volumes.get(id).createdAt()).min(Comparator.naturalOrder()).orElseThrow();
         Set<String> unseen = new HashSet<>(ids);
         Predicate<List<Snapshot>> isEnough = page -> {
             for (Snapshot snapshot : page) {
@@ -262,8 +280,7 @@ public final class Ec2Queries implements ClusterSearch {
             }
             return unseen.isEmpty();
         };
-        return described(doing, List.of("self"), isEnough, filter("volume-id", ids),
-                wildcards("start-time", TimePrefixes.after(from.plus(SnapshotRecord.SETTLED))));
+        return described(doing, isEnough, filter("volume-id", ids));
     }
 
     private List<Volume> volumes() {
@@ -464,15 +481,23 @@ public final class Ec2Queries implements ClusterSearch {
                 filter("instance-state-name", List.of("running")));
     }
 
-    /** Those of the snapshots that still exist. A filter is used, since one id that is gone fails the whole call. */
+    /** Those of the snapshots that still exist, whoever owns them. */
     public List<Snapshot> snapshots(Collection<String> ids) {
-        return inBatches(ids, batch -> described("describing snapshots in " + region, List.of(),
-                filter("snapshot-id", batch)));
+        return snapshots("describing snapshots in " + region, ids, List.of());
+    }
+
+    /**
+     * A filter is used, since one id that is gone fails the whole call. MaxResults is not: EC2 may cut a page before it filters
+     * (boto/boto3#1776), and would then page through all public snapshots. The ids limit the size of the response.
+     */
+    private List<Snapshot> snapshots(String doing, Collection<String> ids, List<String> restorableBy) {
+        return inBatches(ids, batch -> paged(doing, token -> page(ec2.describeSnapshots(
+                r -> r.restorableByUserIds(restorableBy).filters(filter("snapshot-id", batch)).nextToken(token)))));
     }
 
     /** The snapshots of one set of one cluster, in whatever state. */
     public List<Snapshot> snapshotsOfSet(String set, String cluster) {
-        List<Snapshot> found = described("describing snapshot set " + set, List.of("self"),
+        List<Snapshot> found = described("describing snapshot set " + set,
                 filter("tag:" + OwnTags.SET, List.of(set)), filter("tag:" + OwnTags.CLUSTER, List.of(cluster)));
         return found.stream().filter(s -> SnapshotRecord.isOfSet(s, set, cluster)).toList();
     }
@@ -485,8 +510,7 @@ public final class Ec2Queries implements ClusterSearch {
     /** The snapshots of these volumes, whoever took them. */
     @Override
     public List<Snapshot> snapshotsOfVolumes(Collection<String> ids) {
-        return inBatches(ids, batch -> described("describing the snapshots of volumes", List.of("self"),
-                filter("volume-id", batch)));
+        return inBatches(ids, batch -> described("describing the snapshots of volumes", filter("volume-id", batch)));
     }
 
     /**
@@ -494,7 +518,7 @@ public final class Ec2Queries implements ClusterSearch {
      * snapshot that EC2 refuses is tried again.
      */
     int pendingSnapshots() {
-        return described("counting pending snapshots in " + region, List.of("self"), upTo(FEW_PAGES),
+        return described("counting pending snapshots in " + region, upTo(FEW_PAGES),
                 filter("status", List.of("pending"))).size();
     }
 
@@ -504,7 +528,7 @@ public final class Ec2Queries implements ClusterSearch {
         if (searched.isPresent()) {
             return searched.get().recordedFor(cluster);
         }
-        return new EtcdSnapshots(described("describing the snapshots of " + cluster, List.of("self"),
+        return new EtcdSnapshots(described("describing the snapshots of " + cluster,
                 filter("tag:" + OwnTags.CLUSTER, List.of(cluster)))).recordedFor(cluster);
     }
 
@@ -538,17 +562,17 @@ public final class Ec2Queries implements ClusterSearch {
 
     /** Those of the snapshots that the account may copy: its own, and others' that are shared with it. */
     public Set<String> mayCopy(List<String> snapshots) {
-        List<Snapshot> found = inBatches(snapshots, batch -> paged("checking which snapshots can be copied",
-                token -> page(ec2.describeSnapshots(r -> r.restorableByUserIds("self").filters(filter("snapshot-id", batch))
-                        .maxResults(PAGE).nextToken(token)))));
+        List<Snapshot> found = snapshots("checking which snapshots can be copied", snapshots, List.of("self"));
         return found.stream().map(Snapshot::id).collect(Collectors.toSet());
     }
 
     /** The ids of the snapshots that nobody may delete yet. A lock that has expired stays in the list (API reference). */
     public Set<String> lockedSnapshots() {
         return Set.copyOf(paged("describing locked snapshots in " + region, token -> {
-            var reply = ec2.describeLockedSnapshots(r -> r.maxResults(PAGE).nextToken(token));
-            return new Page<>(locked(reply), reply.nextToken());
+            var reply = ec2.describeLockedSnapshots(r -> r.maxResults(MOST_ITEMS).nextToken(token));
+            List<String> locked = reply.snapshots().stream().filter(s -> !"expired".equals(s.lockStateAsString()))
+                    .map(s -> text(s.snapshotId())).toList();
+            return new Page<>(locked, reply.nextToken());
         }));
     }
 
@@ -564,17 +588,9 @@ public final class Ec2Queries implements ClusterSearch {
         return images;
     }
 
-    /** Those of these snapshots that nobody may delete yet. */
+    /** Those of these snapshots that nobody may delete yet. No id is sent: AWS does not say how it answers for one without a lock. */
     public List<String> lockedOf(List<String> snapshots) {
-        return inBatches(snapshots, batch -> {
-            String doing = "describing the locks of " + String.join(", ", batch);
-            return locked(ask(doing, () -> ec2.describeLockedSnapshots(r -> r.snapshotIds(batch))));
-        });
-    }
-
-    private static List<String> locked(DescribeLockedSnapshotsResponse reply) {
-        return reply.snapshots().stream().filter(s -> !"expired".equals(s.lockStateAsString())).map(s -> text(s.snapshotId()))
-                .toList();
+        return snapshots.stream().filter(lockedSnapshots()::contains).toList();
     }
 
     /**
@@ -585,7 +601,7 @@ public final class Ec2Queries implements ClusterSearch {
         Filter[] filters = Stream.concat(Stream.of(filter("tag-key", List.of(OwnTags.SET))),
                 cluster.stream().map(c -> filter("tag:" + OwnTags.CLUSTER, List.of(c)))).toArray(Filter[]::new);
         return paged("describing all snapshot sets", token -> {
-            Page<Snapshot> page = snapshotPage(List.of("self"), token, filters);
+            Page<Snapshot> page = snapshotPage(token, filters);
             List<Snapshot> records = cluster.map(new EtcdSnapshots(page.items())::recordedFor).orElse(page.items())
                     .stream().map(SnapshotRecord::only).toList();
             if (page.nextToken() != null) {
@@ -619,8 +635,8 @@ public final class Ec2Queries implements ClusterSearch {
         return page -> read.incrementAndGet() >= pages;
     }
 
-    private List<Snapshot> described(String doing, List<String> owners, Filter... filters) {
-        return described(doing, owners, page -> false, filters);
+    private List<Snapshot> described(String doing, Filter... filters) {
+        return described(doing, page -> false, filters);
     }
 
     private static Page<Snapshot> page(DescribeSnapshotsResponse reply) {
@@ -628,16 +644,16 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     /** @param isEnough whether the pages up to this one tell all that is asked */
-    private List<Snapshot> described(String doing, List<String> owners, Predicate<List<Snapshot>> isEnough, Filter... filters) {
-        PagedList<Snapshot> list = Pages.read(connection, doing, isEnough, token -> snapshotPage(owners, token, filters));
+    private List<Snapshot> described(String doing, Predicate<List<Snapshot>> isEnough, Filter... filters) {
+        PagedList<Snapshot> list = Pages.read(connection, doing, isEnough, token -> snapshotPage(token, filters));
         if (list.pages() > FEW_PAGES) {
             hasSearchedLong = true;
         }
         return list.items();
     }
 
-    private Page<Snapshot> snapshotPage(List<String> owners, String token, Filter... filters) {
-        return page(ec2.describeSnapshots(r -> r.ownerIds(owners).maxResults(MOST_ITEMS).filters(filters).nextToken(token)));
+    private Page<Snapshot> snapshotPage(String token, Filter... filters) {
+        return page(ec2.describeSnapshots(r -> r.ownerIds("self").maxResults(MOST_ITEMS).filters(filters).nextToken(token)));
     }
 
     private <T> T ask(String doing, Supplier<T> call) {
@@ -653,14 +669,10 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     private static <T> List<T> inBatches(Collection<String> ids, Function<List<String>, List<T>> call) {
-        return inBatches(ids, MOST_VALUES, call);
-    }
-
-    private static <T> List<T> inBatches(Collection<String> ids, int size, Function<List<String>, List<T>> call) {
         List<String> all = List.copyOf(ids);
         List<T> found = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += size) {
-            found.addAll(call.apply(all.subList(from, Math.min(from + size, all.size()))));
+        for (int from = 0; from < all.size(); from += MOST_VALUES) {
+            found.addAll(call.apply(all.subList(from, Math.min(from + MOST_VALUES, all.size()))));
         }
         return found;
     }

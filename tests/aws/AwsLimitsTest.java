@@ -313,9 +313,7 @@ class AwsLimitsTest {
         JsonNode policy = new ObjectMapper().readTree(ran.out());
         for (JsonNode statement : policy.get("Statement")) {
             if (statement.get("Sid").asText().equals("CopySnapshots")) {
-                assertEquals(
-                        "arn:aws:ec2:eu-central-1::snapshot/snap-*",
-                        statement.get("Resource").asText());
+                assertEquals("arn:aws:ec2:*::snapshot/snap-*", statement.get("Resource").asText());
             }
         }
     }

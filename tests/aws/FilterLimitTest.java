@@ -22,8 +22,7 @@ import java.util.stream.IntStream;
 class FilterLimitTest {
     @Test
     void aRegionWithManyClustersCanBeVerified() {
-        // Low digits need the most time prefixes, and a volume older than its siblings needs them
-        // at all.
+        // The snapshots of each volume that is younger than a sibling are read.
         Instant first = Instant.parse("2020-01-01T00:00:00Z");
         World fleet =
                 Worlds.fleet(30)

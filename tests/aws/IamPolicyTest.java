@@ -130,7 +130,10 @@ class IamPolicyTest {
                 row("snapshot, dry run", THREE, Harness::snapshotAll, "--dry-run"),
                 row("prune", sets, Harness::prune, "--cluster", C, "--keep-last", "2", "--yes"),
                 row("prune, plan", sets, Harness::prune, "--cluster", C, "--keep-last", "2"),
-                row("copy", taken, Harness::copySnapshots, "--cluster", C, "--to-region", "eu-west-1", "--yes", "--lock", "2"),
+                // In the second world, the set has been copied and only lacks its locks.
+                new Row("copy", List.of(taken, THREE.plus(Worlds.set("unlocked", THREE, Instant.now()))),
+                        harness -> harness.copySnapshots("--cluster", C, "--to-region", "eu-west-1", "--yes", "--set", "unlocked"),
+                        Harness::copySnapshots, "--cluster", C, "--to-region", "eu-west-1", "--yes", "--lock", "2"),
                 row("copy, plan", taken, Harness::copySnapshots, "--cluster", C, "--to-region", "eu-west-1"),
                 row("verify, inspect", taken.without(TruthTable.vol("main", "c")), Harness::verify, "--cluster", C, "--inspect"),
                 new Row("verify snapshots, inspect", List.of(taken, doomed), harness -> { }, Harness::verifySnapshots,
@@ -223,6 +226,8 @@ class IamPolicyTest {
                 for (String each : List.of(policy, without(policy, permission))) {
                     for (Question question : about) {
                         ObjectNode one = JSON.valueToTree(question);
+                        // A new resource has the id *. The other judge would take that for a wildcard, which snap-* matches.
+                        one.put("resource", question.resource().replaceFirst("/\\*$", "/new"));
                         cases.add(one.set("policy", JSON.readTree(each)));
                         ours.add((Policy.of(each).allows(question) ? "Allowed" : "ImplicitlyDenied") + " " + question);
                     }
