@@ -52,9 +52,17 @@ class MotoTest {
         row.check(new Harness(moto.endpoint()));
     }
 
+    @Test
+    @org.junit.jupiter.api.Tag("ci")
+    void verify_quorum_volumes_finds_a_lost_quorum() throws Exception {
+        moto.fill(Worlds.named("two-volumes-gone"));
+        new Harness(moto.endpoint()).verify().mustEnd("lost", 20);
+    }
+
     // ---- snapshot-all
 
     @Test
+    @org.junit.jupiter.api.Tag("ci")
     void snapshot_all_takes_six_volumes_as_one_restorable_set() throws Exception {
         moto.fill(Worlds.named("three-masters"));
         Harness.Ran ran = new Harness(moto.endpoint()).snapshotAll("--set", "night-1");
@@ -99,8 +107,14 @@ class MotoTest {
     // ---- fix-tags
 
     static Stream<TruthTableRow> rowsToFix() {
-        return Stream.of("two volumes each have a wrong tag, and running nodes hold them", "T6 the etcd tag's key is mistyped",
-                "kops 1.26 reads the five tags of kops 1.9").map(TruthTable::row);
+        return Stream.of("T6 the etcd tag's key is mistyped", "kops 1.26 reads the five tags of kops 1.9").map(TruthTable::row);
+    }
+
+    @Test
+    @org.junit.jupiter.api.Tag("ci")
+    void fix_tags_repairs_volumes_that_running_nodes_hold() throws Exception {
+        fix_tags_fixes_the_row_and_a_second_run_finds_nothing_to_do(
+                TruthTable.row("two volumes each have a wrong tag, and running nodes hold them"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -152,6 +166,7 @@ class MotoTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("ci")
     void the_quorum_is_restored_by_plan_and_once() throws Exception {
         try (Ec2Client ec2 = moto.client()) {
             Harness harness = quorumLost(ec2);
