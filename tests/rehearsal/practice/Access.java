@@ -189,6 +189,10 @@ final class Access {
         }
     }
 
+    void checkBlockWrite(String action) {
+        ask("ebs:" + action, arn(Kind.SNAPSHOT, "*"), Map.of());
+    }
+
     void checkKey(String action, String key) {
         ask("kms:" + action, key.replace(":alias/", ":key/"), Map.of());
     }

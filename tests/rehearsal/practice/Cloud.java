@@ -286,7 +286,9 @@ public final class Cloud implements AutoCloseable {
             String body = new String(sent, StandardCharsets.UTF_8);
             String target = exchange.getRequestHeaders().getFirst("X-Amz-Target");
             String authorization = exchange.getRequestHeaders().getFirst("Authorization");
+            Optional<String> write = EbsWrites.action(exchange.getRequestMethod(), exchange.getRequestURI().getPath());
             Reply reply = S3Request.isFor(authorization, exchange.getRequestURI()) ? bucketReply(exchange, sent, authorization)
+                    : write.isPresent() ? writeReply(exchange, write.get(), sent, authorization)
                     : KeyService.isFor(target) ? keyReply(exchange.getRequestHeaders(), target, body, authorization)
                     : reply(exchange, body, authorization);
             if (reply.outcome.equals(LOST)) {
@@ -310,6 +312,26 @@ public final class Cloud implements AutoCloseable {
                 exchange.getResponseBody().write(bytes, at, Math.min(PART, length - at));
             }
         }
+    }
+
+    private synchronized Reply writeReply(HttpExchange exchange, String action, byte[] sent, String authorization) {
+        long began = System.nanoTime();
+        Instant now = clock().now();
+        String path = exchange.getRequestURI().getPath();
+        String caller = QueryProtocol.caller(authorization, Map.of());
+        Reply reply;
+        try {
+            WebPages.refuse(exchange.getRequestHeaders());
+            WebPages.refuseUnsigned(action, caller);
+            checkRegion(authorization, "ebs");
+            EbsWrites writes = new EbsWrites(there(authorization), ebsDirect, now);
+            reply = new Reply(writes.answer(action, path, exchange.getRequestHeaders(), sent), "ok");
+        } catch (Ec2Error error) {
+            reply = new Reply(EbsDirectErrors.answer(error), EbsDirectErrors.code(error));
+        }
+        journal.add(new Request(action, Map.of("Path", path), reply.outcome, now, reply.answer.status(), caller,
+                Duration.ofNanos(System.nanoTime() - began), new String(reply.answer.body(), StandardCharsets.UTF_8)));
+        return reply;
     }
 
     private synchronized Reply keyReply(Headers headers, String target, String body, String authorization) {

@@ -47,6 +47,7 @@ final class EbsDirect {
     private final Map<String, BitSet> written = new ConcurrentHashMap<>();
     /** Kept, as EBS keeps them. */
     private final Map<Block, String> checksums = new ConcurrentHashMap<>();
+    private final Map<Block, byte[]> uploaded = new ConcurrentHashMap<>();
 
     EbsDirect(Disks disks) {
         this.disks = disks;
@@ -61,6 +62,11 @@ final class EbsDirect {
 
     /** A block that was granted. It is read outside of the one lock of the cloud, since many are fetched at once. */
     record Block(String snapshot, int index) {
+    }
+
+    void put(Block block, byte[] data) {
+        uploaded.put(block, data);
+        written.computeIfAbsent(block.snapshot, id -> new BitSet()).set(block.index);
     }
 
     /** The action that a request asks for; empty when the request is not for the EBS direct APIs. */
@@ -191,9 +197,10 @@ final class EbsDirect {
             return answer;
         }
         try {
-            byte[] block = disks.block(answer.later.get().snapshot, answer.later.get().index);
+            Block wanted = answer.later.get();
+            byte[] block = uploaded.containsKey(wanted) ? uploaded.get(wanted) : disks.block(wanted.snapshot, wanted.index);
             return new Answer(200, BYTES, Map.of("x-amz-Data-Length", "" + block.length,
-                    "x-amz-Checksum", checksums.computeIfAbsent(answer.later.get(), b -> sha256(block)),
+                    "x-amz-Checksum", checksums.computeIfAbsent(wanted, b -> sha256(block)),
                     "x-amz-Checksum-Algorithm", "SHA256"), block);
         } catch (IOException cannot) {
             return EbsDirectErrors.answer(unreadable(cannot));
@@ -287,11 +294,11 @@ final class EbsDirect {
         });
     }
 
-    private static Ec2Error invalid(String reason, String message) {
+    static Ec2Error invalid(String reason, String message) {
         return Ec2Error.of(400, "ValidationException", message).because(reason);
     }
 
-    private static String sha256(byte[] bytes) {
+    static String sha256(byte[] bytes) {
         try {
             return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes));
         } catch (GeneralSecurityException never) { // every JDK has it

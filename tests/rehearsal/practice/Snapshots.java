@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class Snapshots {
 
     /** The volume id that EC2 gives for every copy. */
-    private static final String COPIED = "vol-ffffffff";
+    static final String COPIED = "vol-ffffffff";
     private static final String PUBLIC = "snap-fffffffff";
     private static final String PUBLISHER = "999999999999";
     /** EBS quotas, "Pending snapshots per account": not adjustable. */

@@ -33,6 +33,10 @@ final class WebPages {
         if (!method.equals("POST")) {
             throw Ec2Error.of(405, "UnsupportedOperation", "The simulator requires POST for " + action + ".");
         }
+        refuseUnsigned(action, caller);
+    }
+
+    static void refuseUnsigned(String action, String caller) {
         if (caller.isEmpty()) {
             throw Ec2Error.of(401, "AuthFailure", "The simulator requires an access key for " + action + ". Any value works.");
         }

@@ -11,6 +11,7 @@
 //SOURCES DueChanges.java
 //SOURCES EbsDirect.java
 //SOURCES EbsDirectErrors.java
+//SOURCES EbsWrites.java
 //SOURCES Ec2Error.java
 //SOURCES EmptyPages.java
 //SOURCES Fault.java
