@@ -2,13 +2,19 @@ package runbooks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
 import practice.CommandRunner;
+import practice.OtherAnswer;
+import practice.Refusal;
 import practice.Settings;
 import practice.StateStore;
 import practice.World;
@@ -19,19 +25,26 @@ import support.RestoreFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The first trial changes only what it creates, and removes all of that. */
 @Tag("slow")
 class TrialRunbookTest {
     private static final RunbookPage PAGE = RunbookPage.read("runbooks/first-trial.md");
     private static final RunbookPage.Part TRIAL = PAGE.parts().get(0);
+    private static final String TEXT = String.join("\n", PAGE.lines());
+    private static final String POLICY = TEXT.split("```(json)?")[1];
+    private static final String VALUES = TRIAL.blocks().get(0).text();
+
+    /** The stub of the AWS CLI, which is first on the PATH, does not pass on {@code aws ebs}. */
+    private static final String WITHOUT_STUBS = "PATH=${PATH#*:}\n";
 
     /** A neighbour with tags to repair, snapshots to prune, and volumes that EC2 would delete. */
     private static final World NEIGHBOUR =
@@ -48,7 +61,7 @@ class TrialRunbookTest {
 
     private static List<Cloud.Request> writes(Cloud cloud) {
         return cloud.journal().stream()
-                .filter(call -> !call.action().matches("(Describe|List|Get).*"))
+                .filter(call -> !call.action().matches("(Describe|List|Get|Head).*"))
                 .toList();
     }
 
@@ -57,9 +70,10 @@ class TrialRunbookTest {
         RunbookTest.mustHaveTools(TRIAL);
         try (Cloud cloud =
                 Cloud.start(NEIGHBOUR, Settings.defaults().snapshotTakes(Duration.ofSeconds(1)))) {
-            cloud.policy(String.join("\n", PAGE.lines()).split("```(json)?")[1]);
+            cloud.policy(POLICY);
             List<World.Volume> volumes = cloud.volumes();
             List<World.Snapshot> snapshots = cloud.snapshots();
+            Set<String> objects = cloud.objects().keySet();
             List<String> commands =
                     TRIAL.commands().stream().map(RunbookPage.Command::text).toList();
 
@@ -68,6 +82,9 @@ class TrialRunbookTest {
 
             assertEquals(volumes, cloud.volumes());
             assertEquals(snapshots, cloud.snapshots());
+            assertEquals(objects, cloud.objects().keySet());
+            List<String> called = cloud.journal().stream().map(Cloud.Request::action).toList();
+            assertTrue(called.containsAll(List.of("DeleteBucket", "DescribeAutoScalingGroups")));
             String written = writes(cloud).toString();
             volumes.forEach(volume -> assertFalse(written.contains(volume.id()), volume.id()));
             snapshots.forEach(
@@ -76,74 +93,94 @@ class TrialRunbookTest {
     }
 
     @Test
-    void the_optional_copy_works_under_its_printed_policy_and_is_removed() throws Exception {
+    void clean_up_in_a_new_shell_removes_the_written_snapshot_and_the_copies() throws Exception {
         RunbookTest.mustHaveTools(TRIAL);
-        List<String> blocks =
-                Pattern.compile("(?s)```shell\n(.*?)```")
-                        .matcher(String.join("\n", PAGE.lines()))
-                        .results()
-                        .map(block -> block.group(1))
-                        .toList();
-        World volumes =
-                Worlds.kops(
-                        "t.invalid",
-                        Worlds.REGION,
-                        Worlds.TagSet.KOPS_1_26,
-                        List.of("main", "events"),
-                        new LinkedHashMap<>(Map.of("a", "eu-central-1a")));
-        try (Cloud cloud =
-                Cloud.start(
-                        volumes.plus(Worlds.set("t", volumes, Instant.now())),
-                        RestoreFixture.quick())) {
-            Map<String, String> env = new HashMap<>(environment(cloud));
-            env.putAll(Map.of("TRIAL", "t", "EVIDENCE", folder.toString()));
-            String profile =
-                    "[profile trial-copy]\naws_access_key_id = x\naws_secret_access_key = x\n";
-            env.put(
-                    "AWS_CONFIG_FILE",
-                    Files.writeString(folder.resolve("config"), profile).toString());
-            String values =
-                    ". runbooks/commands.sh\n"
-                            + blocks.get(0)
-                            + "KEY="
-                            + Worlds.kmsKey("eu-west-1")
-                            + "\n";
+        try (Cloud cloud = Cloud.start(NEIGHBOUR, RestoreFixture.quick())) {
+            cloud.policy(POLICY);
+            List<World.Snapshot> before = cloud.snapshots();
+            String values = VALUES + " TO=eu-west-1 KEY=" + Worlds.kmsKey("eu-west-1");
+            String start = values + "\n" + block("first_zone()");
+            String again = start + "TRIAL=trial-1 EVIDENCE='" + folder + "'\n";
 
-            paste(values + blocks.get(1), env);
+            paste(cloud, again + block("create-volume") + block("list-snapshots"));
+            String inspected = paste(cloud, again + block("start-snapshot"));
+            assertTrue(inspected.contains("the volume has an XFS file system"), inspected);
+            paste(cloud, again + block("--iam-policy"));
             cloud.policy(Files.readString(folder.resolve("copy-policy.json")));
-            paste(values + blocks.get(2), env);
-            assertEquals(2, cloud.snapshots("eu-west-1").size());
-            cloud.policy(String.join("\n", PAGE.lines()).split("```(json)?")[1]);
-            paste(values + blocks.get(3), env);
+            String copied = paste(cloud, again + block("--profile trial-copy"));
+            assertTrue(copied.contains("DONE"), copied);
+            assertEquals(6, cloud.snapshots("eu-west-1").size());
+
+            cloud.policy(POLICY);
+            Stream<String> cleanUp = PAGE.section("Clean up").stream().map(RunbookPage.Block::text);
+            paste(cloud, again + cleanUp.collect(Collectors.joining("\n")));
             assertEquals(List.of(), cloud.snapshots("eu-west-1"));
+            assertEquals(before, cloud.snapshots());
+            assertEquals(NEIGHBOUR.volumes().size(), cloud.volumes().size());
         }
     }
 
-    private void paste(String text, Map<String, String> env) throws Exception {
-        List<String> output =
-                RunbookShell.paste(List.of(text), env, Files.createTempDirectory(folder, "shell"))
-                        .answers()
-                        .get(0);
-        assertEquals(List.of(), RunbookShell.failures(output), output.toString());
+    @ParameterizedTest
+    @CsvSource({
+        ", 6, true",
+        "TIME_WILDCARD_AS_TEXT, 0, true",
+        "PAGE_BEFORE_FILTERS, 6, false",
+    })
+    void the_check_of_the_assumptions_tells_the_answers_apart(
+            OtherAnswer answer, String found, boolean isFilteredFirst) throws Exception {
+        RunbookTest.mustHaveTools(TRIAL);
+        Settings usual = RestoreFixture.quick().emptyPages(false);
+        try (Cloud cloud = Cloud.start(NEIGHBOUR, answer == null ? usual : usual.answer(answer))) {
+            List<String> output = paste(cloud, "TRIAL=s1\n" + block("start-time")).lines().toList();
+            assertEquals(found, output.get(0));
+            assertEquals(isFilteredFirst, output.get(1).equals("null"), output.get(1));
+        }
     }
 
     /** Subshells let each command run after an earlier one failed, as in an interactive shell. */
-    @Test
-    void no_command_writes_if_the_name_is_empty_and_kops_points_at_a_real_cluster()
+    @ParameterizedTest
+    @ValueSource(strings = {"AWS_REGION=ap-east-1", "TO=ap-east-1", "TO=eu-west-1 KEY=backups"})
+    void no_command_writes_after_a_wrong_value_even_if_kops_points_at_a_real_cluster(String wrong)
             throws Exception {
         RunbookTest.mustHaveTools(TRIAL);
-        List<String> commands = new ArrayList<>(List.of(TRIAL.blocks().get(0).text()));
-        commands.add("export TRIAL= KOPS_CLUSTER_NAME=" + Worlds.CLUSTER);
+        List<String> commands = new ArrayList<>(List.of(VALUES + " " + wrong));
+        commands.add(block("first_zone()"));
+        commands.add("export KOPS_CLUSTER_NAME=" + Worlds.CLUSTER + " AWS_REGION=" + Worlds.REGION);
         TRIAL.blocks().stream()
-                .skip(1)
+                .skip(2)
                 .flatMap(block -> block.commands().stream())
-                .forEach(command -> commands.add("(" + command.text() + ")"));
+                .map(command -> command.text().replace(" --wait 2m", ""))
+                .forEach(command -> commands.add("(" + command + ")"));
+        commands.add("(" + WITHOUT_STUBS + block("start-snapshot") + ")");
         commands.add("echo finished");
         try (Cloud cloud = Cloud.start(NEIGHBOUR, RestoreFixture.quick())) {
+            cloud.refuse(new Refusal.DisabledRegion("ap-east-1"));
             List<List<String>> answers =
                     RunbookShell.run(commands, environment(cloud), folder).answers();
             assertEquals(List.of("finished"), answers.get(answers.size() - 1));
             assertEquals(List.of(), writes(cloud));
         }
+    }
+
+    /** The first block of the page that has this text. */
+    private static String block(String text) {
+        return Pattern.compile("(?s)```(?:sh|shell)\n(.*?)```")
+                .matcher(TEXT)
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(text))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The output of a new shell. */
+    private String paste(Cloud cloud, String text) throws Exception {
+        String profile = "[profile trial-copy]\naws_access_key_id = x\naws_secret_access_key = x\n";
+        Map<String, String> env = new HashMap<>(environment(cloud));
+        env.put("AWS_CONFIG_FILE", Files.writeString(folder.resolve("config"), profile).toString());
+        Path shell = Files.createTempDirectory(folder, "shell");
+        return String.join(
+                "\n",
+                RunbookShell.paste(List.of(WITHOUT_STUBS + text), env, shell).answers().get(0));
     }
 }
