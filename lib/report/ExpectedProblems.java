@@ -39,6 +39,9 @@ record ExpectedProblems(Report report) {
         if (isRestore && problem.is(ProblemCode.CLUSTER_UNSEEN)) {
             return withoutVolumes(problem);
         }
+        if (problem.is(ProblemCode.CLUSTER_UNSEEN) && report.command().equals("prune-snapshots")) {
+            return note(problem, problem.summary());
+        }
         boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());
         if (isBlank && hasChange("create_volume", resource)) {
             return note(problem, "the volume is intentionally empty. It resyncs from the quorum");

@@ -114,8 +114,8 @@ public final class SnapshotPruner implements ChangeMaker {
 
     /**
      * Tells whether all is as it was that the deletion of a set rests on: the cluster's volumes, their
-     * nodes, the sets that are needed, and the set itself. It asks for these by id, so it costs the
-     * same in a region of any size.
+     * nodes, the sets that are needed, and the set itself. It asks for these by id, so its cost
+     * grows only with the region's locks.
      */
     public static final class PruneWatch {
         private final Ec2Queries queries;

@@ -74,11 +74,7 @@ public final class SharedClasses {
         String made =
                 Integer.toHexString(
                         (JAVA + System.getProperty("java.version") + dependencies).hashCode());
-        return Path.of(
-                System.getProperty("user.home"),
-                ".cache",
-                "etcd-ops-test-tools",
-                "classes-" + made + ".jsa");
+        return Caches.ofTestTools().resolve("classes-" + made + ".jsa");
     }
 
     /** Other runs of the tests may need the same archive at the same time: one makes it. */
