@@ -78,7 +78,12 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         way.stream().limit(due).forEach(step -> report.next(step.line()));
         if (wait.isEmpty()) {
             recovery.aid().ifPresent(step -> report.next(line(step, cluster, store)));
-            way.addAll(describe(recovery.followUp().stream().toList(), recovery.inQuestion(), cluster, store));
+            way.addAll(
+                    describe(
+                            recovery.followUp().stream().toList(),
+                            recovery.inQuestion(),
+                            cluster,
+                            store));
         }
         report.recovery().addSteps(way);
         if (!way.isEmpty()) {

@@ -184,7 +184,8 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
             return false;
         }
         if (problem.is(ProblemCode.STILL_ATTACHED) && !isVerbose) {
-            return isFirstWithHint(problem) && report.next().stream().noneMatch(problem.hint()::endsWith);
+            return isFirstWithHint(problem)
+                    && report.next().stream().noneMatch(problem.hint()::endsWith);
         }
         boolean isNote = problem.severity() == Problem.Severity.NOTE;
         return !isShort || !isNote || problem.is(ProblemCode.TERRAFORM);

@@ -58,7 +58,10 @@ public record Proposal(
     public Proposal withHint(ReportCode code, String hint) {
         List<Problem> all = new ArrayList<>(refusals);
         all.replaceAll(
-                old -> old.is(code) ? Problem.error(code, old.resource(), old.summary(), hint) : old);
+                old ->
+                        old.is(code)
+                                ? Problem.error(code, old.resource(), old.summary(), hint)
+                                : old);
         return new Proposal(kind, facts, cluster, plan, all, words, restore);
     }
 

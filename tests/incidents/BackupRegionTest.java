@@ -146,7 +146,8 @@ class BackupRegionTest {
     /** copy-snapshots then records another zone for member b, against the pattern of the names. */
     @Test
     void a_region_without_zone_b_gets_its_volumes_in_the_recorded_zones() {
-        World world = World.empty("backup", "a region with only copies", Worlds.REGION).plus(copies);
+        World world =
+                World.empty("backup", "a region with only copies", Worlds.REGION).plus(copies);
         world =
                 world.withSnapshots(
                         copy ->
@@ -161,7 +162,12 @@ class BackupRegionTest {
 
             assertEquals(
                     List.of("a", "c", "d"),
-                    plan.mustEnd("planned", 0).json().get("changes").findValuesAsText("zone").stream()
+                    plan
+                            .mustEnd("planned", 0)
+                            .json()
+                            .get("changes")
+                            .findValuesAsText("zone")
+                            .stream()
                             .map(zone -> zone.substring(Worlds.REGION.length()))
                             .sorted()
                             .toList());

@@ -83,7 +83,10 @@ class CopiesOfUntaggedVolumesTest {
     void the_question_is_asked_for_one_member_at_a_time() {
         String shown = tool.onTerminal().fixTags().shown();
         assertTrue(shown.lines().count() <= 50, shown);
-        assertEquals(2, shown.lines().filter(line -> line.contains("fix-tags --cluster")).count(), shown);
+        assertEquals(
+                2,
+                shown.lines().filter(line -> line.contains("fix-tags --cluster")).count(),
+                shown);
     }
 
     @Test

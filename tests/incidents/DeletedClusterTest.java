@@ -84,7 +84,9 @@ class DeletedClusterTest {
         try (Cloud cloud = start(deleted())) {
             String shown = prune(cloud, GONE, "-o", "table").out();
             assertTrue(shown.startsWith("PLANNED"), shown);
-            assertTrue(shown.lines().noneMatch(line -> line.matches(".*(LOST|kops update|error).*")), shown);
+            assertTrue(
+                    shown.lines().noneMatch(line -> line.matches(".*(LOST|kops update|error).*")),
+                    shown);
         }
     }
 

@@ -101,7 +101,10 @@ class PendingSetTest {
     void the_older_set_is_the_alternative() {
         loseMainAfterSnapshot(WITH_YESTERDAY);
 
-        assertTrue(run("verify-quorum-volumes").out().contains("run restore-volume with --set yesterday"));
+        assertTrue(
+                run("verify-quorum-volumes")
+                        .out()
+                        .contains("run restore-volume with --set yesterday"));
 
         Harness.Ran plan = run("restore-volume --set yesterday");
         assertTrue(plan.warnings().contains("NEWEST_SET"), plan.shown());
@@ -126,7 +129,9 @@ class PendingSetTest {
         World world = RestoreFixture.nodesGone(WITH_YESTERDAY);
         for (World.Snapshot each : Worlds.set("today", THREE, Instant.now().minusSeconds(60))) {
             boolean isOfEvents = each.tags().get("etcd-ops/etcd").equals("events");
-            world = world.plus(isOfEvents ? each.state("pending", "10%") : each).without(each.volumeId());
+            world =
+                    world.plus(isOfEvents ? each.state("pending", "10%") : each)
+                            .without(each.volumeId());
         }
         start(world);
 

@@ -108,7 +108,8 @@ class UndoTest {
         account = RestoreFixture.start(RestoreFixture.quorumLost());
         run("restore-volume --set s1 --yes").mustEnd("done", 0);
         Map<String, Map<String, String>> main = discoverable("main");
-        account.deleteVolumes(List.of(TruthTable.vol("events", "b"), TruthTable.vol("events", "c")));
+        account.deleteVolumes(
+                List.of(TruthTable.vol("events", "b"), TruthTable.vol("events", "c")));
         Map<String, Map<String, String>> events = discoverable("events");
 
         Harness.Ran second = run("restore-volume --set s1 --yes").mustEnd("done", 0);
@@ -158,7 +159,8 @@ class UndoTest {
                 undone,
                 etcd -> {
                     String volume = TruthTable.vol(etcd, "c");
-                    return run("fix-tags --retire --yes --volume " + volume + " --failed " + volume);
+                    return run(
+                            "fix-tags --retire --yes --volume " + volume + " --failed " + volume);
                 });
     }
 

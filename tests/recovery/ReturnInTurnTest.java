@@ -22,8 +22,10 @@ class ReturnInTurnTest {
 
     @Test
     void the_return_after_going_back() {
-        Combination healthy = Combination.parse("CURRENT CURRENT CURRENT set=OLDER backup=OLDER damage=DATABASE");
-        try (ModelOutage cluster = new ModelOutage(healthy, home, ReturnInTurnTest::withOneSetEach)) {
+        Combination healthy =
+                Combination.parse("CURRENT CURRENT CURRENT set=OLDER backup=OLDER damage=DATABASE");
+        try (ModelOutage cluster =
+                new ModelOutage(healthy, home, ReturnInTurnTest::withOneSetEach)) {
             goBack(cluster, "main");
             List<String> main = cluster.main().keys();
             Harness.Ran second = goBack(cluster, "events");
@@ -48,6 +50,7 @@ class ReturnInTurnTest {
 
     /** Each etcd cluster has a set of its own name. */
     private static World withOneSetEach(World world) {
-        return world.withSnapshots(each -> each.tag("etcd-ops/set", each.tags().get("etcd-ops/etcd")));
+        return world.withSnapshots(
+                each -> each.tag("etcd-ops/set", each.tags().get("etcd-ops/etcd")));
     }
 }

@@ -142,7 +142,12 @@ class RefusalScreensTest {
             head = head.substring(0, head.indexOf("several volumes"));
 
             List<String> ids =
-                    Pattern.compile("vol-\\w+").matcher(head).results().map(MatchResult::group).sorted().toList();
+                    Pattern.compile("vol-\\w+")
+                            .matcher(head)
+                            .results()
+                            .map(MatchResult::group)
+                            .sorted()
+                            .toList();
 
             assertEquals(world.volumes().stream().map(World.Volume::id).sorted().toList(), ids);
         }
@@ -156,13 +161,17 @@ class RefusalScreensTest {
         }
         try (Cloud cloud = Cloud.start(world, Settings.defaults().recycleBin(Duration.ofDays(7)))) {
             for (World.Volume volume : world.volumes()) {
-                PracticeFixture.send(cloud, "Action=DeleteVolume&VolumeId=" + volume.id(), "practice");
+                PracticeFixture.send(
+                        cloud, "Action=DeleteVolume&VolumeId=" + volume.id(), "practice");
             }
 
-            String shown = onTerminal(cloud, "verify-quorum-volumes --state-store " + StateStore.URL).out();
+            String shown =
+                    onTerminal(cloud, "verify-quorum-volumes --state-store " + StateStore.URL)
+                            .out();
 
             assertTrue(shown.contains("warning  IN_RECYCLE_BIN"), shown);
-            assertTrue(shown.contains("/main" + MARKER) && shown.contains("/events" + MARKER), shown);
+            assertTrue(
+                    shown.contains("/main" + MARKER) && shown.contains("/events" + MARKER), shown);
         }
     }
 

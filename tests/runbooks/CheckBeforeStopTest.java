@@ -33,7 +33,8 @@ class CheckBeforeStopTest {
     private static final Pattern BLOCK = Pattern.compile("(?s)```(?:sh|shell)\n(.*?)```");
     private static final Pattern STOP = Pattern.compile("\\b(stop_etcd|cancel_restore)\\b");
     private static final Pattern CHECKED =
-            Pattern.compile("(check_plan|check_failed|pending_restores) (.*\n  )+.*(stop_etcd|cancel_restore)");
+            Pattern.compile(
+                    "(check_plan|check_failed|pending_restores) (.*\n  )+.*(stop_etcd|cancel_restore)");
 
     @TempDir private Path folder;
 

@@ -73,7 +73,8 @@ class RefusedSnapshotsTest {
             Harness.in(cloud).snapshotAll("--set", "s1").mustEnd("done", 0);
 
             assertEquals(2, inSet(cloud).size());
-            assertTrue(cloud.journal().stream().noneMatch(c -> c.action().equals("CreateSnapshot")));
+            assertTrue(
+                    cloud.journal().stream().noneMatch(c -> c.action().equals("CreateSnapshot")));
         }
     }
 }

@@ -20,10 +20,12 @@ import java.util.List;
 class StopFirstTest {
     private static final World THREE = Worlds.named("three-masters");
     private static final World HEALTHY = RestoreFixture.withSet(THREE);
-    private static final World.Snapshot[] NIGHT = Worlds.set("night-1", THREE, Instant.now().minusSeconds(86_400));
+    private static final World.Snapshot[] NIGHT =
+            Worlds.set("night-1", THREE, Instant.now().minusSeconds(86_400));
 
     private static Harness.Ran run(RestoreFixture account, String options) {
-        return account.harness().paste("restore-volume --cluster " + Worlds.CLUSTER + " " + options);
+        return account.harness()
+                .paste("restore-volume --cluster " + Worlds.CLUSTER + " " + options);
     }
 
     private static int readyAfterStop(Harness.Ran ran) {
@@ -45,7 +47,8 @@ class StopFirstTest {
 
     @Test
     void a_restore_from_snapshots_stops_every_node() {
-        World lost = HEALTHY.without(TruthTable.vol("main", "b")).without(TruthTable.vol("main", "c"));
+        World lost =
+                HEALTHY.without(TruthTable.vol("main", "b")).without(TruthTable.vol("main", "c"));
         try (RestoreFixture account = RestoreFixture.start(lost)) {
             Harness.Ran ran = run(account, "--etcd main --yes");
 
@@ -93,7 +96,8 @@ class StopFirstTest {
 
     @Test
     void after_a_lost_quorum_the_latest_set_is_still_proposed_with_a_warning() {
-        try (RestoreFixture account = RestoreFixture.start(RestoreFixture.quorumLost().plus(NIGHT))) {
+        try (RestoreFixture account =
+                RestoreFixture.start(RestoreFixture.quorumLost().plus(NIGHT))) {
             Harness.Ran ran = run(account, "--discard-survivors").mustEnd("planned", 0);
 
             assertTrue(ran.warnings().contains("SET_NOT_NAMED"), ran.shown());
