@@ -54,9 +54,9 @@ public record Volume(
                 attachments, all);
     }
 
-    /** The same volume, detached from every node. */
+    /** The same volume, detached from every node. That does not end the state error. */
     public Volume free() {
-        return new Volume(id, "available", zone, createdAt, sizeGib, type, iops, throughput, encrypted, kmsKey, snapshot,
+        return new Volume(id, isInError() ? state : "available", zone, createdAt, sizeGib, type, iops, throughput, encrypted, kmsKey, snapshot,
                 List.of(), tags);
     }
 

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import practice.World;
 import practice.Worlds;
@@ -12,9 +15,11 @@ import practice.Worlds;
 import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
+import support.TruthTableRow;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A command advises stopping etcd only if it has a plan afterwards. */
 class StopFirstTest {
@@ -57,6 +62,55 @@ class StopFirstTest {
             assertTrue(hint.matches(".* stop_etcd( i-\\w+){3}"), hint);
             assertTrue(run(account, "--discard-survivors").warnings().contains("SET_NOT_NAMED"));
         }
+    }
+
+    @Test
+    void volumes_in_the_state_error_are_not_expected_to_recover() {
+        World failed = HEALTHY;
+        for (String member : List.of("b", "c")) {
+            failed = failed.withVolume(TruthTable.vol("main", member), v -> v.state("error"));
+        }
+        try (RestoreFixture account = RestoreFixture.start(failed)) {
+            assertEquals(1, readyAfterStop(run(account, "--etcd main")));
+        }
+    }
+
+    static Stream<TruthTableRow> rows() {
+        return TruthTable.stream();
+    }
+
+    @Tag("slow")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("rows")
+    void the_prediction_is_what_the_command_does_after_the_stop(TruthTableRow row) {
+        World world = row.world().plus(NIGHT);
+        World stopped = world.withVolumes(StopFirstTest::afterStopOfMain);
+        for (String options : List.of("", " --set night-1 --discard-survivors")) {
+            String line = "--etcd main" + options;
+            try (RestoreFixture before = RestoreFixture.start(world, row.settings());
+                    RestoreFixture after = RestoreFixture.start(stopped, row.settings())) {
+                int predicted = run(before, line).json().at("/summary/ready_after_stop").asInt(-1);
+                if (predicted >= 0) {
+                    Harness.Ran ran = run(after, line);
+                    assertEquals(predicted == 1, ran.outcome().equals("planned"), line + ran.err());
+                }
+            }
+        }
+    }
+
+    private static World.Volume afterStopOfMain(World.Volume volume) {
+        boolean isOnNode =
+                Stream.of("a", "b", "c")
+                        .anyMatch(
+                                member ->
+                                        Worlds.instanceId(Worlds.CLUSTER, member)
+                                                .equals(volume.attachedTo()));
+        if (!isOnNode || !volume.tags().containsKey("k8s.io/etcd/main")) {
+            return volume;
+        }
+        return volume.state().equals("error")
+                ? volume.detached().state("error")
+                : volume.detached();
     }
 
     @Test
