@@ -39,7 +39,6 @@ public record PendingSet(SnapshotSet set, Optional<String> older) {
         return Problem.error(
                 ProblemCode.SNAPSHOT_NOT_COMPLETED,
                 set.set(),
-                "the latest snapshot set of " + set.etcd() + " is still pending",
-                advice());
+                "the latest snapshot set of " + set.etcd() + " is still pending");
     }
 }
