@@ -12,6 +12,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import disk.NoDisks;
+
 import nodes.SimulatedNodes;
 
 import org.junit.jupiter.api.Tag;
@@ -22,7 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import practice.NewSnapshots;
 import practice.PracticeClock;
+import practice.Settings;
+import practice.VolumeFailure;
 import practice.World;
 
 import scripts.recovery.state.RecordFile;
@@ -105,7 +110,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
     }
 
     static Stream<Arguments> openRecords() throws IOException {
-        return Kills.sample(allOpenRecords(), 19);
+        return Kills.sample(allOpenRecords(), 25);
     }
 
     static Stream<Arguments> openGoBacks() throws IOException {
@@ -113,7 +118,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
                 allOpenRecords().stream()
                         .filter(row -> row.get()[0].toString().endsWith("go-back"))
                         .toList(),
-                12);
+                15);
     }
 
     /** The home directory stays empty, as on a colleague's machine. */
@@ -127,9 +132,21 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         }
         RecordedState state = new RecordedState(read);
         PracticeClock clock = PracticeClock.manual(state.time().plus(PAUSE));
-        start(state.withBackups(world), RestoreFixture.quick().clock(clock));
+        Settings settings = RestoreFixture.quick().clock(clock);
+        if (name.endsWith("-stalled")) {
+            startWithStalledSnapshots(state.withBackups(world), settings);
+        } else {
+            start(state.withBackups(world), settings);
+        }
         state.loadInto(nodes, world, PAUSE);
         return state;
+    }
+
+    /** Pending snapshots stay at 0%. If reads were denied, recover would report that instead. */
+    private void startWithStalledSnapshots(World world, Settings settings) {
+        start(world, settings.snapshotTakes(Duration.ofDays(365)), new NoDisks());
+        account.cloud()
+                .newSnapshots(new NewSnapshots(Duration.ZERO, VolumeFailure.Snapshot.WORKS, false));
     }
 
     /** Returns the options with which the recovery was begun. */
@@ -285,7 +302,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
             }
             case "abort" -> assertAborted();
             case "remount" -> assertRepairedWith(Set.of(main("a"), main("b"), main("c")));
-            case "retire" -> assertRepairedWith(Set.of(main("a")));
+            case "retire", "stalled" -> assertRepairedWith(Set.of(main("a")));
             default -> SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
         }
         assertTrue(recover().json().get("unfinished").isNull());
@@ -348,7 +365,8 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         "5219737-abort, 2",
         "6b1dfda-remount, 4",
         "6b1dfda-retire, 8",
-        "62497ed-damaged-member, 3"
+        "62497ed-damaged-member, 3",
+        "547283c-stalled, 1"
     })
     void a_sample_of_the_records_is_finished(String name, int changes) throws IOException {
         the_same_command_finishes_a_record(name, changes);
