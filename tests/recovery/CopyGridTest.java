@@ -48,7 +48,10 @@ class CopyGridTest {
                 "1 none hanging intact nothing twenty_minutes none",
                 "1 none torn ruined nothing five_minutes none",
                 "3 recreated database intact nothing five_minutes none",
-                "3 go_back hanging intact nothing denied none"
+                "3 go_back hanging intact nothing denied none",
+                "1 none ruined intact created_spare five_minutes ours",
+                "1 none read_only intact created_spare five_minutes dlm",
+                "1 none database intact took_snapshot_and_deleted_data five_minutes none"
             })
     void the_advice_leads_to_the_best_copy_in_a_sample(String cell) throws IOException {
         assertEquals(Optional.empty(), failureOf(GridCell.parse(cell)), "See " + RESULTS);

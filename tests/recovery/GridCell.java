@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One outage of {@link CopyGridTest}. With three members, the faults hit b and c. */
@@ -51,7 +52,12 @@ record GridCell(
     enum Deed {
         NOTHING,
         WIPED,
-        WIPED_AND_RESTORED
+        WIPED_AND_RESTORED,
+        TOOK_SNAPSHOT,
+        DELETED_DATA,
+        TOOK_SNAPSHOT_AND_DELETED_DATA,
+        /** From the latest earlier snapshot, with the tags of the member's volume. */
+        CREATED_SPARE
     }
 
     /** What happens to the snapshots that are taken after the fault. */
@@ -70,6 +76,15 @@ record GridCell(
         DLM
     }
 
+    /** A copy with writes that all others lack. */
+    enum LaterCopy {
+        BACKUP,
+        OUR_SET,
+        DLM_SNAPSHOT,
+        UNTAGGED_SNAPSHOT,
+        SET_OF_DAMAGED_MEMBERS
+    }
+
     /** Every cell for one member, and every pair of values for three, in a fixed random order. */
     static List<GridCell> all() {
         return withThreeMembers(ofOneMember());
@@ -86,7 +101,10 @@ record GridCell(
 
     private static List<GridCell> withThreeMembers(List<GridCell> ofOne) {
         List<GridCell> cells = new ArrayList<>(ofOne);
-        cells.addAll(allPairs(possible(3)));
+        possible(3).stream()
+                .collect(Collectors.partitioningBy(GridCell::hasOnlyWipes))
+                .values()
+                .forEach(part -> cells.addAll(allPairs(part)));
         Collections.shuffle(cells, new Random(1));
         return cells;
     }
@@ -108,13 +126,27 @@ record GridCell(
 
     /** Nobody can delete files on a failed volume. Replacing it is the same as losing it. */
     private boolean isPossible() {
-        return !isWiped()
-                || Set.of(Fault.NONE, Fault.LOST, Fault.DATABASE, Fault.WAL).contains(fault);
+        boolean hasFiles = Set.of(Fault.NONE, Fault.DATABASE, Fault.WAL).contains(fault);
+        return switch (operator) {
+            case NOTHING -> true;
+            case WIPED, WIPED_AND_RESTORED -> hasFiles || fault == Fault.LOST;
+            case TOOK_SNAPSHOT -> fault != Fault.LOST && fault != Fault.ERROR;
+            case DELETED_DATA, TOOK_SNAPSHOT_AND_DELETED_DATA -> hasFiles;
+            case CREATED_SPARE -> !hasFiles && earlier != Earlier.NONE;
+        };
     }
 
-    /** A wipe leaves no trace of damaged files. */
+    /**
+     * A wipe leaves no trace of damaged files. The other actions are combined with two kinds of new
+     * snapshot only, and with an intact events.
+     */
     private boolean repeatsAnother() {
-        return isWiped() && (fault == Fault.DATABASE || fault == Fault.WAL);
+        boolean isGone = isWiped() || operator == Deed.DELETED_DATA;
+        boolean isUsual =
+                events == Events.INTACT
+                        && (snapshots == Snapshots.FIVE_MINUTES || snapshots == Snapshots.DENIED);
+        return isGone && (fault == Fault.DATABASE || fault == Fault.WAL)
+                || !hasOnlyWipes() && !isUsual;
     }
 
     /** Whether only a snapshot can show what a failed volume of main has. */
@@ -128,7 +160,26 @@ record GridCell(
     }
 
     boolean isWiped() {
-        return operator != Deed.NOTHING;
+        return operator == Deed.WIPED || operator == Deed.WIPED_AND_RESTORED;
+    }
+
+    private boolean hasOnlyWipes() {
+        return operator == Deed.NOTHING || isWiped();
+    }
+
+    boolean isSavedByOperator() {
+        return operator == Deed.TOOK_SNAPSHOT || operator == Deed.TOOK_SNAPSHOT_AND_DELETED_DATA;
+    }
+
+    boolean isDataDeleted() {
+        return operator == Deed.DELETED_DATA || operator == Deed.TOOK_SNAPSHOT_AND_DELETED_DATA;
+    }
+
+    /** A quorum that has never stopped has every write, and nothing may show whose a copy is. */
+    boolean canHave(LaterCopy copy) {
+        boolean hasStopped = fault != Fault.NONE || isWiped() || isDataDeleted();
+        boolean isVolumeUnknown = fault == Fault.LOST && earlier == Earlier.NONE;
+        return hasStopped && !(copy == LaterCopy.UNTAGGED_SNAPSHOT && isVolumeUnknown);
     }
 
     private static List<GridCell> allPairs(List<GridCell> cells) {
@@ -185,10 +236,10 @@ record GridCell(
         int stored = earlier == Earlier.NONE ? GridOutage.IN_BACKUP : GridOutage.IN_SNAPSHOT;
         boolean isSaved =
                 snapshots == Snapshots.FIVE_MINUTES || snapshots == Snapshots.TWENTY_MINUTES;
-        return switch (isWiped() ? Fault.LOST : fault) {
+        return switch (isWiped() || operator == Deed.DELETED_DATA ? Fault.LOST : fault) {
             case NONE, DATABASE, READ_ONLY, TORN -> Combination.ALL;
             case WAL -> Combination.ALL - 1;
-            case HANGING -> isSaved ? Combination.ALL : stored;
+            case HANGING -> isSaved || isSavedByOperator() ? Combination.ALL : stored;
             case LOST, RUINED, ERROR -> stored;
         };
     }

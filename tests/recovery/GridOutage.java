@@ -13,12 +13,16 @@ import practice.VolumeFailure;
 import practice.World;
 import practice.Worlds;
 
+import support.ClusterWatcher;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Takes a cluster of the model through the past and the faults of one {@link GridCell}. */
@@ -39,6 +43,7 @@ final class GridOutage implements AutoCloseable {
     private final List<String> names;
     private final List<String> hit;
     private List<String> base = newCluster("first", START.minus(Duration.ofDays(300)));
+    private List<World.Snapshot> earlierSet = List.of();
     private int hours;
 
     GridOutage(GridCell cell, Path home) {
@@ -67,6 +72,53 @@ final class GridOutage implements AutoCloseable {
     }
 
     void cause() {
+        liveUntilFault();
+        causeFaults();
+    }
+
+    /** Returns the names of a copy that has two writes which the members have lost again. */
+    List<String> causeWith(GridCell.LaterCopy kind) {
+        liveUntilFault();
+        List<String> keys = model.main().keys();
+        model.main().put("/k/later");
+        model.main().put("/k/latest");
+        List<String> copies = take(kind);
+        model.main().setKeys(keys);
+        causeFaults();
+        return copies;
+    }
+
+    private List<String> take(GridCell.LaterCopy kind) {
+        if (kind == GridCell.LaterCopy.BACKUP) {
+            backUp();
+            return StoredBackups.in(cloud).stream()
+                    .filter(copy -> copy.keys().contains("/k/later"))
+                    .map(ClusterWatcher.Copy::id)
+                    .toList();
+        }
+        List<World.Snapshot> snapshots = new ArrayList<>(nextSet());
+        snapshots.replaceAll(
+                ours ->
+                        switch (kind) {
+                            case DLM_SNAPSHOT -> byDlm(ours);
+                            case UNTAGGED_SNAPSHOT -> ours.tags(Map.of());
+                            default -> ours;
+                        });
+        List<String> copies = new ArrayList<>(List.of("hourly-" + hours));
+        for (World.Snapshot snapshot : snapshots) {
+            cloud.put(snapshot);
+            Disk disk = model.volumes.disk(snapshot.id());
+            if (disk.keys().contains("/k/later")) {
+                copies.add(snapshot.id());
+                if (kind == GridCell.LaterCopy.SET_OF_DAMAGED_MEMBERS) {
+                    disk.change(data -> data.damaged(Combination.Damage.DATABASE.parts()));
+                }
+            }
+        }
+        return copies;
+    }
+
+    private void liveUntilFault() {
         model.main().setKeys(ownKeys(2));
         backUp();
         livePast();
@@ -76,8 +128,23 @@ final class GridOutage implements AutoCloseable {
         writeUpTo(IN_SNAPSHOT);
         takeSnapshots();
         writeUpTo(Combination.ALL);
+    }
+
+    private void causeFaults() {
         nextHour();
-        hit.forEach(name -> fail(model.nodes.member("main", name)));
+        List<Member> members = hit.stream().map(name -> model.nodes.member("main", name)).toList();
+        World before = model.account.now();
+        members.forEach(this::fail);
+        if (cell.isSavedByOperator()) {
+            nextSet().forEach(cloud::put);
+        }
+        if (cell.isDataDeleted()) {
+            members.forEach(member -> member.disk().wipe());
+        }
+        if (cell.operator() == GridCell.Deed.CREATED_SPARE) {
+            nextHour();
+            members.forEach(member -> createSpare(before.volume(member.volume())));
+        }
         if (cell.isWiped()) {
             wipe();
         }
@@ -192,22 +259,37 @@ final class GridOutage implements AutoCloseable {
     private void replaceVolume(Member member) {
         World.Volume old = model.account.now().volume(member.volume());
         deleteVolume(member);
+        String id = createLike(old, Optional.empty());
+        model.volumes.put(id, member.disk().current().orElseThrow());
+        model.volumes.disk(id).isFilledLater = true;
+        model.account
+                .ec2()
+                .attachVolume(r -> r.volumeId(id).instanceId(member.node()).device(old.device()));
+    }
+
+    private void createSpare(World.Volume old) {
+        createLike(
+                old,
+                earlierSet.stream()
+                        .filter(snapshot -> snapshot.volumeId().equals(old.id()))
+                        .map(World.Snapshot::id)
+                        .findFirst());
+    }
+
+    private String createLike(World.Volume old, Optional<String> snapshot) {
         String id =
                 model.account
                         .ec2()
                         .createVolume(
                                 r ->
                                         r.availabilityZone(old.zone())
+                                                .snapshotId(snapshot.orElse(null))
                                                 .size(old.sizeGib())
                                                 .volumeType(old.type())
                                                 .encrypted(old.encrypted()))
                         .volumeId();
         old.tags().forEach((key, value) -> model.account.tag(id, key, value));
-        model.volumes.put(id, member.disk().current().orElseThrow());
-        model.volumes.disk(id).isFilledLater = true;
-        model.account
-                .ec2()
-                .attachVolume(r -> r.volumeId(id).instanceId(member.node()).device(old.device()));
+        return id;
     }
 
     private void writeUpTo(int count) {
@@ -222,21 +304,25 @@ final class GridOutage implements AutoCloseable {
     }
 
     private void takeSnapshots() {
-        Instant now = nextHour();
-        World world = model.account.now();
-        for (World.Snapshot ours : Worlds.set("hourly-" + hours, world, now)) {
+        earlierSet = nextSet();
+        for (World.Snapshot ours : earlierSet) {
             switch (cell.earlier()) {
                 case OURS -> cloud.put(ours);
-                case DLM ->
-                        cloud.put(
-                                ours.tags(world.volume(ours.volumeId()).tags())
-                                        .tag(
-                                                "aws:dlm:lifecycle-policy-id",
-                                                "policy-0123456789abcdef0")
-                                        .tag("dlm:managed", "true"));
+                case DLM -> cloud.put(byDlm(ours));
                 default -> {}
             }
         }
+    }
+
+    private List<World.Snapshot> nextSet() {
+        Instant now = nextHour();
+        return List.of(Worlds.set("hourly-" + hours, model.account.now(), now));
+    }
+
+    private World.Snapshot byDlm(World.Snapshot ours) {
+        return ours.tags(model.account.now().volume(ours.volumeId()).tags())
+                .tag("aws:dlm:lifecycle-policy-id", "policy-0123456789abcdef0")
+                .tag("dlm:managed", "true");
     }
 
     private Instant nextHour() {

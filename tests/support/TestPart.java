@@ -30,7 +30,8 @@ public enum TestPart {
     RECOVER_RANDOM(
             Pace.PER_CORE,
             "CombinationsTest ComplicationsTest DamagedFilesTest EarlierActionsInModelTest"
-                    + " CopyGridTest EarlierActionsTest FaultsDuringRecoveryTest SalvageTest"),
+                    + " CopyGridTest EarlierActionsTest FaultsDuringRecoveryTest"
+                    + " LaterCopyGridTest SalvageTest"),
     NODES_LOST(Pace.TWO_CLUSTERS, "AutoScalingOnNodesTest RebuildOnNodesTest RecoverOnNodesTest"),
     NODES_DAMAGED(
             Pace.TWO_CLUSTERS,
