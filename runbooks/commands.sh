@@ -389,9 +389,10 @@ check_access() ( # node...
     exit 1
 )
 
-# Prints the state of a node for `recover`, and how it was reached.
+# Prints the state of a node for `recover`, and how it was reached. ETCD_OPS_SILENT has the members that are known to be silent.
 describe_node() ( # node, [--no-wait], etcd cluster...
     node=$1 && shift
+    [ -z "${ETCD_OPS_SILENT:-}" ] || set -- "--silent=$ETCD_OPS_SILENT" "$@"
     call_node_repeatably "$node" describe_here "$@" && select_link "$node" && read -r host user <"$link.route" || exit
     echo "temporary_key_user=$user"
 )

@@ -13,6 +13,7 @@ RECORD=/var/lib/etcd-ops/recovery
 LOCK=/run/etcd-ops/lock
 PROBES=/run/etcd-ops/probes
 UNMOUNTED=/run/etcd-ops/unmounted
+BRIEF_TIMEOUT=500ms
 ETCD=${ETCD:-main}
 KEY_PREFIXES='/registry/|cilium/' # of the API server and of Cilium
 INSTANCE=${INSTANCE:-$(uname -n)}
@@ -829,11 +830,12 @@ keeps_running() { # command that prints processes
 
 # Prints the state of this node for `recover`, one NAME=VALUE per line. It changes no data. It fails if a fact cannot be read,
 # unless that concerns only one volume or one log: see describe_part.
-# With --no-wait, a member that reports no leader is not given time to elect one.
-describe_here() ( # [--no-wait], etcd cluster...
+# With --no-wait, a member that reports no leader is not given time to elect one. For --silent, see is_known_silent.
+describe_here() ( # [--silent=LIST], [--no-wait], etcd cluster...
     # With a failed root volume, the answer says so, and has whatever can still be read.
     is_strict || has_failed_root || { strictly describe_here "$@"; exit; }
-    waits=yes
+    waits=yes known_silent=
+    case ${1:-} in --silent=*) known_silent=${1#*=} && shift ;; esac
     [ "${1:-}" != --no-wait ] || { waits=no && shift; }
     echo "identified=$(check_identity 2>/dev/null && echo yes)"
     echo "booted=$(has_booted && echo yes)"
@@ -879,7 +881,9 @@ describe_part() { # a volume or ETCD.diagnostics, command...
 
 # Next to a member without a leader, an API server takes 2 s to report that it is not ready.
 describe_api_server() (
-    ETCD=main
+    ETCD=main && process=$(etcd_process) || exit
+    ! stays_silent || exit 0
+    ! is_known_silent read || answers_read_in_time 2>/dev/null || exit 0
     case $waits:$(etcdctl endpoint status --write-out json 2>/dev/null) in no:*'"etcdserver: no leader"'*) exit ;; esac
     echo "api_ready=$(api_ready 2>/dev/null && echo yes)"
 )
@@ -1077,19 +1081,43 @@ describe_identity() {
     [ "$ETCD" != main ] || echo "main.kube_system=$(etcdctl get /registry/namespaces/kube-public /registry/namespaces/kube-system- --write-out json 2>/dev/null)"
 }
 
+# Succeeds if `recover` has waited in vain for this process to answer this question, and knows no reason why it would now. It lists
+# ETCD:PROCESS:QUESTION. The question is still asked, but briefly.
+is_known_silent() { # status, read or commit
+    case " ${known_silent:-} " in *" $ETCD:$process:$1 "*) ;; *) false ;; esac
+}
+
+runs_on_failed_volume() {
+    [ -n "$process" ] && is_on_failed_volume "$(data_of "$process")"
+}
+
+# Succeeds if waiting for this member would tell nothing. etcd reads its certificate for each connection. If its volume has failed, it
+# refuses at once, but etcdctl tries again until its time is up (seen with etcd 3.5.35).
+stays_silent() (
+    is_known_silent status || runs_on_failed_volume || exit
+    ! error=$(etcdctl --command-timeout $BRIEF_TIMEOUT endpoint status 2>&1) || exit
+    case $error in *'remote error: tls: internal error'*) ;; *) is_known_silent status ;; esac
+)
+
+answers_read_in_time() {
+    if is_known_silent read; then etcdctl --command-timeout $BRIEF_TIMEOUT get / >/dev/null; else answers_read; fi
+}
+
 # Succeeds if the member serves.
 describe_service() (
+    if stays_silent; then echo "$ETCD.serves=" && exit 1; fi
     reported=$(etcdctl endpoint status --write-out json 2>/dev/null)
     echo "$ETCD.status=$reported"
     case $waits:$reported in no:*'"etcdserver: no leader"'*) echo "$ETCD.read_skipped=yes" && exit 1 ;; esac
-    if error=$(answers_read 2>&1); then
+    if error=$(answers_read_in_time 2>&1); then
         # A member that has only just started did not answer before.
         case $reported in *'"Status"'*) ;; *) echo "$ETCD.status=$(etcdctl endpoint status --write-out json 2>/dev/null)" ;; esac
         describe_commits && echo "$ETCD.serves=yes" && describe_identity && exit
         echo "$ETCD.serves=" && exit 1
     fi
     echo "$ETCD.serves="
-    # If etcd has started or exited in the meantime, that explains the error.
+    # A failed volume explains the error, and so does an etcd that has started or exited in the meantime.
+    ! runs_on_failed_volume || exit 1
     if [ -n "$process" ] && find_etcd 2>/dev/null && [ "$(etcd_process)" = "$process" ]; then
         printf '%s.error=%s\n' "$ETCD" "$(printf %s "${error:-etcdctl failed without a message}" | tr '\n' ' ')"
     fi
@@ -1104,7 +1132,7 @@ describe_commits() (
     logged=$(etcdctl endpoint status --write-out json 2>/dev/null | sed -n 's/.*"raftIndex":\([0-9]*\).*/\1/p')
     if [ -n "$logged" ] && [ "${applied:-0}" -gt "$logged" ]; then
         echo "$ETCD.database_ahead=$applied"
-    elif commits 10s 2>/dev/null; then
+    elif ! is_known_silent commit && commits 10s 2>/dev/null; then
         exit 0
     fi
     echo "$ETCD.only_reads=yes" && exit 1

@@ -26,6 +26,7 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Registration;
 import scripts.recovery.state.Reported;
 import scripts.recovery.state.RestoreSupport;
+import scripts.recovery.state.Silence;
 import scripts.recovery.state.WalScan;
 
 import java.nio.charset.StandardCharsets;
@@ -70,6 +71,7 @@ public final class NodeQueries {
     private final Map<List<String>, RestoreSupport> support = new HashMap<>();
 
     private final Consumer<String> progress;
+    private Set<Silence> knownSilent = Set.of();
 
     /** Which of a member's files are meant. */
     public enum Part {
@@ -124,6 +126,11 @@ public final class NodeQueries {
             }
         }
         return support.getOrDefault(call, RestoreSupport.UNKNOWN);
+    }
+
+    /** The next descriptions ask these members only briefly. */
+    public void expectSilence(Set<Silence> known) {
+        knownSilent = Set.copyOf(known);
     }
 
     /** A read without a leader takes 5 s to time out, so it waits only if one can be elected. */
@@ -190,10 +197,18 @@ public final class NodeQueries {
      */
     private Node describe(
             Instance instance, Collection<String> etcds, List<String> call, Duration silence) {
+        String silent =
+                knownSilent.stream()
+                        .filter(known -> known.node().equals(instance.id()))
+                        .map(Silence::word)
+                        .sorted()
+                        .collect(Collectors.joining(" "));
         Map<String, String> variables =
                 Map.of(
                         "ETCD",
                         "main",
+                        "ETCD_OPS_SILENT",
+                        silent,
                         NodeCommands.FRAMED,
                         "yes",
                         NodeCommands.LONGEST_SILENCE,

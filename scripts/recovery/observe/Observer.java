@@ -27,6 +27,7 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.Silence;
 import scripts.recovery.state.VolumeRepair;
 
 import store.BackupFindings;
@@ -40,6 +41,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +66,8 @@ public final class Observer {
     private final WalComparisons walComparisons;
     private final Terminations terminations;
     private Optional<String> stateStore;
+    private Set<Silence> knownSilent = new HashSet<>();
+    private boolean mayHaveOverlookedWrites;
 
     /**
      * @param stopNodes the instances after --stop-node
@@ -107,10 +111,37 @@ public final class Observer {
         Set<String> unreadable = fileChecks.unreadableVolumes();
         Observation now = look(record, damagedRecords);
         boolean hasMetIoError = !unreadable.containsAll(fileChecks.unreadableVolumes());
-        return walComparisons.addTo(hasMetIoError ? look(record, damagedRecords) : now);
+        if (hasMetIoError) {
+            now = look(record, damagedRecords);
+        }
+        while (dropLapsedSilences(now)) {
+            now = look(record, damagedRecords);
+        }
+        Set<Silence> present = Silence.in(now);
+        mayHaveOverlookedWrites =
+                knownSilent.stream().filter(present::contains).anyMatch(Silence::mayHideWrites);
+        knownSilent = present;
+        return walComparisons.addTo(now);
+    }
+
+    /** Whether the last observation has only briefly asked a member that may commit by now. */
+    public boolean mayHaveOverlookedWrites() {
+        return mayHaveOverlookedWrites;
+    }
+
+    /** The next observation gives these members the full time again. */
+    public void forgetSilence(Silence.Reason reason) {
+        knownSilent.removeIf(silence -> silence.reason() == reason);
+    }
+
+    /** Returns whether a member was asked only briefly, for a reason that no longer holds. */
+    private boolean dropLapsedSilences(Observation now) {
+        Set<Silence> present = Silence.in(now);
+        return knownSilent.removeIf(known -> known.continuesIn(now) && !present.contains(known));
     }
 
     private Observation look(RecoveryRecord record, List<Problem> damagedRecords) {
+        queries.expectSilence(knownSilent);
         Report findings = new Report("recover", console.time());
         ClusterStateLoader loader = template.reportingTo(findings);
         ClusterState state = read(loader);

@@ -92,11 +92,6 @@ record VolumeSigns(
 
     /** A failed volume explains whatever error etcdctl has reported for its member. */
     static Node explained(Node node, EtcdCluster etcd) {
-        boolean hasFailed =
-                etcd.volumes().stream()
-                        .anyMatch(
-                                volume ->
-                                        node.holds(volume) && node.volume(volume).health().fails());
-        return hasFailed ? node.with(etcd.etcd(), NodeMember::explained) : node;
+        return node.hasFailedVolume(etcd) ? node.with(etcd.etcd(), NodeMember::explained) : node;
     }
 }

@@ -5,6 +5,7 @@ import cluster.PlannedChange;
 
 import scripts.recovery.observe.CachedReadings;
 import scripts.recovery.observe.Observer;
+import scripts.recovery.plan.Action;
 import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.History;
 import scripts.recovery.plan.KeptData;
@@ -17,6 +18,7 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
+import scripts.recovery.state.Silence;
 
 import java.util.List;
 import java.util.Set;
@@ -95,6 +97,10 @@ public final class Watch {
 
     void took(PlannedStep step) {
         history = history.then(step, changes);
+        if (!step.action().has(Action.Effect.ONLY_PREPARES)) {
+            // The step may have let them join their quorum.
+            observer.forgetSilence(Silence.Reason.OTHERS_ARE_QUORUM);
+        }
     }
 
     void putOff(Set<String> stuckVolumes) {
@@ -111,6 +117,20 @@ public final class Watch {
         stopped.observe(now);
         kept = kept.after(now);
         plan = planner.plan(now, history);
+        if (observer.mayHaveOverlookedWrites() && !isNextStepHarmless()) {
+            observer.forgetSilence(Silence.Reason.VOLUME_FAILED);
+            refresh();
+        }
+    }
+
+    private boolean isNextStepHarmless() {
+        return plan.steps().stream()
+                .limit(1)
+                .map(PlannedStep::action)
+                .allMatch(
+                        next ->
+                                next.has(Action.Effect.ONLY_SAVES)
+                                        || next.has(Action.Effect.ONLY_WAITS));
     }
 
     /**

@@ -1,5 +1,6 @@
 package scripts.recovery.state;
 
+import cluster.EtcdCluster;
 import cluster.Instance;
 import cluster.Volume;
 
@@ -46,6 +47,13 @@ public record Node(
 
     public boolean holds(Volume volume) {
         return volume.attachedTo().equals(Optional.of(id()));
+    }
+
+    /** Whether its own probe shows that the volume of its member has failed. */
+    public boolean hasFailedVolume(EtcdCluster etcd) {
+        return etcd.claimsOfMembers().stream()
+                .map(EtcdCluster.Claim::volume)
+                .anyMatch(volume -> holds(volume) && volume(volume).health().fails());
     }
 
     public boolean hasHangingMount() {

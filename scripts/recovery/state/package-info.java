@@ -48,6 +48,7 @@
 //SOURCES RestoreSupport.java
 //SOURCES Retag.java
 //SOURCES Salvage.java
+//SOURCES Silence.java
 //SOURCES StagedData.java
 //SOURCES StartLog.java
 //SOURCES Switchover.java
