@@ -69,17 +69,13 @@ public final class Causes {
 
     private static List<MemberHealth> members(EtcdCluster etcd, Observation now) {
         List<MemberHealth> members = new ArrayList<>();
-        for (EtcdCluster.Member member : etcd.running(now.facts())) {
-            now.holderOf(member.volume().orElseThrow())
+        for (EtcdCluster.Member member : etcd.members()) {
+            Optional<Volume> volume =
+                    now.volumeOf(etcd.etcd(), member)
+                            .filter(each -> !now.facts().health(each).fails());
+            volume.flatMap(now::holderOf)
                     .filter(node -> node.failure().isEmpty())
-                    .filter(any -> !now.facts().health(member.volume().get()).fails())
-                    .map(
-                            node ->
-                                    new MemberHealth(
-                                            etcd.etcd(),
-                                            member.name(),
-                                            node,
-                                            member.volume().get()))
+                    .map(node -> new MemberHealth(etcd.etcd(), member.name(), node, volume.get()))
                     .ifPresent(members::add);
         }
         return members;

@@ -47,7 +47,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         if (member.claims().isEmpty()) {
             return new MemberDisk(member.name(), Kind.MISSING, Optional.empty(), Optional.empty());
         }
-        Volume volume = member.claims().get(0).volume();
+        Volume volume = now.volumeOf(etcd, member).orElseThrow();
         Optional<Node> node =
                 now.holderOf(volume)
                         .filter(

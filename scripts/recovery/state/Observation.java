@@ -188,7 +188,8 @@ public record Observation(
     public List<String> unreadVolumes() {
         List<String> unread = new ArrayList<>();
         for (EtcdCluster etcd : etcds) {
-            for (Volume volume : etcd.volumes()) {
+            for (EtcdCluster.Claim claim : etcd.claimsOfMembers()) {
+                Volume volume = claim.volume();
                 Optional<String> why =
                         holderOf(volume).flatMap(node -> node.volume(volume).whyUnread());
                 if (why.isPresent() && !facts.health(volume).fails()) {
@@ -247,9 +248,32 @@ public record Observation(
 
     /** The running nodes that hold a member's volume. */
     public List<String> holders(EtcdCluster etcd) {
-        return etcd.running(facts).stream()
-                .flatMap(member -> member.volume().flatMap(facts::runningHolderOf).stream())
+        return etcd.members().stream()
+                .flatMap(member -> volumeOf(etcd.etcd(), member).flatMap(facts::holderOf).stream())
+                .filter(node -> Clusters.isNodeOf(cluster, node) && node.isRunning())
+                .map(Instance::id)
                 .toList();
+    }
+
+    /**
+     * The volume that a member runs on. A spare can have the same tags, but etcd-manager uses a
+     * volume that its node holds before it attaches another.
+     */
+    public Optional<Volume> volumeOf(String etcd, EtcdCluster.Member member) {
+        Comparator<Volume> byUse =
+                Comparator.comparing((Volume volume) -> isServing(etcd, volume))
+                        .thenComparing(this::isMounted)
+                        .thenComparing(volume -> holderOf(volume).isPresent())
+                        .thenComparing(volume -> volume.attachedTo().isPresent());
+        return member.claims().stream().map(EtcdCluster.Claim::volume).max(byUse);
+    }
+
+    private boolean isMounted(Volume volume) {
+        return holderOf(volume).filter(node -> node.volume(volume).isMounted()).isPresent();
+    }
+
+    private boolean isServing(String etcd, Volume volume) {
+        return isMounted(volume) && holderOf(volume).orElseThrow().member(etcd).serves();
     }
 
     /** The nodes on which etcd commits. */
