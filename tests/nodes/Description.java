@@ -16,12 +16,21 @@ import java.util.stream.Collectors;
 
 /** The output of describe_node. */
 record Description(Machines machines, ControlPlane plane, Volumes volumes, RecordsAndLocks stored) {
-    void print(String node, Consumer<String> out) {
+    private static final List<String> WITHOUT_POD =
+            List.of("manager=", "manifest=", "store=", "process=", "serves=");
+
+    void print(String node, Call call) {
+        Consumer<String> out = call.output();
         Host host = machines.host(node);
         Set<String> replaced =
                 host.reported.stream().map(line -> line.split("=")[0]).collect(Collectors.toSet());
         List<String> lines = new ArrayList<>();
         ofNode(node, host, lines::add);
+        for (String etcd : call.arguments()) {
+            if (!etcd.startsWith("--") && !SimulatedNodes.ETCDS.contains(etcd)) {
+                WITHOUT_POD.forEach(line -> lines.add(etcd + "." + line));
+            }
+        }
         lines.removeIf(line -> replaced.contains(line.split("=")[0]));
         lines.addAll(host.reported);
         // A recording does not know what recover has stopped since.
@@ -72,7 +81,7 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         out.accept("empty_volumes=" + String.join(" ", empty));
         for (String etcd : SimulatedNodes.ETCDS) {
             Consumer<String> ofEtcd = line -> out.accept(etcd + "." + line);
-            List.of("manager=", "manifest=", "store=", "process=", "serves=").forEach(ofEtcd);
+            WITHOUT_POD.forEach(ofEtcd);
             ofManager(etcd, host.pod(etcd), ofEtcd);
             machines.member(etcd, node).ifPresent(member -> ofMember(member, ofEtcd));
         }

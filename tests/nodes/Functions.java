@@ -46,7 +46,7 @@ record Functions(
     private Exit run(Call call, String etcd) {
         Quorum quorum = plane.quorum(etcd);
         return switch (call.function()) {
-            case "describe_node" -> onNodes(call, node -> description.print(node, call.output()));
+            case "describe_node" -> onNodes(call, node -> description.print(node, call));
             case "write_record" -> tryOnNodes(call, node -> writeRecord(call, node));
             case "volume_users" -> onNodes(call, node -> printUsers(call, node));
 

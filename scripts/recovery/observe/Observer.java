@@ -167,6 +167,8 @@ public final class Observer {
         if (!etcds.containsAll(specified)) { // No volume or snapshot is left of one.
             nodes = queries.describe(facts.runningNodes(cluster), specified);
         }
+        SnapshotOnlyEtcds snapshotOnly = new SnapshotOnlyEtcds(state, nodes);
+        state = snapshotOnly.leftOut();
         state.store().problems().forEach(findings::add);
         List<BackupStore> backups = state.store().backups();
         for (BackupStore store : backups) {
@@ -189,6 +191,7 @@ public final class Observer {
                                 console.time().instant())
                         .addTo(facts);
         List<EtcdCluster> judged = loader.judge(facts, cluster);
+        snapshotOnly.notes(judged).forEach(findings::add);
         loader.checkRecycleBin(judged, cluster);
         for (EtcdCluster etcd : judged) {
             nodes.replaceAll(node -> VolumeSigns.explained(node, etcd));

@@ -14,6 +14,7 @@
 //SOURCES ReadFailures.java
 //SOURCES RecordSearch.java
 //SOURCES Salvaging.java
+//SOURCES SnapshotOnlyEtcds.java
 //SOURCES StoredRecords.java
 //SOURCES Terminations.java
 //SOURCES VolumeSigns.java

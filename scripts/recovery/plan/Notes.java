@@ -20,6 +20,9 @@ import java.util.List;
 record Notes(RebuildSources sources, Observation now) {
     List<Problem> of(Choice choice) {
         List<Problem> notes = new ArrayList<>();
+        now.problems().stream()
+                .filter(problem -> problem.is(ProblemCode.CLUSTER_GONE))
+                .forEach(notes::add);
         Placement placement = now.placement(choice.etcd());
         for (MemberDisk disk : placement.leftOut()) {
             FailedLaunch launch = placement.failure(disk).orElseThrow();

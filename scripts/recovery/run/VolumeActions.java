@@ -154,7 +154,9 @@ public final class VolumeActions {
         List<SnapshotSet> sets =
                 run(new CommandStep.Save(seen.now().cluster(), "", false), List.of()).sets().all();
         boolean isRestorable =
-                sets.stream().allMatch(set -> set.verdict() == SnapshotSet.Verdict.RESTORABLE);
+                sets.stream()
+                        .filter(set -> seen.now().etcdNames().contains(set.etcd()))
+                        .allMatch(set -> set.verdict() == SnapshotSet.Verdict.RESTORABLE);
         return isRestorable ? sets.stream().map(SnapshotSet::set).findFirst() : Optional.empty();
     }
 
