@@ -7,6 +7,7 @@
 //SOURCES VerifyQuorumVolumes.java
 //SOURCES ../lib/data/package-info.java
 //SOURCES ../lib/etcd/package-info.java
+//SOURCES recovery/audit/package-info.java
 //SOURCES recovery/nodes/package-info.java
 //SOURCES recovery/observe/package-info.java
 //SOURCES recovery/plan/package-info.java

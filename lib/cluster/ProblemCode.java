@@ -244,7 +244,7 @@ public enum ProblemCode implements ReportCode {
     CLUSTER_RESET("etcd-manager has replaced main with an empty etcd cluster or a part of a backup; the old data is in data-trashcan, or in earlier backups."
                     + " Without --inspect: blank volumes have replaced the old ones in the last 7 days",
             "restore the old data with recover, or keep the new cluster. See runbooks/cluster-reset.md"),
-    COPY_UNREAD("this machine, the network or a node failed while a copy was read; it may have the newest data, so no older copy is used",
+    COPY_UNREAD("this machine, the network or a node failed while a copy was read; it may have the newest data, so no older copy is used without a confirmation",
             "remove the cause and run recover again, or accept an older copy with --to"),
     ALREADY_RESTORED("the unfinished recovery has already restored the recovery point after --to, and that data has served since",
             "to only finish that recovery, omit --to; to go back again, review a new plan with --to"),

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 import aws.AwsFailure;
 import aws.Connection;
@@ -205,6 +206,11 @@ public final class Inspection {
         return isAsked ? read(List.of(snapshot)).stream().findFirst() : Optional.empty();
     }
 
+    /** The same, but only a final failure ends the reading. Any other one is thrown. */
+    public Optional<Inspected> of(Snapshot snapshot, Predicate<AwsFailure> isFinal) {
+        return endedBy.filter(isFinal).isPresent() ? Optional.empty() : read(List.of(snapshot), isFinal).stream().findFirst();
+    }
+
     /** All snapshots that were read. */
     public Collection<Inspected> snapshots() {
         return List.copyOf(read.values());
@@ -222,6 +228,10 @@ public final class Inspection {
 
     /** Those of the snapshots that could be read. */
     private List<Inspected> read(List<Snapshot> snapshots) {
+        return read(snapshots, any -> goesOn);
+    }
+
+    private List<Inspected> read(List<Snapshot> snapshots, Predicate<AwsFailure> endsReading) {
         for (Snapshot snapshot : snapshots) {
             if (!snapshot.isCompleted()) {
                 pending.add(snapshot.id());
@@ -235,7 +245,7 @@ public final class Inspection {
                 SnapshotReader.read(connection, open, false, Integer.MAX_VALUE, console).forEach(i -> read.put(i.resource(), i));
             }
         } catch (AwsFailure failure) {
-            if (!goesOn) {
+            if (!endsReading.test(failure)) {
                 throw failure;
             }
             endedBy = Optional.of(failure);

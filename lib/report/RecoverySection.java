@@ -23,6 +23,7 @@ public final class RecoverySection {
     /** By cluster and etcd cluster. A backup store that was not read has no entry. */
     private final Map<List<String>, Optional<Instant>> newestBackups = new HashMap<>();
 
+    private final Map<String, String> lossByOtherCopies = new HashMap<>();
     private final List<String> recoverCommands = new ArrayList<>();
     private final List<String> rechecks = new ArrayList<>();
     private Map<String, Boolean> isBackupAhead = Map.of();
@@ -96,6 +97,15 @@ public final class RecoverySection {
     /** Records, by etcd cluster, whether the data of the S3 backup is ahead of the survivors. */
     public synchronized void backupsCompared(Map<String, Boolean> isAhead) {
         isBackupAhead = Map.copyOf(isAhead);
+    }
+
+    /** Records that other copies may have later writes, with the words that replace "None". */
+    public synchronized void otherCopies(String etcd, String dataLoss) {
+        lossByOtherCopies.put(etcd, dataLoss);
+    }
+
+    synchronized Optional<String> lossByOtherCopies(String etcd) {
+        return Optional.ofNullable(lossByOtherCopies.get(etcd));
     }
 
     /** Empty if they were not compared. */

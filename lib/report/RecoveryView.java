@@ -111,7 +111,18 @@ record RecoveryView(Report report, RecoveryPoint point) {
         return String.join(" or ", point.survivors());
     }
 
+    /** Empty if the recovery point itself says that writes are lost. */
+    private Optional<String> lossByOtherCopies() {
+        return report.recovery()
+                .lossByOtherCopies(point.etcd())
+                .filter(any -> point.loss().compareTo(DataLoss.POSSIBLE) < 0);
+    }
+
     private String dataLoss() {
+        return lossByOtherCopies().orElseGet(this::lossOfPoint);
+    }
+
+    private String lossOfPoint() {
         if (point.salvage().isPresent() && point.loss() == DataLoss.NONE) {
             return "None.";
         }
@@ -266,13 +277,15 @@ record RecoveryView(Report report, RecoveryPoint point) {
 
     private void fill(ObjectNode json) {
         Optional<Source> source = point.source();
+        boolean isInDoubt = point.loss() == DataLoss.NONE && lossByOtherCopies().isPresent();
+        DataLoss loss = isInDoubt ? DataLoss.POSSIBLE : point.loss();
         json.put("cluster", point.cluster())
                 .put("etcd", point.etcd())
                 .put("source", source.map(Source::name).orElse(null))
                 .put("point_at", source.map(s -> Report.second(s.at())).orElse(null))
                 .put("age_s", source.map(s -> age(s.at()).toSeconds()).orElse(null))
                 .put("may_be_older", source.filter(Source::mayBeOlder).isPresent())
-                .put("data_loss", point.loss().name().toLowerCase(Locale.ROOT));
+                .put("data_loss", loss.name().toLowerCase(Locale.ROOT));
         point.survivors().forEach(json.putArray("survivors")::add);
         point.discarded().forEach(json.putArray("discarded")::add);
         json.put("revision_goes_back", point.revisionGoesBack())

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import support.Checkout;
 import support.ClusterWatcher;
@@ -40,19 +39,7 @@ class CopyGridTest {
 
     @Tag("ci")
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "1 none none intact wiped_and_restored five_minutes ours",
-                "1 restore_backup none intact wiped five_minutes dlm",
-                "1 none ruined intact nothing denied none",
-                "1 none hanging intact nothing twenty_minutes none",
-                "1 none torn ruined nothing five_minutes none",
-                "3 recreated database intact nothing five_minutes none",
-                "3 go_back hanging intact nothing denied none",
-                "1 none ruined intact created_spare five_minutes ours",
-                "1 none read_only intact created_spare five_minutes dlm",
-                "1 none database intact took_snapshot_and_deleted_data five_minutes none"
-            })
+    @MethodSource("sample")
     void the_advice_leads_to_the_best_copy_in_a_sample(String cell) throws IOException {
         assertEquals(Optional.empty(), failureOf(GridCell.parse(cell)), "See " + RESULTS);
     }
@@ -63,6 +50,31 @@ class CopyGridTest {
     @MethodSource("selected")
     void the_advice_leads_to_the_best_copy_in_every_cell(GridCell cell) throws IOException {
         assertEquals(Optional.empty(), failureOf(cell), "See " + RESULTS);
+    }
+
+    /** tests/bench/mutants runs this with a decision that chooses the oldest copy. */
+    @Tag("slow")
+    @Execution(ExecutionMode.CONCURRENT)
+    @ParameterizedTest
+    @MethodSource("sample")
+    void no_write_is_lost_unnamed_in_a_sample(String cell) throws IOException {
+        assertEquals(
+                Optional.empty(),
+                failureOf(GridCell.parse(cell)).filter(failure -> failure.contains("Promise 3")));
+    }
+
+    static List<String> sample() {
+        return List.of(
+                "1 none none intact wiped_and_restored five_minutes ours",
+                "1 restore_backup none intact wiped five_minutes dlm",
+                "1 none ruined intact nothing denied none",
+                "1 none hanging intact nothing twenty_minutes none",
+                "1 none torn ruined nothing five_minutes none",
+                "3 recreated database intact nothing five_minutes none",
+                "3 go_back hanging intact nothing denied none",
+                "1 none ruined intact created_spare five_minutes ours",
+                "1 none read_only intact created_spare five_minutes dlm",
+                "1 none database intact took_snapshot_and_deleted_data five_minutes none");
     }
 
     static List<GridCell> selected() {
@@ -150,10 +162,12 @@ class CopyGridTest {
             assertTrue(
                     cell.dependsOnNewSnapshot(),
                     "It waits for a snapshot that can add nothing to main");
+            // --to is refused while a member has two volumes.
+            boolean showsNoCommand =
+                    cell.operator() == GridCell.Deed.CREATED_SPARE
+                            || ran.err().contains("stays up meanwhile");
             assertTrue(
-                    ran.err().contains("%")
-                            && (ran.err().contains("--to ")
-                                    || ran.err().contains("stays up meanwhile")),
+                    ran.err().contains("%") && (ran.err().contains("--to ") || showsNoCommand),
                     "It waits without showing the progress, and the command that goes on");
         }
     }

@@ -121,7 +121,10 @@ record GridCell(
                         Earlier.values())) {
             names = names.flatMap(name -> Stream.of(values).map(value -> name + " " + value));
         }
-        return names.map(GridCell::parse).filter(GridCell::isPossible).toList();
+        return names.map(GridCell::parse)
+                .filter(GridCell::isPossible)
+                .filter(cell -> cell.hasOnlyWipes() || cell.isUsual())
+                .toList();
     }
 
     /** Nobody can delete files on a failed volume. Replacing it is the same as losing it. */
@@ -132,21 +135,27 @@ record GridCell(
             case WIPED, WIPED_AND_RESTORED -> hasFiles || fault == Fault.LOST;
             case TOOK_SNAPSHOT -> fault != Fault.LOST && fault != Fault.ERROR;
             case DELETED_DATA, TOOK_SNAPSHOT_AND_DELETED_DATA -> hasFiles;
-            case CREATED_SPARE -> !hasFiles && earlier != Earlier.NONE;
+            case CREATED_SPARE -> !hasFiles && earlier != Earlier.NONE && !needsChoiceOfVolume();
         };
     }
 
-    /**
-     * A wipe leaves no trace of damaged files. The other actions are combined with two kinds of new
-     * snapshot only, and with an intact events.
-     */
+    /** recover then asks which volume has the newest data, and only a person can answer. */
+    private boolean needsChoiceOfVolume() {
+        return fault == Fault.TORN
+                || snapshots == Snapshots.DENIED
+                || members > 1 && fault == Fault.LOST;
+    }
+
+    /** A wipe leaves no trace of damaged files. */
     private boolean repeatsAnother() {
         boolean isGone = isWiped() || operator == Deed.DELETED_DATA;
-        boolean isUsual =
-                events == Events.INTACT
-                        && (snapshots == Snapshots.FIVE_MINUTES || snapshots == Snapshots.DENIED);
-        return isGone && (fault == Fault.DATABASE || fault == Fault.WAL)
-                || !hasOnlyWipes() && !isUsual;
+        return isGone && (fault == Fault.DATABASE || fault == Fault.WAL);
+    }
+
+    /** The other actions of the operator are combined only with these, to keep the grid small. */
+    private boolean isUsual() {
+        return events == Events.INTACT
+                && (snapshots == Snapshots.FIVE_MINUTES || snapshots == Snapshots.DENIED);
     }
 
     /** Whether only a snapshot can show what a failed volume of main has. */
@@ -175,11 +184,18 @@ record GridCell(
         return operator == Deed.DELETED_DATA || operator == Deed.TOOK_SNAPSHOT_AND_DELETED_DATA;
     }
 
-    /** A quorum that has never stopped has every write, and nothing may show whose a copy is. */
+    /** Whether such a copy contradicts none of the proofs in docs/design.md, and can be found. */
     boolean canHave(LaterCopy copy) {
-        boolean hasStopped = fault != Fault.NONE || isWiped() || isDataDeleted();
+        boolean hasAlwaysServed = fault == Fault.NONE && !isWiped() && !isDataDeleted();
+        boolean hasLaterIntactSnapshot =
+                isSavedByOperator()
+                        && Set.of(Fault.NONE, Fault.READ_ONLY, Fault.HANGING).contains(fault);
         boolean isVolumeUnknown = fault == Fault.LOST && earlier == Earlier.NONE;
-        return hasStopped && !(copy == LaterCopy.UNTAGGED_SNAPSHOT && isVolumeUnknown);
+        return switch (copy) {
+            case BACKUP -> !hasAlwaysServed;
+            case UNTAGGED_SNAPSHOT -> canHave(LaterCopy.OUR_SET) && !isVolumeUnknown;
+            default -> !hasAlwaysServed && !hasLaterIntactSnapshot;
+        };
     }
 
     private static List<GridCell> allPairs(List<GridCell> cells) {

@@ -70,7 +70,11 @@ class LaterCopyGridTest {
         try (GridOutage outage = new GridOutage(cell, home)) {
             List<String> names = outage.causeWith(kind);
 
-            Harness.Ran plan = outage.model.recover();
+            Harness.Ran first = outage.model.recover();
+            Harness.Ran plan =
+                    cell.fault() == GridCell.Fault.HANGING
+                            ? outage.model.recover(Session.stopNodes(first))
+                            : first;
 
             assertTrue(
                     names.stream().anyMatch(usedOrNamed(plan.json())::contains),
@@ -79,7 +83,9 @@ class LaterCopyGridTest {
     }
 
     private static String usedOrNamed(JsonNode plan) {
-        List<JsonNode> parts = new ArrayList<>(List.of(plan.path("excluded_copies")));
+        List<JsonNode> parts =
+                new ArrayList<>(
+                        List.of(plan.path("excluded_copies"), plan.path("if_remount_fails")));
         plan.path("data_copies")
                 .valueStream()
                 .filter(copy -> copy.path("used").asBoolean())

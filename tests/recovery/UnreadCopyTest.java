@@ -63,13 +63,28 @@ class UnreadCopyTest extends ModelFixture {
     }
 
     @Test
-    void a_failing_snapshot_service_does_not_make_the_older_backup_the_newest_copy() {
+    void a_failing_snapshot_service_does_not_make_the_older_backup_the_newest_copy_unasked() {
         start("DAMAGED NO_VOLUME NO_VOLUME", "NEWER", "OLDER");
         change("a", data -> data.damaged(Combination.Damage.BOTH.parts()));
         outage.account
                 .cloud()
                 .fault(Fault.next(1000, "ListSnapshotBlocks", Fault.Kind.SERVER_ERROR));
-        assertStops(outage.recover(), "was not read");
+        outage.variables.put("AWS_MAX_ATTEMPTS", "1");
+        assertTrue(outage.recover().warnings().contains("COPY_UNREAD"));
+    }
+
+    @Test
+    void a_plain_yes_does_not_give_up_a_snapshot_that_failed_to_be_read() {
+        start("BEHIND NO_VOLUME NO_VOLUME", "NEWER", "MISSING");
+        outage.account
+                .cloud()
+                .fault(Fault.next(1000, "ListSnapshotBlocks", Fault.Kind.SERVER_ERROR));
+        outage.variables.put("AWS_MAX_ATTEMPTS", "1");
+
+        Harness.Ran ran = outage.recover("--yes").mustEnd("refused", 20);
+
+        assertTrue(ran.warnings().contains("COPY_UNREAD"), ran.shown());
+        assertEquals(List.of(), outage.nodes.changes);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package scripts.recovery.observe;
 
-import aws.AwsFailure;
 import aws.Connection;
 
 import cluster.Facts;
@@ -39,8 +38,10 @@ import java.util.Optional;
 /** Reads backups, snapshots and the nodes' programs when the planner first asks for them. */
 public final class CachedReadings implements Readings {
     private final Inspection inspection = Inspection.always();
+    private final SnapshotReads snapshots = new SnapshotReads(inspection);
     private final Map<String, List<Problem>> dangers = new HashMap<>();
     private final Map<String, Optional<KeyCopy>> served = new HashMap<>();
+
     private final Connection connection;
     private final NodeQueries nodes;
     private final Databases databases;
@@ -78,17 +79,17 @@ public final class CachedReadings implements Readings {
 
     @Override
     public Optional<Inspected> snapshot(Snapshot snapshot) throws Halt {
-        Optional<Inspected> read = inspection.of(snapshot);
-        Optional<AwsFailure> failure = inspection.failure();
-        if (failure.isPresent() && !ReadFailures.isFinal(failure.get())) {
-            throw ReadFailures.ofAws(failure.get());
-        }
-        return read;
+        return snapshots.read(snapshot);
+    }
+
+    @Override
+    public Map<String, String> failures() {
+        return snapshots.failures();
     }
 
     @Override
     public boolean areSnapshotsRefused() {
-        return inspection.failure().isPresent();
+        return inspection.failure().filter(ReadFailures::isFinal).isPresent();
     }
 
     @Override

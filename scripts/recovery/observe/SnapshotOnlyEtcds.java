@@ -83,7 +83,10 @@ record SnapshotOnlyEtcds(ClusterState state, List<Node> nodes) {
     List<Problem> notes(List<EtcdCluster> judged) {
         Set<String> others = new TreeSet<>();
         for (Snapshot snapshot : state.index().records(state.cluster())) {
-            SnapshotRecord.of(snapshot).etcd().filter(ValueForms::isEtcdName).ifPresent(others::add);
+            SnapshotRecord.of(snapshot)
+                    .etcd()
+                    .filter(ValueForms::isEtcdName)
+                    .ifPresent(others::add);
         }
         judged.forEach(etcd -> others.remove(etcd.etcd()));
         return others.stream().map(this::note).toList();

@@ -15,6 +15,7 @@
 //SOURCES RecordSearch.java
 //SOURCES Salvaging.java
 //SOURCES SnapshotOnlyEtcds.java
+//SOURCES SnapshotReads.java
 //SOURCES StoredRecords.java
 //SOURCES Terminations.java
 //SOURCES VolumeSigns.java

@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.audit.CopyList;
 import scripts.recovery.state.FailedVolume;
 
 import java.util.Collection;

@@ -3,6 +3,7 @@ package scripts.recovery.plan;
 import cluster.EtcdCluster;
 import cluster.ProblemCode;
 
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;

@@ -2,10 +2,14 @@ package scripts.recovery.plan;
 
 import cluster.ProblemCode;
 
+import scripts.recovery.audit.CopyList;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Rebuild;
 
+import sets.RecoveryPoint.DataLoss;
+
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -49,8 +53,18 @@ public record Choice(
         return new Choice(etcd, true, rebuild, selection, refusal);
     }
 
-    Choice with(Rebuild other) {
-        return new Choice(etcd, isOnNodes, Optional.of(other), selection, refusal);
+    /** With the data loss that the audit has found. */
+    Choice withLossOf(CopyList list) {
+        boolean leavesWrites =
+                selection.stream()
+                        .flatMap(found -> found.ranking().copies().stream())
+                        .map(DataCopy::name)
+                        .anyMatch(list.only(List.of(etcd))::isAhead);
+        Optional<Rebuild> worse =
+                rebuild.filter(each -> leavesWrites && !each.keepsData())
+                        .filter(each -> each.loss().compareTo(DataLoss.POSSIBLE) < 0)
+                        .map(each -> each.with(DataLoss.POSSIBLE));
+        return new Choice(etcd, isOnNodes, worse.or(() -> rebuild), selection, refusal);
     }
 
     Choice refused(ProblemCode code, String why) {

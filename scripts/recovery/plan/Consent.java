@@ -4,6 +4,7 @@ import cluster.EtcdCluster;
 import cluster.Problem;
 import cluster.ProblemCode;
 
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
@@ -20,6 +21,7 @@ import store.BackupStore;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +74,10 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
         boolean changesNodes = !plan.keys().isEmpty() || !now().toStop().isEmpty();
         boolean givesUpKnownData =
                 plan.copies().givenUp().stream()
-                        .anyMatch(copy -> !copy.is(ListedCopy.Standing.UNREAD));
+                        .anyMatch(
+                                copy ->
+                                        !copy.is(ListedCopy.Standing.UNREAD)
+                                                || copy.message().is(ProblemCode.COPY_UNREAD));
         return changesNodes || givesUpKnownData || !plan.unknownRecords().isEmpty();
     }
 
@@ -159,6 +164,23 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
         return plan.copies().givenUp().stream().filter(copy -> !isConfirmed(copy));
     }
 
+    /** The keys of the copies that confirmed plans have named. */
+    static Set<String> confirmedKeys(Observation now) {
+        return now.record().confirmation().risks();
+    }
+
+    static boolean isRecorded(ListedCopy copy, Observation now) {
+        return !Collections.disjoint(copy.keys(), confirmedKeys(now));
+    }
+
+    /** Whether a confirmed plan has named the older copies of the cluster that serves now. */
+    static boolean keepsNewCluster(Observation now) {
+        String key = ListedCopy.keyOf(Problem.warning(ProblemCode.CLUSTER_RESET, Reset.ETCD, ""));
+        Instant confirmed = Instant.ofEpochMilli(now.record().confirmation().at());
+        return confirmedKeys(now).contains(key)
+                && now.oldestDataDirectory(Reset.ETCD).filter(confirmed::isBefore).isEmpty();
+    }
+
     private boolean isConfirmed(ListedCopy copy) {
         if (copy.message().is(ProblemCode.BACKUP_NEWER)
                 && given().hasLaterBackup(copy.etcd(), now())) {
@@ -172,7 +194,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                         && (plan.failedVolumes().isEmpty()
                                 || copy.message().is(ProblemCode.SNAPSHOT_NOT_COMPARED));
         return wasImplied
-                || given().risks().contains(copy.key())
+                || isRecorded(copy, now())
                 || given().risks().contains(ListedCopy.keyOf(copy.message()));
     }
 
@@ -236,9 +258,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
         Set<String> stops = new TreeSet<>(given().stops());
         stops.addAll(plan.stopKeys());
         Set<String> risks = new TreeSet<>(given().risks());
-        plan.namedCopies().all().stream()
-                .filter(copy -> !copy.is(ListedCopy.Standing.INCLUDED))
-                .forEach(copy -> risks.add(copy.key()));
+        plan.namedCopies().excluded().forEach(copy -> copy.key().ifPresent(risks::add));
         Map<String, RestorePoint> points = new TreeMap<>(given().points());
         plan.strategy().restorePoints().forEach(p -> points.put(p.etcd(), RestorePoint.of(p)));
         Map<String, Long> backups = new TreeMap<>(given().backups());

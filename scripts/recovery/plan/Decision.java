@@ -40,7 +40,7 @@ record Decision(
     List<Choice> choices() throws Halt {
         List<Choice> choices = new ArrayList<>();
         for (String etcd : now.etcdNames()) {
-            choices.add(new Standings(sources, now, usual, choose(etcd)).withLoss());
+            choices.add(choose(etcd));
         }
         checkTargetIsUsed(choices);
         // All etcd clusters share their nodes, so one list of steps launches and completes them.
@@ -68,13 +68,25 @@ record Decision(
             }
         }
         if (!isClear(etcd)) {
-            return Choice.onVolumes(etcd);
+            return clearingUp(etcd);
         }
         if (now.commits(etcd).hasQuorum()) {
             return restoringExpected(etcd).orElseGet(() -> keepingQuorum(etcd));
         }
         Choice choice = regainingQuorum(etcd);
         return choice.lacksCopy() ? doubts.lastResort(etcd).orElse(choice) : choice;
+    }
+
+    /** A remount starts a member before its spare volume is retired, so it is compared now. */
+    private Choice clearingUp(String etcd) throws Halt {
+        boolean startsByRemount =
+                now.isEveryMemberKnown()
+                        && record(etcd).hasFailedVolume()
+                        && !now.commits(etcd).hasQuorum()
+                        && now.etcd(etcd).members().stream()
+                                .anyMatch(each -> each.claims().size() > 1);
+        Choice choice = Choice.onVolumes(etcd);
+        return startsByRemount ? choice.keepingMembers(methods(etcd).ranking()) : choice;
     }
 
     /** A quorum that no API server has used yet gives way to the newer copy that was expected. */
@@ -93,8 +105,7 @@ record Decision(
         boolean isUnused = now.isApiHeld();
         boolean hasAcceptedLoss =
                 Expectations.listed(etcd, now, false)
-                        .map(ListedCopy::key)
-                        .filter(now.record().confirmation().risks()::contains)
+                        .filter(copy -> Consent.isRecorded(copy, now))
                         .isPresent();
         if (missed.isEmpty()
                 || !etcd.equals(Reset.ETCD)

@@ -4,6 +4,8 @@ import cluster.CommandWords;
 import cluster.Problem;
 import cluster.ProblemCode;
 
+import scripts.recovery.audit.CopyList;
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.ExpectedData;
@@ -24,11 +26,12 @@ public final class Expectations {
     private Expectations() {}
 
     /** The copy with the highest revision in the history that was seen last. */
-    static Optional<ExpectedData> of(Selection selection) {
+    static Optional<ExpectedData> of(Selection selection, CopyList list) {
         Ranking ranking = selection.ranking();
         List<DataCopy> copies = new ArrayList<>(ranking.copies());
-        copies.removeIf(copy -> ranking.standing(copy) != Ranking.Standing.NOT_COMPARED);
-        copies.removeIf(copy -> selection.ahead().contains(copy) || isRestoredOver(copy, ranking));
+        copies.removeIf(copy -> !ranking.isUncompared(copy));
+        copies.removeIf(
+                copy -> list.isAhead(copy.name()) || ranking.histories().isRestoredOver(copy));
         copies.stream()
                 .max(Comparator.comparing(DataCopy::seenAt))
                 .map(DataCopy::identity)
@@ -103,13 +106,6 @@ public final class Expectations {
         ListedCopy.Standing standing =
                 isQuorumReplaced ? ListedCopy.Standing.INCLUDED : ListedCopy.Standing.AHEAD;
         return Optional.of(ListedCopy.of(etcd, data.name(), standing, warning));
-    }
-
-    /** Whoever restored all volumes after this copy was made has chosen to give it up. */
-    private static boolean isRestoredOver(DataCopy copy, Ranking ranking) {
-        return ranking.survivors().stream()
-                .flatMap(survivor -> survivor.volume().stream())
-                .allMatch(volume -> volume.createdAt().isAfter(copy.seenAt()));
     }
 
     /**

@@ -41,7 +41,7 @@ record FormerCluster(
 
     /** The newest copies of other etcd clusters from between the move and this time. */
     List<DataCopy> storedSinceMove(Instant until) throws Halt {
-        List<DataCopy> copies = new CopySearch(sources, now, etcd).stored(List.of(), until);
+        List<DataCopy> copies = new StoredCopies(sources, now, etcd, until).restorable();
         copies.removeIf(
                 copy -> !copy.seenAt().isAfter(trashed.movedAt()) || copy.seenAt().isAfter(until));
         for (DataCopy own : ranking().copies()) {
@@ -96,7 +96,7 @@ record FormerCluster(
     }
 
     private List<DataCopy> stored() throws Halt {
-        return new CopySearch(sources, now, etcd).stored(List.of(), trashed.movedAt());
+        return new StoredCopies(sources, now, etcd, trashed.movedAt()).restorable();
     }
 
     private DataCopy fromWal(MemberDisk disk) throws Halt {
@@ -156,7 +156,9 @@ record FormerCluster(
             Rebuild restore = restoring(ranking.best().get());
             try {
                 new RebuildChecks(sources, now).checkBackup(restore);
-                return Choice.of(restore).after(new Selection(ranking, ranking.best()));
+                Instant resetAt = continuedUntil().orElse(trashed.movedAt());
+                return Choice.of(restore)
+                        .after(new Selection(ranking, ranking.best(), Optional.of(resetAt)));
             } catch (UnusableCopy unusable) {
                 refused.put(ranking.best().get().name(), unusable.getMessage());
             }

@@ -127,12 +127,12 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
                         .flatMap(each -> SnapshotRecord.of(each).set())
                         .isPresent();
         Optional<Rebuild.Data> snapshot =
-                isOurs
-                        ? RebuildSources.snapshot(name, now.etcd(etcd), now)
-                        : sources.inSet(name, etcd, now);
+                isOurs ? Optional.empty() : sources.inSet(name, etcd, now);
+        if (snapshot.isEmpty()) {
+            snapshot = sources.snapshot(name, etcd, now);
+        }
         Origin origin = snapshot.isPresent() ? Origin.SNAPSHOT_SET : Origin.S3_BACKUP;
-        return snapshot.or(
-                        () -> now.store(etcd).flatMap(store -> RebuildSources.backup(store, name)))
+        return snapshot.or(() -> RebuildSources.backup(etcd, name, now))
                 .map(data -> Methods.restoring(etcd, origin, data, used));
     }
 

@@ -123,6 +123,11 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
 
     /** Whether a member may start on data of its own, and vote with it. */
     public boolean startsVoters(String etcd) {
+        // Once the failed volume is gone, its node mounts the spare.
+        if (failedVolumes().stream()
+                .anyMatch(each -> each.etcd().equals(etcd) && each.hasSpare())) {
+            return true;
+        }
         return step.action().starts != Action.Starts.ON_CHOSEN_DATA
                 && started(etcd).stream()
                         .anyMatch(disk -> !disk.is(MemberDisk.Kind.MISSING, MemberDisk.Kind.EMPTY));

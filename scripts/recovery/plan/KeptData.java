@@ -2,6 +2,7 @@ package scripts.recovery.plan;
 
 import cluster.Volume;
 
+import scripts.recovery.audit.CopyList;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
@@ -51,7 +52,7 @@ public record KeptData(
                 all.put(
                         etcd,
                         members.stream()
-                                .map(disk -> CopySearch.withoutWal(etcd, disk, now))
+                                .map(disk -> Candidates.withoutWal(etcd, disk, now))
                                 .toList());
             }
         }

@@ -32,7 +32,7 @@ import java.util.Optional;
 
 /**
  * Chooses the shortest way to a quorum with the best copy: a restore of volumes, a rejoin, or a
- * switch. The methods only move data. {@link Standings} says what that leaves behind.
+ * switch. The methods only move data. The audit says what that leaves behind.
  */
 final class Methods {
     private final RebuildSources sources;
@@ -65,7 +65,7 @@ final class Methods {
     }
 
     Ranking ranking() throws Halt {
-        List<DataCopy> copies = new CopySearch(sources, now, name).all(Survivors.all(name, now));
+        List<DataCopy> copies = new Candidates(sources, now, name).all(Survivors.all(name, now));
         return new Ranking(
                 name,
                 etcd.quorum(),
@@ -181,7 +181,7 @@ final class Methods {
         return ranking.copies().stream()
                 .filter(copy -> copy.is(DataCopy.Kind.MEMBER_DATABASE) && copy.isRead())
                 .filter(copy -> diskOf(copy).revision(name).isPresent())
-                .filter(copy -> ranking.standing(copy) == Ranking.Standing.USABLE)
+                .filter(copy -> ranking.isUsable(copy))
                 .filter(copy -> ranking.best().filter(copy::includes).isPresent())
                 .findFirst();
     }
@@ -207,10 +207,7 @@ final class Methods {
             return best.is(DataCopy.Kind.MEMBER)
                     && selection.ranking().copies().stream()
                             .filter(copy -> copy.data().name().equals(set.name()))
-                            .allMatch(
-                                    copy ->
-                                            selection.ranking().standing(copy)
-                                                    != Ranking.Standing.OTHER_CLUSTER);
+                            .allMatch(selection.ranking()::isCurrent);
         }
         return best.data().name().equals(set.name()) && best.data().salvage() == null;
     }

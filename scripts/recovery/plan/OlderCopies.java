@@ -1,7 +1,6 @@
 package scripts.recovery.plan;
 
 import cluster.CommandWords;
-import cluster.MemberSnapshot;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Snapshot;
@@ -10,7 +9,7 @@ import cluster.SnapshotRecord;
 import image.ClusterIdentity;
 import image.KubeSystem;
 
-import scripts.recovery.state.Confirmation;
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Identity;
@@ -75,11 +74,7 @@ record OlderCopies(RebuildSources sources, Observation now) {
                 ranking.copies().stream()
                         .filter(copy -> copy.is(DataCopy.Kind.S3_BACKUP) && copy.isRead())
                         .findFirst();
-        if (backup.filter(
-                        copy ->
-                                copy.revision() > 1
-                                        && ranking.standing(copy) != Ranking.Standing.OTHER_CLUSTER)
-                .isPresent()) {
+        if (backup.filter(copy -> copy.revision() > 1 && ranking.isCurrent(copy)).isPresent()) {
             return sources.identity(backup.get().data(), now);
         }
         DataCopy used = choice.selection().get().used().orElseThrow();
@@ -101,17 +96,6 @@ record OlderCopies(RebuildSources sources, Observation now) {
         return backup.isPresent() && used.is(DataCopy.Kind.SNAPSHOT)
                 ? sources.identity(used.data(), now)
                 : ClusterIdentity.UNKNOWN;
-    }
-
-    /** Whether a confirmed plan has named the older copies of the cluster that serves now. */
-    static boolean areGivenUp(Observation now) {
-        Confirmation given = now.record().confirmation();
-        Instant confirmed = Instant.ofEpochMilli(given.at());
-        return given.risks()
-                        .contains(
-                                ListedCopy.keyOf(
-                                        Problem.warning(ProblemCode.CLUSTER_RESET, ETCD, "")))
-                && now.oldestDataDirectory(ETCD).filter(confirmed::isBefore).isEmpty();
     }
 
     /** The latest backup and snapshot from before this cluster, unless somebody has chosen it. */
@@ -169,8 +153,12 @@ record OlderCopies(RebuildSources sources, Observation now) {
         return false;
     }
 
+    private StoredCopies before(Instant born) {
+        return new StoredCopies(sources, now, ETCD, born.minusMillis(1));
+    }
+
     private List<Rebuild.Data> backupsBefore(Instant born) {
-        List<Rebuild.Data> all = RebuildSources.backups(ETCD, born.minusMillis(1), now);
+        List<Rebuild.Data> all = before(born).backups();
         boolean hasFirst =
                 !all.isEmpty()
                         && all.get(all.size() - 1).at() > born.minus(FIRST_START).toEpochMilli();
@@ -178,8 +166,7 @@ record OlderCopies(RebuildSources sources, Observation now) {
     }
 
     private List<Rebuild.Data> snapshotsBefore(Instant born) {
-        return RebuildSources.snapshots(now.etcd(ETCD), born.minusMillis(1), now)
-                .map(MemberSnapshot::snapshot)
+        return before(born).snapshots(any -> true).stream()
                 .filter(snapshot -> !isOfNewVolume(snapshot, born))
                 .map(snapshot -> DataCopy.dataOf(snapshot, now.facts()))
                 .toList();

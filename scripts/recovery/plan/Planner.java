@@ -5,12 +5,17 @@ import cluster.Problem;
 
 import restore.Proposal;
 
+import scripts.recovery.audit.CopyList;
+import scripts.recovery.audit.Knowledge;
+import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.audit.UnreadVolumes;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.Retag;
 import scripts.recovery.state.Switchover;
@@ -87,14 +92,11 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
     /** The choices are those of the state after the repairs, in which no volume has failed. */
     private RecoveryPlan withFailedVolumes(
             RecoveryPlan plan, Observation now, List<FailedVolume> failed) {
+        Knowledge known = new RebuildSources(readings).knowledge(List.of(), List.of(), now);
         List<ListedCopy> copies = new ArrayList<>();
-        for (String etcd : now.etcdNames()) {
-            UnreadVolumes volumes =
-                    new UnreadVolumes(
-                            new RebuildSources(readings), now, plan.strategy().choice(etcd));
-            copies.addAll(
-                    volumes.ofFailed(
-                            failed.stream().filter(each -> each.etcd().equals(etcd)).toList()));
+        for (FailedVolume volume : failed) {
+            boolean isGoBack = plan.strategy().plans(volume.etcd(), Rebuild::isGoBack);
+            copies.addAll(new UnreadVolumes(volume.etcd(), now, known).ofRepair(volume, isGoBack));
         }
         return plan.with(plan.strategy().withCopies(copies));
     }
@@ -312,11 +314,11 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
         List<Problem> notes = new ArrayList<>(now.damagedRecords());
         CopyList copies = CopyList.NONE;
         for (Choice choice : choices) {
-            copies =
-                    copies.plus(
-                            new Standings(sources, now, usual, choice).list(rest.volumeSteps()));
+            copies = copies.plus(new Examination(sources, now, usual, choice).list(rest));
             notes.addAll(new Notes(sources, now).of(choice));
         }
+        CopyList listed = copies;
+        choices.replaceAll(choice -> choice.withLossOf(listed));
         notes.addAll(
                 begun.notes(
                         choices.stream().flatMap(choice -> choice.rebuild().stream()).toList()));

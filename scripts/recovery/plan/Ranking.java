@@ -1,13 +1,11 @@
 package scripts.recovery.plan;
 
-import cluster.Content;
 import cluster.Volume;
 
+import scripts.recovery.audit.Histories;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;
-import scripts.recovery.state.Observation;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,40 +17,18 @@ import java.util.stream.Stream;
  * it.
  */
 public final class Ranking {
-    /** From the best case to the worst. */
-    public enum Standing {
-        USABLE,
-        /** It may be ahead of a member whose WAL was not read. */
-        NOT_COMPARED,
-        /** The cluster went back to an earlier position after this copy was made. */
-        ABANDONED,
-        UNUSABLE,
-        OTHER_CLUSTER
-    }
-
     private final String etcd;
     private final int quorum;
     private final List<DataCopy> copies;
-    private final List<DataCopy> current = new ArrayList<>();
-    private final List<Lineage> latest;
+    private final Histories histories;
+    private final List<DataCopy> current;
 
     Ranking(String etcd, int quorum, List<DataCopy> copies) {
         this.etcd = etcd;
         this.quorum = quorum;
         this.copies = copies;
-        // A member that is not mounted yet can belong to any of them.
-        boolean isOpen =
-                copies.stream()
-                        .anyMatch(copy -> copy.is(Kind.MEMBER) && !copy.identity().isKnown());
-        List<Lineage> rivals =
-                isOpen ? List.of(new Lineage(copies, quorum)) : Lineage.latest(copies, quorum);
-        latest = Observation.isExpendable(etcd) ? rivals.stream().limit(1).toList() : rivals;
-        for (DataCopy copy : copies) {
-            if (!copy.identity().isKnown()
-                    || latest.size() == 1 && latest.get(0).copies().contains(copy)) {
-                current.add(copy);
-            }
-        }
+        histories = new Histories(etcd, quorum, copies);
+        current = copies.stream().filter(histories::isCurrent).toList();
     }
 
     Ranking replacing(DataCopy copy, DataCopy other) {
@@ -69,7 +45,12 @@ public final class Ranking {
     /** Best first. */
     public List<DataCopy> copies() {
         List<DataCopy> ordered = newestFirst(copies);
-        ordered.sort(Comparator.comparing(this::standing));
+        ordered.sort(
+                Comparator.comparing(this::isCurrent)
+                        .thenComparing(this::isUsable)
+                        .thenComparing(this::isUncompared)
+                        .thenComparing(this::isAbandoned)
+                        .reversed());
         return ordered;
     }
 
@@ -96,7 +77,7 @@ public final class Ranking {
     /** A copy that a survivor includes never wins, whatever is known about the other survivors. */
     Optional<DataCopy> best() {
         List<DataCopy> usable = new ArrayList<>(current);
-        usable.removeIf(copy -> standing(copy) != Standing.USABLE);
+        usable.removeIf(copy -> !isUsable(copy));
         usable.removeIf(copy -> !copy.is(Kind.MEMBER) && isInSurvivor(copy));
         return newestFirst(usable).stream().findFirst();
     }
@@ -114,14 +95,6 @@ public final class Ranking {
         return newestFirst(survivors()).stream().findFirst();
     }
 
-    /** The copies of the current history that may have writes which this one lacks. */
-    List<DataCopy> notIncludedIn(DataCopy used) {
-        return current.stream()
-                .filter(copy -> !copy.is(Kind.MEMBER) || !used.is(Kind.MEMBER))
-                .filter(copy -> !copy.equals(used) && !used.includes(copy))
-                .toList();
-    }
-
     /** If no copy is certain to be of the current history, the best one of each other history. */
     public List<DataCopy> choices() {
         List<DataCopy> usable =
@@ -130,78 +103,43 @@ public final class Ranking {
             return List.of();
         }
         List<DataCopy> choices = new ArrayList<>();
-        for (Lineage rival : latest.size() > 1 ? latest : Lineage.latest(usable, quorum)) {
-            newestFirst(rival.copies().stream().filter(usable::contains).toList()).stream()
+        for (List<DataCopy> rival : histories.rivalsAmong(usable)) {
+            newestFirst(rival.stream().filter(usable::contains).toList()).stream()
                     .findFirst()
                     .ifPresent(choices::add);
         }
         return choices;
     }
 
-    public Standing standing(DataCopy copy) {
-        if (!current.contains(copy)) {
-            return Standing.OTHER_CLUSTER;
-        }
-        if (copy.is(Kind.MEMBER)) {
-            return Standing.USABLE;
-        }
-        if (!copy.isRead()) {
-            return Standing.UNUSABLE;
-        }
-        if (isInSurvivor(copy)) {
-            return Standing.USABLE;
-        }
-        if (!survivors().stream().allMatch(DataCopy::isRead)) {
-            return Standing.NOT_COMPARED;
-        }
-        return isAbandoned(copy) ? Standing.ABANDONED : Standing.USABLE;
+    /** Whether it may belong to the history that served last. */
+    public boolean isCurrent(DataCopy copy) {
+        return current.contains(copy);
     }
 
-    /** A restore of volumes and its rollback keep the ids, and reuse positions in the log. */
-    private boolean isAbandoned(DataCopy copy) {
-        List<DataCopy> kept =
-                current.stream()
-                        .filter(DataCopy::isRead)
-                        .filter(other -> !other.isRolledBack())
-                        .toList();
-        if (copy.isRolledBack()
-                && kept.stream().anyMatch(other -> !other.seenAt().isBefore(copy.seenAt()))) {
-            return true;
-        }
-        List<DataCopy> behind = kept.stream().filter(other -> isBehind(other, copy)).toList();
-        if (Lineage.quorumSeenAt(behind, quorum)
-                .isAfter(copy.isOfMember() ? Instant.MAX : copy.seenAt().plus(Content.ONE_SET))) {
-            return true;
-        }
-        boolean isOfRetired = copy.volume().filter(volume -> !volume.isTaggedFor(etcd)).isPresent();
-        for (DataCopy other : behind) {
-            Instant wentOnAt =
-                    other.is(Kind.S3_BACKUP)
-                            ? other.seenAt()
-                            : other.volume().map(Volume::createdAt).orElse(Instant.MIN);
-            boolean lacksCommit =
-                    copy.position().orElseThrow().index() < other.position().orElseThrow().commit();
-            if (wentOnAt.isAfter(copy.seenAt())
-                    || other.isOfMember() && (isOfRetired || lacksCommit)) {
-                return true;
-            }
-        }
-        return false;
+    public boolean isUsable(DataCopy copy) {
+        boolean isIntact = copy.is(Kind.MEMBER) || copy.isRead();
+        return isCurrent(copy) && isIntact && !isUncompared(copy) && !isAbandoned(copy);
     }
 
-    /** Damage can shorten a log, and a backup does not record entries that wrote no key. */
-    private static boolean isBehind(DataCopy other, DataCopy copy) {
+    /** Whether it may be ahead of a member whose WAL was not read. */
+    public boolean isUncompared(DataCopy copy) {
+        return rivalsSurvivors(copy) && !survivors().stream().allMatch(DataCopy::isRead);
+    }
 
-        return copy.isAfter(other)
-                && !other.hasDamagedWal()
-                && (!other.is(Kind.S3_BACKUP)
-                        || copy.position()
-                                .orElseThrow()
-                                .hasHigherRevisionThan(other.position().orElseThrow()));
+    public boolean isAbandoned(DataCopy copy) {
+        return rivalsSurvivors(copy) && !isUncompared(copy) && histories.isAbandoned(copy);
+    }
+
+    private boolean rivalsSurvivors(DataCopy copy) {
+        return isCurrent(copy) && copy.isRead() && !copy.is(Kind.MEMBER) && !isInSurvivor(copy);
+    }
+
+    Histories histories() {
+        return histories;
     }
 
     /** A member's WAL, and what was saved from it, share their name. */
-    Stream<DataCopy> named(String name) {
+    private Stream<DataCopy> named(String name) {
         return current.stream().filter(copy -> copy.name().equals(name));
     }
 

@@ -24,6 +24,7 @@ import store.BackupStore;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -32,8 +33,6 @@ import java.util.Optional;
  * that the read failed, and an {@link UnusableCopy} that the data did.
  */
 public interface Readings {
-    String PERMISSIONS = "Allow ebs:ListSnapshotBlocks, ebs:GetSnapshotBlock and kms:Decrypt.";
-
     /** What all nodes can do. If they differ, the members would get different data. */
     RestoreSupport restoreSupport(String etcd, String version, Observation now);
 
@@ -41,6 +40,9 @@ public interface Readings {
 
     /** Whether AWS has refused one, after which no other is read. */
     boolean areSnapshotsRefused();
+
+    /** By snapshot, why its read has failed in a way that may end by itself. */
+    Map<String, String> failures();
 
     /** Empty if AWS refuses to read the snapshot. */
     Optional<Inspected> snapshot(Snapshot snapshot) throws Halt;

@@ -1,18 +1,17 @@
 package scripts.recovery.plan;
 
-import cluster.Clusters;
-import cluster.EtcdCluster;
-import cluster.MemberSnapshot;
 import cluster.ProblemCode;
 import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import image.ClusterIdentity;
 import image.Inspected;
 import image.Member;
 
-import restore.RolledBackData;
-
+import scripts.recovery.audit.Inventory;
+import scripts.recovery.audit.Item;
+import scripts.recovery.audit.Knowledge;
+import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.audit.UnreadVolumes;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
@@ -28,25 +27,26 @@ import sets.SnapshotSets;
 
 import store.BackupStore;
 
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the recovery points from which an etcd cluster can be rebuilt, and gets their data. */
 public record RebuildSources(Readings readings) {
-    /** Reading more snapshots than this would delay the plan. */
-    private static final int MOST_CANDIDATES = 10;
+    static Optional<Rebuild.Data> backup(String etcd, String name, Observation now) {
+        return now.store(etcd)
+                .flatMap(store -> storedAs(store, name))
+                .flatMap(any -> new Inventory(etcd, now).dataOfBackup(name));
+    }
 
-    static Optional<Rebuild.Data> backup(BackupStore store, String name) {
-        if (storedAs(store, name).isEmpty()) {
-            return Optional.empty();
-        }
-        String url = store.url() + "/" + name;
-        return BackupStore.time(name).map(at -> new Rebuild.Data(name, at.toEpochMilli(), url));
+    Knowledge knowledge(List<DataCopy> read, List<ListedCopy> signs, Observation now) {
+        return new Knowledge(
+                List.copyOf(read),
+                signs,
+                readings.failures(),
+                readings.areSnapshotsRefused(),
+                Consent.confirmedKeys(now));
     }
 
     /** The URL of a backup, or of its kept copy if etcd-manager has deleted it. */
@@ -55,25 +55,6 @@ public record RebuildSources(Readings readings) {
                 .filter(store.backups()::contains)
                 .findFirst()
                 .map(found -> store.url() + "/" + found);
-    }
-
-    /** Newest first. */
-    static List<Rebuild.Data> backups(String etcd, Instant until, Observation now) {
-        return now.store(etcd).map(store -> backups(store, until)).orElse(List.of());
-    }
-
-    private static List<Rebuild.Data> backups(BackupStore store, Instant until) {
-        List<String> names = new ArrayList<>(store.backups());
-        Collections.reverse(names);
-        return names.stream()
-                .filter(
-                        name ->
-                                !name.startsWith(BackupStore.KEPT)
-                                        || !names.contains(
-                                                name.substring(BackupStore.KEPT.length())))
-                .flatMap(name -> backup(store, name).stream())
-                .filter(backup -> !Instant.ofEpochMilli(backup.at()).isAfter(until))
-                .toList();
     }
 
     /** The snapshot with the newest WAL, if a snapshot set of this name has the etcd cluster. */
@@ -95,53 +76,51 @@ public record RebuildSources(Readings readings) {
         SetProof proof = readings.proof(set.get());
         if (!proof.isRead()) {
             throw refusal(
-                    "The snapshots of " + what + " could not be read. " + Readings.PERMISSIONS);
+                    "The snapshots of "
+                            + what
+                            + " could not be read. "
+                            + UnreadVolumes.PERMISSIONS);
         }
-        if (proof.newestFirst().isEmpty() || set.get().isMarked()) {
-            throw refusal("No snapshot of " + what + " is restorable.");
+        Halt unusable = refusal("No snapshot of " + what + " is restorable.");
+        if (set.get().isMarked()) {
+            throw unusable;
+        }
+        if (proof.newestFirst().isEmpty()) {
+            List<String> ids = set.get().snapshots().stream().map(Snapshot::id).toList();
+            return Optional.of(rolledForward(name, ids, etcd, now).orElseThrow(() -> unusable));
         }
         Snapshot newest = now.facts().snapshots().get(proof.newestFirst().get(0));
         return Optional.of(DataCopy.dataOf(name, newest, now.facts()));
     }
 
     /** A snapshot of one of the members, by its id. */
-    static Optional<Rebuild.Data> snapshot(String id, EtcdCluster etcd, Observation now) {
-        return newestFirst(etcd, now)
-                .map(MemberSnapshot::snapshot)
-                .filter(snapshot -> snapshot.id().equals(id))
-                .findFirst()
-                .map(snapshot -> DataCopy.dataOf(id, snapshot, now.facts()));
+    Optional<Rebuild.Data> snapshot(String id, String etcd, Observation now) throws Halt {
+        if (new Inventory(etcd, now).snapshots().stream().noneMatch(it -> it.name().equals(id))) {
+            return Optional.empty();
+        }
+        Rebuild.Data whole = DataCopy.dataOf(id, now.facts().snapshots().get(id), now.facts());
+        return Optional.of(rolledForward(id, List.of(id), etcd, now).orElse(whole));
     }
 
-    /** One member's snapshots by any tool, newest first, including pending ones. */
-    static List<Snapshot> latestSnapshots(
-            EtcdCluster etcd, String member, Instant until, Observation now) {
-        List<Snapshot> all =
-                snapshots(etcd, until, now)
-                        .filter(each -> each.member().member().equals(member))
-                        .map(MemberSnapshot::snapshot)
-                        .toList();
-        long rolledBack = all.stream().filter(new RolledBackData(now.facts())::isIn).count();
-        return all.stream().limit(MOST_CANDIDATES + rolledBack).toList();
-    }
-
-    /** The same for all members, without a limit. */
-    static Stream<MemberSnapshot> snapshots(EtcdCluster etcd, Instant until, Observation now) {
-        return newestFirst(etcd, now)
-                .filter(
-                        each ->
-                                each.snapshot().state().equals("pending")
-                                        || isAvailable(each.snapshot()))
-                .filter(each -> !each.snapshot().startAt().isAfter(until));
-    }
-
-    private static Stream<MemberSnapshot> newestFirst(EtcdCluster etcd, Observation now) {
-        List<MemberSnapshot> all = new Clusters(now.facts()).memberSnapshots(now.cluster());
-        Comparator<MemberSnapshot> byTime = Comparator.comparing(each -> each.snapshot().startAt());
-        return all.stream()
-                .filter(each -> each.member().etcd().equals(etcd.etcd()))
-                .filter(each -> etcd.member(each.member().member()).isPresent())
-                .sorted(byTime.reversed());
+    /** The most that can be saved from those of these snapshots whose files are damaged. */
+    private Optional<Rebuild.Data> rolledForward(
+            String name, List<String> ids, String etcd, Observation now) throws Halt {
+        Inventory inventory = new Inventory(etcd, now);
+        CopyReader reader = new CopyReader(this, now, etcd);
+        List<DataCopy> saved = new ArrayList<>();
+        for (Item item : inventory.snapshots()) {
+            if (ids.contains(item.name())
+                    && CopyReader.isTorn(
+                            reader.snapshot(item.member(), inventory.snapshot(item)))) {
+                StoredCopies earlier = new StoredCopies(this, now, etcd, item.time());
+                saved.add(reader.read(item, earlier.restorable()));
+            }
+        }
+        return saved.stream()
+                .filter(DataCopy::isRead)
+                .reduce((one, other) -> other.isAfter(one) ? other : one)
+                .map(DataCopy::data)
+                .map(data -> new Rebuild.Data(name, data.at(), data.location(), data.salvage()));
     }
 
     /** Empty if the snapshot cannot be read. */
@@ -151,13 +130,6 @@ public record RebuildSources(Readings readings) {
         }
         return readings.snapshot(snapshot)
                 .filter(read -> read.data().health() != Member.Health.UNREADABLE);
-    }
-
-    private static boolean isAvailable(Snapshot snapshot) {
-        return snapshot.isCompleted()
-                && snapshot.tier().equals("standard")
-                && !SnapshotRecord.isMarked(snapshot)
-                && !SnapshotRecord.hidesItsAge(snapshot);
     }
 
     /** The verified data of a rebuild, on this machine. */

@@ -6,6 +6,8 @@ import cluster.Problem;
 import restore.InheritedTags;
 import restore.Proposal;
 
+import scripts.recovery.audit.CopyList;
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Downtime;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The steps from an observed state, and what they may lose.
@@ -139,6 +142,15 @@ public record RecoveryPlan(
     /** All that a confirmation covers, which includes those of the fallback. */
     public CopyList namedCopies() {
         return copies().plus(fallback.map(other -> other.copies().all()).orElse(List.of()));
+    }
+
+    /** The copies whose writes the result may lack, including those of earlier steps. */
+    public Set<String> lostCopies(String etcd) {
+        Set<String> names = new TreeSet<>(now.record().of(etcd).givenUp());
+        copies().only(List.of(etcd)).excluded().stream()
+                .filter(copy -> !copy.is(ListedCopy.Standing.PENDING))
+                .forEach(copy -> names.add(copy.name()));
+        return names;
     }
 
     /** A damaged record is harmless next to an intact one, which has the confirmation. */
@@ -345,7 +357,10 @@ public record RecoveryPlan(
         if (rebuilds().isEmpty()) {
             lines.addAll(strategy.onNodes());
         }
-        namedCopies().givenUp().stream().map(ListedCopy::key).distinct().forEach(lines::add);
+        namedCopies().givenUp().stream()
+                .flatMap(copy -> copy.key().stream())
+                .distinct()
+                .forEach(lines::add);
         unknownRecords().forEach(record -> lines.add(ListedCopy.keyOf(record)));
         if (isAbort) {
             lines.add("abort " + (now.record().isUnrecorded() ? "" : now.record().id()));

@@ -60,7 +60,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
     private static Optional<Reset> withoutTrashcan(RebuildSources sources, Observation now)
             throws Halt {
         Optional<ClusterIdentity> served = answering(now).map(node -> identity(node, now));
-        if (served.isEmpty() || OlderCopies.areGivenUp(now)) {
+        if (served.isEmpty() || Consent.keepsNewCluster(now)) {
             return Optional.empty();
         }
         // After a restore, only the namespace can show how old the cluster is.

@@ -11,6 +11,7 @@ import scripts.recovery.state.Salvage;
 import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +48,10 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
     DataCopy best(MemberDisk disk) throws Halt, UnusableCopy {
         boolean isDamaged = disk.is(MemberDisk.Kind.DAMAGED);
         return best(
-                disk, isDamaged ? new CopySearch(sources, now, etcd).stored(List.of()) : List.of());
+                disk,
+                isDamaged
+                        ? new StoredCopies(sources, now, etcd, Instant.MAX).restorable()
+                        : List.of());
     }
 
     /** The same for damaged files in a snapshot. If nothing fits, the result has a flaw. */

@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Rebuild;
 
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package scripts.recovery.plan;
 
 import cluster.ProblemCode;
 
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -129,7 +130,7 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
                                 .anyMatch(disk -> disk.hasChosen(disk.token()));
         boolean isNamed =
                 strategy.copies().has(Reset.ETCD, ListedCopy.Standing.OTHER_CLUSTER)
-                        || OlderCopies.areGivenUp(now);
+                        || Consent.keepsNewCluster(now);
         return isNamed
                 && !isChosen
                 && strategy.doubts().isEmpty()

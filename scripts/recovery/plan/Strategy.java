@@ -6,6 +6,8 @@ import cluster.ProblemCode;
 import cluster.RaftPosition;
 import cluster.Snapshot;
 
+import scripts.recovery.audit.CopyList;
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.EtcdRecord.BackupLead;
 import scripts.recovery.state.ExpectedData;
 import scripts.recovery.state.Observation;
@@ -68,7 +70,12 @@ public record Strategy(
         List<Choice> open = choices.stream().map(Choice::postponed).toList();
         List<Problem> all = new ArrayList<>(why);
         notes.stream().filter(note -> note.is(ProblemCode.NO_READABLE_COPY)).forEach(all::add);
-        return new Strategy(open, CopyList.NONE, onVolumes.withoutSteps(), all, doubts);
+        List<String> unusable =
+                open.stream()
+                        .filter(each -> each.selection().isPresent())
+                        .map(Choice::etcd)
+                        .toList();
+        return new Strategy(open, copies.only(unusable), onVolumes.withoutSteps(), all, doubts);
     }
 
     /** Whether the data of this etcd cluster comes from the best of its copies. */
@@ -83,7 +90,7 @@ public record Strategy(
 
     /** What the quorum must have that this plan forms. */
     public Optional<ExpectedData> expected(String etcd) {
-        return selection(etcd).flatMap(Expectations::of);
+        return selection(etcd).flatMap(found -> Expectations.of(found, copies));
     }
 
     Choice choice(String etcd) {
@@ -165,7 +172,7 @@ public record Strategy(
 
     /** The latest comparison of the S3 backup with the survivors, in this plan or before it. */
     public BackupLead backupLead(String etcd, RecoveryRecord record) {
-        Optional<Boolean> isAhead = selection(etcd).flatMap(Selection::isBackupAhead);
+        Optional<Boolean> isAhead = selection(etcd).flatMap(found -> found.isBackupAhead(copies));
         if (isAhead.isPresent()) {
             return isAhead.get() ? BackupLead.AHEAD : BackupLead.NOT_AHEAD;
         }

@@ -1,14 +1,15 @@
 //SOURCES Action.java
 //SOURCES ApiSteps.java
 //SOURCES BegunRebuilds.java
+//SOURCES Candidates.java
 //SOURCES Choice.java
 //SOURCES Consent.java
-//SOURCES CopyList.java
-//SOURCES CopySearch.java
+//SOURCES CopyReader.java
 //SOURCES DataDoubts.java
 //SOURCES Decision.java
 //SOURCES Doubt.java
 //SOURCES EtcdGuard.java
+//SOURCES Examination.java
 //SOURCES Expectations.java
 //SOURCES Forecast.java
 //SOURCES FormerCluster.java
@@ -16,8 +17,6 @@
 //SOURCES History.java
 //SOURCES Impact.java
 //SOURCES KeptData.java
-//SOURCES Lineage.java
-//SOURCES ListedCopy.java
 //SOURCES MemberSteps.java
 //SOURCES Methods.java
 //SOURCES Notes.java
@@ -37,15 +36,15 @@
 //SOURCES SafetyCopy.java
 //SOURCES Salvages.java
 //SOURCES Selection.java
+//SOURCES Signs.java
 //SOURCES SnapshotWait.java
-//SOURCES Standings.java
 //SOURCES StepOrder.java
+//SOURCES StoredCopies.java
 //SOURCES Strategy.java
 //SOURCES Survivors.java
 //SOURCES SwitchSteps.java
 //SOURCES Trashcans.java
 //SOURCES UndoSteps.java
-//SOURCES UnreadVolumes.java
 //SOURCES VolumeRepairs.java
 
 /**

@@ -5,10 +5,10 @@ import aws.AwsFailure;
 import cluster.ProblemCode;
 import cluster.Volume;
 
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.EtcdGuard;
-import scripts.recovery.plan.ListedCopy;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.EtcdRecord;
@@ -180,6 +180,7 @@ record ControlLoop(
                     .filter(warning -> warning.is(ProblemCode.SNAPSHOT_NOT_COMPARED))
                     .forEach(seen.record()::followUp);
         }
+        recordGivenUp(plan, step);
         journal.save();
         seen.beginStep();
         progress.step(step, plan.steps().size() - 1, work);
@@ -211,6 +212,20 @@ record ControlLoop(
             record.begin(planned.get());
             plan.strategy().walEnds(etcd).ifPresent(record::sawWalEnds);
             record.backupLead(plan.strategy().backupLead(etcd, seen.record()));
+        }
+    }
+
+    /** The next audit no longer lists them, and the result must still name them. */
+    private void recordGivenUp(RecoveryPlan plan, PlannedStep step) {
+        for (ListedCopy copy : plan.copies().givenUp()) {
+            EtcdRecord record = seen.record().of(copy.etcd());
+            boolean goesOn =
+                    !step.action().has(Action.Effect.ONLY_PREPARES) || record.begun().isPresent();
+            boolean isRetired =
+                    step.action() == Action.RETIRE_FAILED && step.volumes().contains(copy.name());
+            if (goesOn && !plan.isPreview() || isRetired) {
+                record.giveUp(copy.name());
+            }
         }
     }
 

@@ -19,8 +19,8 @@ import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 import restore.VolumeSpec;
 
+import scripts.recovery.audit.UnreadVolumes;
 import scripts.recovery.nodes.NodeQueries;
-import scripts.recovery.plan.Readings;
 import scripts.recovery.plan.RebuildVolumes;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Check;
@@ -259,7 +259,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                 failures.add(problem.summary());
             }
         }
-        return new Check("snapshot reads", failures, Remedy.of(Readings.PERMISSIONS), false);
+        return new Check("snapshot reads", failures, Remedy.of(UnreadVolumes.PERMISSIONS), false);
     }
 
     private Check volumes() {

@@ -5,12 +5,13 @@ import cluster.Snapshot;
 
 import image.Inspected;
 
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.plan.Action;
+import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.Doubt;
 import scripts.recovery.plan.Expectations;
 import scripts.recovery.plan.Forecast;
 import scripts.recovery.plan.Impact;
-import scripts.recovery.plan.ListedCopy;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Strategy;
@@ -175,13 +176,19 @@ record Promises(Watch seen, Programs programs, Progress progress) {
     }
 
     /**
-     * The serving data is the cluster's own, and the members agree on it. Less than the expected
-     * data is a risk, which {@link Consent} lets no step pass.
+     * The serving data is the cluster's own, the members agree on it, and the audit lists no copy
+     * that nobody has given up. While steps are left, {@link Consent} asks about those.
      */
     static void beforeSuccess(RecoveryPlan plan) throws Halt {
         List<Doubt> doubts = plan.strategy().doubts();
         if (!doubts.isEmpty()) {
             throw doubts.get(0).toHalt();
+        }
+        Optional<ListedCopy> open =
+                new Consent(plan).unconfirmedCopy().filter(any -> !plan.hasWork());
+        if (open.isPresent()) {
+            String summary = "Newer data may exist. " + open.get().message().summary();
+            throw new Halt(ProblemCode.LOSS_NOT_CONFIRMED, summary);
         }
     }
 }

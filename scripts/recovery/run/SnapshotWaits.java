@@ -3,7 +3,7 @@ package scripts.recovery.run;
 import cluster.Snapshot;
 import cluster.VolumeHealth;
 
-import scripts.recovery.plan.ListedCopy;
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Halt;
 
 import java.time.Duration;

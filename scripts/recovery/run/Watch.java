@@ -127,7 +127,7 @@ public final class Watch {
         return plan.steps().stream()
                 .limit(1)
                 .map(PlannedStep::action)
-                .allMatch(
+                .anyMatch(
                         next ->
                                 next.has(Action.Effect.ONLY_SAVES)
                                         || next.has(Action.Effect.ONLY_WAITS));

@@ -1,6 +1,7 @@
 package scripts.recovery.state;
 
 import cluster.Facts;
+import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
@@ -44,6 +45,13 @@ public record DataCopy(
         DAMAGED_MEMBER
     }
 
+    public static final String DAMAGED = "Its data is damaged.";
+
+    public static DataCopy unread(
+            Kind kind, String member, Rebuild.Data data, Optional<Volume> volume, String why) {
+        return new DataCopy(kind, member, data, volume, Identity.UNKNOWN, Optional.empty(), why);
+    }
+
     public static Rebuild.Data dataOf(Snapshot snapshot, Facts facts) {
         String name = SnapshotRecord.of(snapshot).set().orElse(snapshot.id());
         return dataOf(name, snapshot, facts);
@@ -52,6 +60,10 @@ public record DataCopy(
     public static Rebuild.Data dataOf(String name, Snapshot snapshot, Facts facts) {
         Instant time = new RolledBackData(facts).timeOf(snapshot);
         return new Rebuild.Data(name, time.toEpochMilli(), snapshot.id());
+    }
+
+    public DataCopy as(Kind other) {
+        return new DataCopy(other, member, data, volume, identity, position, flaw);
     }
 
     public DataCopy withFlaw(String why) {
@@ -118,6 +130,10 @@ public record DataCopy(
             case MEMBER, TRASHCAN, ROLLED_FORWARD, MEMBER_DATABASE, DAMAGED_MEMBER ->
                     Rebuild.Origin.MEMBER_FILES;
         };
+    }
+
+    public ProblemCode codeIfNewer() {
+        return is(Kind.S3_BACKUP) ? ProblemCode.BACKUP_NEWER : ProblemCode.NEWEST_SET;
     }
 
     /** Selects exactly this copy after --to. */

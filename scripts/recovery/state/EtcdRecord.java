@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The part of a {@link RecoveryRecord} for one etcd cluster. Its fields are stored. */
 public final class EtcdRecord {
@@ -49,6 +51,7 @@ public final class EtcdRecord {
     private final List<Rebuild> repairs = new ArrayList<>();
     private final Map<String, VolumeRepair> volumeRepairs = new TreeMap<>();
     private final Map<String, String> rejected = new TreeMap<>();
+    private final Set<String> givenUp = new TreeSet<>();
     private Map<String, RaftPosition> walEnds = Map.of();
     private Bump bump = Bump.NOT_DONE;
     private BackupLead backupLead = BackupLead.NOT_COMPARED;
@@ -232,6 +235,15 @@ public final class EtcdRecord {
 
     public void reject(Rebuild.Data copy, String why) {
         rejected.put(copy.location(), why);
+    }
+
+    /** The names of the copies without whose writes this recovery has gone on. */
+    public Set<String> givenUp() {
+        return Set.copyOf(givenUp);
+    }
+
+    public void giveUp(String copy) {
+        givenUp.add(copy);
     }
 
     public List<VolumeRepair> volumeRepairs() {

@@ -63,6 +63,11 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         return now.toStop().stream().anyMatch(node -> node.holds(volume));
     }
 
+    /** Whether another volume has the tags of its member. */
+    public boolean hasSpare() {
+        return now.etcd(etcd).member(member).orElseThrow().claims().size() > 1;
+    }
+
     public boolean isRecorded() {
         return now.record().of(etcd).volumeRepair(id()).isPresent();
     }

@@ -8,7 +8,8 @@ import report.Rows;
 import report.TimeText;
 import report.Tone;
 
-import scripts.recovery.plan.ListedCopy;
+import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.plan.Ranking;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Selection;
 import scripts.recovery.state.DataCopy;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Shows the best copies of each etcd cluster's data, and which one the plan uses. */
 record CopiesView(RecoveryPlan plan) {
@@ -49,14 +51,7 @@ record CopiesView(RecoveryPlan plan) {
 
     private Row row(DataCopy copy, Selection selection) {
         boolean isUsed = selection.used().equals(Optional.of(copy));
-        String standing =
-                switch (selection.ranking().standing(copy)) {
-                    case USABLE -> "";
-                    case NOT_COMPARED -> "not compared";
-                    case ABANDONED -> copy.isRolledBack() ? "rolled back" : "from before a go-back";
-                    case UNUSABLE -> copy.position().isPresent() ? "unusable" : "unreadable";
-                    case OTHER_CLUSTER -> selection.used().isPresent() ? "other cluster" : "";
-                };
+        String standing = remark(copy, selection);
         String age =
                 copy.isOfMember()
                         ? ""
@@ -75,6 +70,31 @@ record CopiesView(RecoveryPlan plan) {
         }
         return Row.of(isUsed ? Tone.GOOD : Tone.PLAIN, isUsed ? "used" : "  --")
                 .and(copy.description(), position, age, standing);
+    }
+
+    private static String remark(DataCopy copy, Selection selection) {
+        Ranking ranking = selection.ranking();
+        if (ranking.isUsable(copy) || !ranking.isCurrent(copy) && selection.used().isEmpty()) {
+            return "";
+        }
+        if (ranking.isAbandoned(copy)) {
+            return copy.isRolledBack() ? "rolled back" : "from before a go-back";
+        }
+        boolean isUnreadable = ranking.isCurrent(copy) && copy.position().isEmpty();
+        return isUnreadable ? "unreadable" : standing(copy, ranking).replace('_', ' ');
+    }
+
+    private static String standing(DataCopy copy, Ranking ranking) {
+        if (!ranking.isCurrent(copy)) {
+            return "other_cluster";
+        }
+        if (ranking.isUncompared(copy)) {
+            return "not_compared";
+        }
+        if (ranking.isAbandoned(copy)) {
+            return "abandoned";
+        }
+        return ranking.isUsable(copy) ? "usable" : "unusable";
     }
 
     void fill(ArrayNode json) {
@@ -98,10 +118,21 @@ record CopiesView(RecoveryPlan plan) {
                                         .map(Position::index)
                                         .filter(index -> index > 0)
                                         .orElse(null))
-                        .put("standing", RecoverReport.word(selection.ranking().standing(copy)))
+                        .put("standing", standing(copy, selection.ranking()))
                         .put("used", selection.used().equals(Optional.of(copy)));
             }
         }
+    }
+
+    /** Empty only if the audit leaves no copy of this etcd cluster on its list. */
+    Optional<String> loss(String etcd) {
+        Set<String> lost = plan.lostCopies(etcd);
+        if (!lost.isEmpty()) {
+            return Optional.of("Possible. Later writes may be in " + String.join(", ", lost) + ".");
+        }
+        return plan.copies().has(etcd, ListedCopy.Standing.PENDING)
+                ? Optional.of("Unknown until all copies are compared. The newest one is used.")
+                : Optional.empty();
     }
 
     /** A volume and its snapshots take one row. */
@@ -112,8 +143,7 @@ record CopiesView(RecoveryPlan plan) {
     }
 
     private List<Excluded> excluded() {
-        return plan.copies().all().stream()
-                .filter(copy -> !copy.is(ListedCopy.Standing.INCLUDED))
+        return plan.copies().excluded().stream()
                 .map(
                         each ->
                                 new Excluded(

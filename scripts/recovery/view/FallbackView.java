@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import report.Row;
 import report.TimeText;
 
-import scripts.recovery.plan.ListedCopy;
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Observation;
 
@@ -68,9 +68,10 @@ record FallbackView(RecoveryPlan plan) {
 
     /** What only the fallback gives up. */
     List<Problem> problems() {
-        List<String> shown = plan.copies().all().stream().map(ListedCopy::key).toList();
+        List<String> shown =
+                plan.copies().all().stream().flatMap(copy -> copy.key().stream()).toList();
         return plan.namedCopies().all().stream()
-                .filter(copy -> !shown.contains(copy.key()))
+                .filter(copy -> copy.key().filter(key -> !shown.contains(key)).isPresent())
                 .map(ListedCopy::message)
                 .map(FallbackView::conditional)
                 .toList();

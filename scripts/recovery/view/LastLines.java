@@ -11,7 +11,7 @@ import report.Report;
 import report.Row;
 import report.Rows;
 
-import scripts.recovery.plan.ListedCopy;
+import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.run.RecoveryRun;
 
 import java.util.ArrayList;

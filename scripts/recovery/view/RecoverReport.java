@@ -66,6 +66,11 @@ public record RecoverReport(RecoveryRun run) {
         }
         report.recovery().backupsCompared(comparedBackups());
         report.recovery().addPoints(plan.recoveryPoints().stream().map(this::exact).toList());
+        for (String etcd : now.etcdNames()) {
+            new CopiesView(plan)
+                    .loss(etcd)
+                    .ifPresent(loss -> report.recovery().otherCopies(etcd, loss));
+        }
         List<VolumeSummary> volumes = strategy.onVolumes().inQuestion();
         report.recovery()
                 .addSteps(steps.describe(strategy.volumeSteps(), volumes, now.cluster(), store));
@@ -125,6 +130,7 @@ public record RecoverReport(RecoveryRun run) {
             Optional<String> member = selection.memberWithoutLaterWrites();
             if (selection.ranking().etcd().equals(point.etcd())
                     && member.isPresent()
+                    && run.firstPlan().lostCopies(point.etcd()).isEmpty()
                     && used.equals(point.source().map(RecoveryPoint.Source::name))) {
                 return point.withAllWritesOf(
                         member.get(), run.now().disks(point.etcd()).size() == 1);

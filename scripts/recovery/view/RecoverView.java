@@ -199,8 +199,12 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         if (rebuilds.stream().anyMatch(Rebuild::replacesDatabase)) {
             return "Unknown. The staged data replaces the old data, and its origin is not recorded.";
         }
-        if (!run.plan().copies().givenUp().isEmpty()) {
-            return "Possible. Another copy may have writes that the quorum lacks.";
+        Optional<String> ofCopies =
+                run.now().etcdNames().stream()
+                        .flatMap(etcd -> new CopiesView(run.plan()).loss(etcd).stream())
+                        .findFirst();
+        if (ofCopies.isPresent()) {
+            return ofCopies.get();
         }
         if (run.plan().fallback().isPresent()) {
             return "None if the remount works. Otherwise the newest copy is used.";

@@ -1,4 +1,4 @@
-package scripts.recovery.plan;
+package scripts.recovery.audit;
 
 import cluster.ProblemCode;
 
@@ -7,13 +7,28 @@ import java.util.stream.Stream;
 
 /**
  * Every copy that a plan must mention. The kept data includes all others. The screen, the waits,
- * {@link Consent} and the start of the API servers read only this list.
+ * consent and the start of the API servers read only this list.
  */
 public record CopyList(List<ListedCopy> all) {
-    static final CopyList NONE = new CopyList(List.of());
+    public static final CopyList NONE = new CopyList(List.of());
 
-    CopyList plus(List<ListedCopy> more) {
+    public CopyList plus(List<ListedCopy> more) {
         return new CopyList(Stream.concat(all.stream(), more.stream()).distinct().toList());
+    }
+
+    public CopyList only(List<String> etcds) {
+        return new CopyList(all.stream().filter(copy -> etcds.contains(copy.etcd())).toList());
+    }
+
+    /** Those that may have writes which the kept data lacks. */
+    public List<ListedCopy> excluded() {
+        return all.stream().filter(copy -> !copy.is(ListedCopy.Standing.INCLUDED)).toList();
+    }
+
+    /** Whether this copy is known to have writes that the kept data lacks. */
+    public boolean isAhead(String name) {
+        return all.stream()
+                .anyMatch(copy -> copy.name().equals(name) && copy.is(ListedCopy.Standing.AHEAD));
     }
 
     public List<ListedCopy> givenUp() {
@@ -34,8 +49,9 @@ public record CopyList(List<ListedCopy> all) {
                         copy -> copy.isGivenUp() && copy.message().is(ProblemCode.BACKUP_NEWER));
     }
 
-    boolean isBackupUncompared(String etcd) {
-        return of(etcd).anyMatch(copy -> copy.message().is(ProblemCode.BACKUP_NOT_COMPARED));
+    public boolean isBackupUncompared(String etcd) {
+        return of(etcd).filter(copy -> copy.key().isPresent())
+                .anyMatch(copy -> copy.message().is(ProblemCode.BACKUP_NOT_COMPARED));
     }
 
     public boolean isAnyBackupUncompared() {

@@ -1,4 +1,4 @@
-package scripts.recovery.plan;
+package scripts.recovery.audit;
 
 import cluster.Volume;
 

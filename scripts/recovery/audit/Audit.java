@@ -1,0 +1,142 @@
+package scripts.recovery.audit;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Compares the inventory of one etcd cluster with the data that a plan keeps. Every copy starts as
+ * unread, and only one of the {@link Proofs} takes it off the list.
+ */
+public final class Audit {
+    /** Of the S3 backups, and of each volume's snapshots. More would delay the plan. */
+    private static final int MOST_READS = 3;
+
+    private final Inventory inventory;
+    private final List<Item> items;
+    private final Kept kept;
+    private final Knowledge known;
+    private final Proofs proofs;
+    private final Warnings warnings;
+    private final UnreadVolumes unreadVolumes;
+
+    public Audit(Inventory inventory, Kept kept, Knowledge known) {
+        this.inventory = inventory;
+        this.kept = kept;
+        this.known = known;
+        items = inventory.items();
+        proofs = new Proofs(inventory, kept, known);
+        warnings = new Warnings(inventory, kept);
+        unreadVolumes = new UnreadVolumes(inventory.etcd(), inventory.now(), known);
+    }
+
+    public List<ListedCopy> list() {
+        List<ListedCopy> list = new ArrayList<>();
+        List<Item> listed = new ArrayList<>();
+        List<Item> discarded = new ArrayList<>();
+        for (Item item : items) {
+            List<ListedCopy> found = ofReadings(item);
+            if (isUnproved(item) && listed.stream().noneMatch(newer -> standsFor(newer, item))) {
+                if (isDiscardedByPlan(item)) {
+                    discarded.add(item);
+                    listed.add(item);
+                } else {
+                    found.add(ofUnread(item));
+                }
+            }
+            if (!found.isEmpty()) {
+                listed.add(item);
+                list.addAll(found);
+            }
+        }
+        list.addAll(warnings.afterRecoveryPoint(discarded));
+        if (isExpendable()) {
+            list.removeIf(copy -> !copy.is(ListedCopy.Standing.AHEAD));
+        }
+        list.addAll(0, known.signs());
+        return list;
+    }
+
+    /** The newest copy that is on the list only because nobody has tried to read it. */
+    public Optional<Item> nextToRead() {
+        if (isExpendable() || kept.source().isEmpty()) {
+            return Optional.empty();
+        }
+        return items.stream()
+                .filter(item -> item.is(Item.Type.SNAPSHOT) || item.is(Item.Type.S3_BACKUP))
+                .filter(item -> isUnproved(item) && !isDiscardedByPlan(item))
+                .filter(item -> readsInSeriesOf(item) < MOST_READS)
+                .findFirst();
+    }
+
+    private long readsInSeriesOf(Item item) {
+        return items.stream()
+                .filter(other -> other.isInSeriesWith(item) && !known.of(other.name()).isEmpty())
+                .count();
+    }
+
+    /** Events are worth no wait and no question, as long as any copy of them can be used. */
+    private boolean isExpendable() {
+        return Observation.isExpendable(inventory.etcd()) && !kept.is(Kept.Basis.NOTHING);
+    }
+
+    /** Whether it was neither read, nor proved to be included without that. */
+    private boolean isUnproved(Item item) {
+        if (proofs.hasFailed(item.name()) && kept.recoveryPoint().isEmpty()) {
+            return proofs.isFailedAndUnread(item);
+        }
+        return known.of(item.name()).isEmpty() && !proofs.includes(item);
+    }
+
+    /** What is in the Recycle Bin can be had back, so it needs a warning of its own. */
+    private boolean isDiscardedByPlan(Item item) {
+        return kept.discards(item) && !item.is(Item.Type.DELETED);
+    }
+
+    /** Naming a copy names its earlier states too. */
+    private boolean standsFor(Item newer, Item older) {
+        boolean isIntactVolume =
+                inventory
+                        .now()
+                        .mounted(inventory.etcd(), newer.name())
+                        .filter(disk -> disk.is(MemberDisk.Kind.MEMBER))
+                        .isPresent();
+        return newer.isInSeriesWith(older) || isIntactVolume && older.volume().equals(newer.name());
+    }
+
+    private List<ListedCopy> ofReadings(Item item) {
+        List<ListedCopy> found = new ArrayList<>();
+        for (DataCopy reading : known.of(item.name())) {
+            boolean isOnlyUnused = kept.is(Kept.Basis.NOTHING) && reading.isRead();
+            if (!isOnlyUnused && !proofs.includes(item, reading)) {
+                found.add(ofReading(item, reading));
+            }
+        }
+        return found;
+    }
+
+    private ListedCopy ofReading(Item item, DataCopy reading) {
+        if (!proofs.isOfKeptHistory(reading)) {
+            return warnings.ofOtherHistory(reading);
+        }
+        if (proofs.isAhead(reading)) {
+            return warnings.ahead(reading, proofs.isAbandoned(reading));
+        }
+        boolean isUnreadSnapshot = item.is(Item.Type.SNAPSHOT) && reading.position().isEmpty();
+        return isUnreadSnapshot ? ofUnread(item) : warnings.uncompared(item, reading);
+    }
+
+    private ListedCopy ofUnread(Item item) {
+        if (proofs.hasFailed(item.name())) {
+            return unreadVolumes.ofFailed(item.name(), proofs.snapshotOfFailed(item.name()));
+        }
+        boolean wasTried = !known.of(item.name()).isEmpty();
+        return item.is(Item.Type.SNAPSHOT) && wasTried
+                ? unreadVolumes.ofSnapshot(inventory.snapshot(item))
+                : warnings.untried(item);
+    }
+}

@@ -1,0 +1,162 @@
+package scripts.recovery.audit;
+
+import cluster.Clusters;
+import cluster.EtcdCluster;
+import cluster.MemberSnapshot;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Trashed;
+import scripts.recovery.state.VolumeRepair;
+
+import store.BackupStore;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Every copy of one etcd cluster's data that the listings show. Nothing is read for it, and nothing
+ * is left out because it is damaged or cannot be restored.
+ */
+public record Inventory(String etcd, Observation now) {
+    /** Newest first. */
+    public List<Item> items() {
+        List<Item> items = new ArrayList<>(volumes());
+        items.addAll(snapshots());
+        for (Rebuild.Data backup : backups()) {
+            Instant time = Instant.ofEpochMilli(backup.at());
+            items.add(new Item(Item.Type.S3_BACKUP, backup.name(), "", "", time));
+        }
+        items.addAll(trashcans());
+        for (Problem deleted : recycleBin()) {
+            items.add(new Item(Item.Type.DELETED, deleted.resource(), "", "", Instant.MAX));
+        }
+        items.sort(Comparator.comparing(Item::time).reversed());
+        return items;
+    }
+
+    /** Including the spare and retired ones, and those that were deleted after they had failed. */
+    private List<Item> volumes() {
+        Map<String, String> members = membersByVolume();
+        for (VolumeRepair repair : now.record().of(etcd).volumeRepairs()) {
+            members.putIfAbsent(repair.volume(), "");
+        }
+        List<Item> items = new ArrayList<>();
+        members.forEach(
+                (id, member) -> items.add(new Item(Item.Type.VOLUME, id, member, id, Instant.MAX)));
+        return items;
+    }
+
+    private Map<String, String> membersByVolume() {
+        Map<String, String> members = new LinkedHashMap<>();
+        for (EtcdCluster.Claim claim : now.etcd(etcd).claims()) {
+            members.putIfAbsent(claim.volume().id(), claim.member());
+        }
+        return members;
+    }
+
+    /** Newest first, whoever took them. A failed snapshot has no contents. */
+    public List<Item> snapshots() {
+        Map<String, String> members = membersByVolume();
+        Map<Snapshot, String> found = new HashMap<>();
+        Set<Snapshot> untagged = new HashSet<>(now.facts().snapshots().values());
+        for (MemberSnapshot tagged : new Clusters(now.facts()).memberSnapshots(now.cluster())) {
+            untagged.remove(tagged.snapshot());
+            if (tagged.member().etcd().equals(etcd)) {
+                String member = tagged.member().member();
+                found.put(tagged.snapshot(), member);
+                members.putIfAbsent(SnapshotRecord.sourceVolume(tagged.snapshot()), member);
+            }
+        }
+        for (EtcdCluster.Claim claim : now.etcd(etcd).claims()) {
+            now.facts()
+                    .sourceOf(claim.volume())
+                    .ifPresent(id -> members.putIfAbsent(id, claim.member()));
+        }
+        members.remove(SnapshotRecord.OF_COPY);
+        for (Snapshot snapshot : untagged) {
+            Optional.ofNullable(members.get(SnapshotRecord.sourceVolume(snapshot)))
+                    .ifPresent(member -> found.put(snapshot, member));
+        }
+        return found.keySet().stream()
+                .filter(snapshot -> !snapshot.isFailed())
+                .map(snapshot -> itemOf(snapshot, found.get(snapshot)))
+                .sorted(Comparator.comparing(Item::time).reversed().thenComparing(Item::name))
+                .toList();
+    }
+
+    private static Item itemOf(Snapshot snapshot, String member) {
+        String volume = SnapshotRecord.sourceVolume(snapshot);
+        return new Item(Item.Type.SNAPSHOT, snapshot.id(), member, volume, snapshot.startAt());
+    }
+
+    public Snapshot snapshot(Item item) {
+        return now.facts().snapshots().get(item.name());
+    }
+
+    /** Newest first. A kept copy counts only once etcd-manager has deleted the original. */
+    public List<Rebuild.Data> backups() {
+        List<String> names = now.store(etcd).map(BackupStore::backups).orElse(List.of());
+        List<Rebuild.Data> backups = new ArrayList<>();
+        for (String name : names) {
+            boolean isDuplicate =
+                    name.startsWith(BackupStore.KEPT)
+                            && names.contains(name.substring(BackupStore.KEPT.length()));
+            if (!isDuplicate) {
+                dataOfBackup(name).ifPresent(backups::add);
+            }
+        }
+        Collections.reverse(backups);
+        return backups;
+    }
+
+    /** Empty if the name has no time. */
+    public Optional<Rebuild.Data> dataOfBackup(String name) {
+        String url = now.store(etcd).orElseThrow().url() + "/" + name;
+        return BackupStore.time(name).map(at -> new Rebuild.Data(name, at.toEpochMilli(), url));
+    }
+
+    private List<Item> trashcans() {
+        List<Item> items = new ArrayList<>();
+        for (Trashed data : Trashed.of(etcd, now)) {
+            for (MemberDisk disk : now.disks(etcd, data::isOn)) {
+                items.add(
+                        new Item(
+                                Item.Type.TRASHCAN,
+                                data.nameOn(disk),
+                                disk.member(),
+                                disk.volumeId(),
+                                data.movedAt()));
+            }
+        }
+        return items;
+    }
+
+    /** The bin shows no tags, so only a snapshot can assign an entry to another etcd cluster. */
+    List<Problem> recycleBin() {
+        return now.problems().stream()
+                .filter(entry -> entry.is(ProblemCode.IN_RECYCLE_BIN))
+                .filter(entry -> !isOfOtherEtcd(entry.resource()))
+                .toList();
+    }
+
+    private boolean isOfOtherEtcd(String volume) {
+        return now.facts().snapshotsOf(volume).stream()
+                .flatMap(snapshot -> SnapshotRecord.of(snapshot).etcd().stream())
+                .anyMatch(other -> !other.equals(etcd));
+    }
+}

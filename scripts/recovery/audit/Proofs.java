@@ -1,0 +1,310 @@
+package scripts.recovery.audit;
+
+import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Trace;
+import cluster.Volume;
+
+import restore.RolledBackData;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+
+import store.BackupStore;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The only reasons for which a copy leaves the list. docs/design.md explains each. */
+final class Proofs {
+    private final String etcd;
+    private final Observation now;
+    private final Kept kept;
+    private final Knowledge known;
+    private final Histories histories;
+
+    Proofs(Inventory inventory, Kept kept, Knowledge known) {
+        this.etcd = inventory.etcd();
+        this.now = inventory.now();
+        this.kept = kept;
+        this.known = known;
+        histories = new Histories(etcd, now.etcd(etcd).quorum(), known.readings());
+    }
+
+    /** For a copy of which nothing is known but its listing. */
+    boolean includes(Item unread) {
+        return kept.names().contains(unread.name())
+                || isEmptyVolume(unread.name())
+                || isOlderThanIncluded(unread)
+                || isOfAuditedCopy(unread)
+                || hasServedSince(unread)
+                || isGivenUp(unread);
+    }
+
+    /** A reading that shows later writes outranks whatever the listing suggests. */
+    boolean includes(Item item, DataCopy reading) {
+        if (kept.source().equals(Optional.of(reading))) {
+            return !reading.hasDamagedWal();
+        }
+        if (isKeptMember(reading) || hasNoLaterEntry(reading) || isInItsVolume(item, reading)) {
+            return true;
+        }
+        if (!isOfKeptHistory(reading)) {
+            return histories.isReplaced(reading);
+        }
+        if (isAhead(reading)) {
+            return kept.is(Kept.Basis.MEMBERS) && isAbandoned(reading);
+        }
+        if (!reading.isRead()) {
+            // The snapshot of an absent member stands for its volume, and not the other way round.
+            return reading.is(DataCopy.Kind.ABSENT_MEMBER) ? hasServedSince(item) : includes(item);
+        }
+        // The fsck before a remount can cut a WAL.
+        boolean mayHaveLostWrites = kept.names().stream().anyMatch(this::hasFailed);
+        return isOlderThanIncluded(item) || hasServedSince(item) && !mayHaveLostWrites;
+    }
+
+    /** Whether it is known to have writes that the kept data lacks. */
+    boolean isAhead(DataCopy copy) {
+        if (kept.source().isEmpty() || copy.position().isEmpty()) {
+            return false;
+        }
+        DataCopy source = kept.source().get();
+        if (!isOfKeptHistory(copy)) {
+            return true;
+        }
+        boolean isCopy = kept.is(Kept.Basis.COPY);
+        if (keptMembers().allMatch(DataCopy::isRead) || isCopy && !copy.isRead()) {
+            return source.isRead() && copy.isAfter(source);
+        }
+        return isCopy
+                && copy.is(DataCopy.Kind.S3_BACKUP)
+                && source.position()
+                        .filter(copy.position().get()::hasHigherRevisionThan)
+                        .isPresent();
+    }
+
+    boolean isOfKeptHistory(DataCopy copy) {
+        return kept.source().map(source -> histories.mayBeOfOneHistory(source, copy)).orElse(true);
+    }
+
+    boolean isAbandoned(DataCopy copy) {
+        return copy.isRead() && histories.isAbandoned(copy);
+    }
+
+    private Stream<DataCopy> keptMembers() {
+        return known.readings().stream().filter(this::isKeptMember);
+    }
+
+    private boolean isKeptMember(DataCopy copy) {
+        return copy.is(DataCopy.Kind.MEMBER) && kept.names().contains(copy.name());
+    }
+
+    private boolean hasNoLaterEntry(DataCopy copy) {
+        boolean hasNoEntry = copy.position().filter(at -> at.index() == 0).isPresent();
+        return hasNoEntry && copy.is(DataCopy.Kind.SNAPSHOT)
+                || isOfKeptHistory(copy)
+                        && Stream.concat(kept.source().stream(), keptMembers())
+                                .anyMatch(own -> own.includes(copy));
+    }
+
+    /** Whether the volume of this snapshot was read too, and has as much. */
+    private boolean isInItsVolume(Item item, DataCopy reading) {
+        return item.is(Item.Type.SNAPSHOT)
+                && known.of(item.volume()).stream()
+                        .filter(volume -> volume.identity().matches(reading.identity()))
+                        .anyMatch(volume -> volume.includes(reading));
+    }
+
+    private boolean isEmptyVolume(String id) {
+        return now.facts().isBlank(id) || isEmptyOnNode(id);
+    }
+
+    private boolean isEmptyOnNode(String id) {
+        return now.mounted(etcd, id).filter(disk -> disk.is(MemberDisk.Kind.EMPTY)).isPresent();
+    }
+
+    private boolean isOlderThanIncluded(Item item) {
+        return known.readings().stream()
+                .filter(later -> !later.isOfMember() && later.seenAt().isAfter(item.time()))
+                .filter(later -> isOfKeptHistory(later) || histories.isReplaced(later))
+                .anyMatch(later -> hasWritesOfItsTime(later, item));
+    }
+
+    /**
+     * One member can lag behind the others, and the quorum of a backup cannot. A new volume or a
+     * copied snapshot can have data that is much older than itself.
+     */
+    private boolean hasWritesOfItsTime(DataCopy later, Item item) {
+        if (later.is(DataCopy.Kind.S3_BACKUP)) {
+            return later.isRead();
+        }
+        Snapshot snapshot = now.facts().snapshots().get(later.name());
+        if (SnapshotRecord.hidesItsAge(snapshot)) {
+            return false;
+        }
+        if (SnapshotRecord.sourceVolume(snapshot).equals(item.volume()) && later.isRead()) {
+            return later.data().salvage() == null && !isOfFailedVolume(item);
+        }
+        boolean isNewVolume =
+                later.volume().filter(each -> each.createdAt().isAfter(item.time())).isPresent();
+        // If no snapshot can be read, a restore of volumes goes by their times alone.
+        boolean isComparable =
+                later.isRead()
+                        ? later.member().equals(item.member())
+                        : known.of(item.name()).stream().noneMatch(DataCopy::isRead);
+        return kept.source().equals(Optional.of(later))
+                && isComparable
+                && !isNewVolume
+                && later.seenAt().minus(Content.ONE_SET).isAfter(item.time());
+    }
+
+    /** Whether a volume and its snapshot have the same writes, so that one stands for both. */
+    private boolean isOfAuditedCopy(Item item) {
+        if (item.is(Item.Type.VOLUME)) {
+            return known.readings().stream()
+                    .filter(copy -> copy.is(DataCopy.Kind.ABSENT_MEMBER))
+                    .filter(copy -> !copy.name().equals(item.name()))
+                    .anyMatch(copy -> copy.member().equals(item.member()));
+        }
+        if (!item.is(Item.Type.SNAPSHOT)) {
+            return false;
+        }
+        Snapshot snapshot = now.facts().snapshots().get(item.name());
+        boolean isLatestOfFailed = snapshotOfFailed(item.volume()).equals(Optional.of(snapshot));
+        return isLatestOfFailed || isSafetyCopy(item) || wasRead(item.volume());
+    }
+
+    /** Whether it was taken during this recovery, of a volume that has kept its files since. */
+    private boolean isSafetyCopy(Item snapshot) {
+        Instant begun = now.record().startedAt().truncatedTo(ChronoUnit.SECONDS);
+        boolean wasWiped =
+                now.record().of(etcd).walEnds().containsKey(snapshot.member())
+                        && isEmptyOnNode(snapshot.volume());
+        return now.record().isOpen()
+                && !snapshot.time().isBefore(begun)
+                && now.facts().volume(snapshot.volume()).isPresent()
+                && !wasWiped
+                && !isOfFailedVolume(snapshot);
+    }
+
+    /** A rejoin empties a volume only after the comparison. */
+    private boolean wasRead(String volume) {
+        return known.hasWholeWalOf(volume)
+                || now.mounted(etcd, volume)
+                        .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
+                        .filter(disk -> isSetAsideByRejoin(disk.member()))
+                        .isPresent();
+    }
+
+    private boolean isSetAsideByRejoin(String member) {
+        return now.record()
+                .of(etcd)
+                .begun()
+                .filter(begun -> begun.rejoins() && begun.discarded().contains(member))
+                .isPresent();
+    }
+
+    boolean hasFailed(String volume) {
+        return now.record().of(etcd).volumeRepair(volume).isPresent();
+    }
+
+    private boolean isOfFailedVolume(Item item) {
+        return item.is(Item.Type.SNAPSHOT)
+                && now.record().of(etcd).isOfFailedVolume(now.facts().snapshots().get(item.name()));
+    }
+
+    /** The latest one that this recovery has taken of a failed volume. */
+    Optional<Snapshot> snapshotOfFailed(String volume) {
+        return now.record().of(etcd).volumeRepair(volume).flatMap(it -> it.snapshot(now.facts()));
+    }
+
+    /** Whether neither a node nor its snapshot has shown the last writes of a failed volume. */
+    boolean isFailedAndUnread(Item volume) {
+        boolean isSnapshotRead =
+                snapshotOfFailed(volume.name()).stream()
+                        .flatMap(snapshot -> known.of(snapshot.id()).stream())
+                        .anyMatch(copy -> copy.position().filter(at -> at.index() > 0).isPresent());
+        boolean isCompared = kept.source().isPresent() || kept.is(Kept.Basis.NOTHING);
+        return isCompared && !wasRead(volume.name()) && !isSnapshotRead;
+    }
+
+    /**
+     * A quorum that keeps its own data has every write since that data began to serve, and whoever
+     * restored it has given up the earlier ones. A second volume of a member is not such a restore.
+     */
+    private boolean hasServedSince(Item item) {
+        if (item.is(Item.Type.VOLUME) && hasTwin(item)) {
+            return wasNeverAttached(item);
+        }
+        return kept.is(Kept.Basis.SERVING)
+                || kept.is(Kept.Basis.MEMBERS)
+                        && now.etcd(etcd).members().stream().noneMatch(this::keepsOnlySpare);
+    }
+
+    private boolean keepsOnlySpare(EtcdCluster.Member member) {
+        List<Volume> volumes =
+                member.claims().stream()
+                        .map(EtcdCluster.Claim::volume)
+                        .filter(volume -> kept.names().contains(volume.id()))
+                        .toList();
+        return !volumes.isEmpty() && volumes.stream().allMatch(this::mayBeSpare);
+    }
+
+    /** The listings can show that it has served, without a reading. */
+    private boolean mayBeSpare(Volume volume) {
+        Optional<Instant> newestBackup = now.store(etcd).flatMap(BackupStore::newestAt);
+        return histories.mayBeSpare(volume)
+                && newestBackup.filter(volume::isAttachedSince).isEmpty()
+                && !now.facts().wasOnNode(volume);
+    }
+
+    private Stream<Volume> keptVolumes() {
+        return kept.names().stream().flatMap(name -> now.facts().volume(name).stream());
+    }
+
+    private boolean hasTwin(Item volume) {
+        return now.etcd(etcd).claimsOfMembers().stream()
+                .filter(claim -> claim.volume().id().equals(volume.name()))
+                .anyMatch(now.etcd(etcd)::hasSeveral);
+    }
+
+    /** Whether the member's node has held the kept volume since before this one was created. */
+    private boolean wasNeverAttached(Item twin) {
+        Volume spare = now.facts().volume(twin.name()).orElseThrow();
+        return spare.isFree()
+                && keptVolumes()
+                        .filter(volume -> volume.zone().equals(spare.zone()))
+                        .anyMatch(volume -> volume.isAttachedSince(spare.createdAt()));
+    }
+
+    /**
+     * By a plan that somebody has confirmed, in this recovery or in another command. A trashcan is
+     * given up too, unless it is found to be from a reset.
+     */
+    private boolean isGivenUp(Item item) {
+        if (item.is(Item.Type.DELETED)) {
+            return kept.is(Kept.Basis.NOTHING);
+        }
+        boolean isBeforeRecoveryPoint =
+                kept.source().isEmpty() && kept.recoveryPoint().isPresent() && !kept.discards(item);
+        boolean isUnread = known.of(item.name()).isEmpty();
+        Optional<Volume> volume = now.facts().volume(item.volume());
+        boolean isDiscarded =
+                switch (item.type()) {
+                    case VOLUME -> volume.map(Trace::of).filter(Trace::isRetired).isPresent();
+                    case SNAPSHOT -> volume.filter(RolledBackData::isOn).isPresent();
+                    case TRASHCAN -> !kept.discards(item);
+                    case S3_BACKUP, DELETED -> false;
+                };
+        return kept.is(Kept.Basis.BEGUN)
+                || isBeforeRecoveryPoint
+                || isUnread && (isDiscarded || isSetAsideByRejoin(item.member()));
+    }
+}

@@ -1,0 +1,121 @@
+package scripts.recovery.audit;
+
+import cluster.CommandWords;
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What the plan says about a copy that stays on the list. The keys are those of all releases. */
+record Warnings(Inventory inventory, Kept kept) {
+    private String etcd() {
+        return inventory.etcd();
+    }
+
+    ListedCopy ahead(DataCopy copy, boolean isAbandoned) {
+        String why =
+                isAbandoned ? "It may be from a history that a restore has replaced." : copy.flaw();
+        return ahead(copy, " has writes that the plan does not keep. " + why);
+    }
+
+    ListedCopy ofOtherHistory(DataCopy copy) {
+        return ahead(copy, " is from another etcd cluster than the kept data, and may be newer.");
+    }
+
+    private ListedCopy ahead(DataCopy copy, String finding) {
+        String summary = ("The " + copy.description() + finding).strip();
+        boolean isDamaged =
+                copy.origin() == Rebuild.Origin.MEMBER_FILES
+                        || copy.is(DataCopy.Kind.SNAPSHOT) && !copy.isRead();
+        String resource = copy.is(DataCopy.Kind.S3_BACKUP) ? etcd() : copy.name();
+        String hint = "To restore it instead, add --to " + CommandWords.quoted(copy.name());
+        Problem warning =
+                isDamaged
+                        ? Problem.warning(ProblemCode.WRITES_NOT_SAVED, resource, summary)
+                        : Problem.warning(copy.codeIfNewer(), resource, summary, hint);
+        return ListedCopy.of(etcd(), copy.name(), ListedCopy.Standing.AHEAD, warning);
+    }
+
+    /** For a copy that was read in part, or that has nothing to be compared with yet. */
+    ListedCopy uncompared(Item item, DataCopy copy) {
+        String question = "It is unknown whether the " + copy.description() + " has later writes. ";
+        String name = item.is(Item.Type.SNAPSHOT) ? item.volume() : item.name();
+        if (copy.hasDamagedWal()) {
+            return unread(item, name, question + "Its WAL is damaged.");
+        }
+        if (!copy.isRead()) {
+            return unread(item, name, question + copy.flaw());
+        }
+        if (kept.is(Kept.Basis.MEMBERS)) {
+            return comparedLater(item, question + "It is compared before the API servers start.");
+        }
+        return unread(item, name, question + kept.source().map(DataCopy::flaw).orElse(""))
+                .because(ListedCopy.Obstacle.NOT_YET)
+                .pending(Optional.empty());
+    }
+
+    ListedCopy untried(Item item) {
+        if (item.is(Item.Type.DELETED)) {
+            return deleted(item);
+        }
+        String question =
+                "It is unknown whether " + item.name() + " has later writes of " + etcd() + ". ";
+        Observation now = inventory.now();
+        boolean getsMounted =
+                kept.source().isPresent()
+                        && now.etcd(etcd()).volumes().stream()
+                                .anyMatch(volume -> volume.id().equals(item.name()));
+        if (getsMounted) {
+            return comparedLater(item, question + "It is checked once a node has mounted it.");
+        }
+        if (kept.source().isEmpty() && now.record().of(etcd()).expected().isPresent()) {
+            return comparedLater(item, question + "The quorum is compared with the newest copy.");
+        }
+        return unread(item, item.name(), question + "It was not read.");
+    }
+
+    /** Without a record of the volume, only its zone suggests that it was a member's. */
+    private ListedCopy deleted(Item item) {
+        Problem found =
+                inventory.recycleBin().stream()
+                        .filter(each -> each.resource().equals(item.name()))
+                        .findFirst()
+                        .orElseThrow();
+        return found.severity() == Problem.Severity.NOTE
+                ? ListedCopy.unread(etcd(), item.name(), found).withoutKeys()
+                : ListedCopy.of(etcd(), item.name(), ListedCopy.Standing.AHEAD, found);
+    }
+
+    /** The recovery point says that their writes are lost, so they need no other confirmation. */
+    List<ListedCopy> afterRecoveryPoint(List<Item> items) {
+        String names = items.stream().map(Item::name).collect(Collectors.joining(", "));
+        String summary = "The plan does not keep any later writes of " + names + ".";
+        Problem note = Problem.note(ProblemCode.NEWEST_SET, etcd(), summary, "");
+        return items.stream()
+                .map(item -> ListedCopy.unread(etcd(), item.name(), note).withoutKeys())
+                .toList();
+    }
+
+    private ListedCopy unread(Item item, String name, String summary) {
+        return ListedCopy.unread(etcd(), name, Problem.warning(codeOf(item), etcd(), summary));
+    }
+
+    private ListedCopy comparedLater(Item item, String summary) {
+        Problem note = Problem.note(codeOf(item), item.name(), summary, "");
+        return ListedCopy.unread(etcd(), item.name(), note).withoutKeys().pending(Optional.empty());
+    }
+
+    private static ProblemCode codeOf(Item item) {
+        return switch (item.type()) {
+            case S3_BACKUP -> ProblemCode.BACKUP_NOT_COMPARED;
+            case SNAPSHOT -> ProblemCode.SNAPSHOT_NOT_COMPARED;
+            case VOLUME, TRASHCAN, DELETED -> ProblemCode.WRITES_NOT_SAVED;
+        };
+    }
+}

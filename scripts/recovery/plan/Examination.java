@@ -1,0 +1,142 @@
+package scripts.recovery.plan;
+
+import cluster.Trace;
+
+import scripts.recovery.audit.Audit;
+import scripts.recovery.audit.Inventory;
+import scripts.recovery.audit.Item;
+import scripts.recovery.audit.Kept;
+import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.Halt;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+
+import sets.RecoveryPoint;
+
+import steps.CommandStep;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Tells the {@link Audit} which data a choice keeps, and reads the copies that it asks for.
+ *
+ * @param usual the steps on volumes, if nothing were done on the nodes
+ */
+record Examination(RebuildSources sources, Observation now, Strategy usual, Choice choice) {
+    private String etcd() {
+        return choice.etcd();
+    }
+
+    /**
+     * @param taken the steps on volumes that the plan takes
+     */
+    List<ListedCopy> list(Strategy taken) throws Halt {
+        List<ListedCopy> signs = new Signs(sources, now, choice).all(taken.volumeSteps());
+        if (choice.refusal().isPresent() && choice.selection().isEmpty()) {
+            return signs; // Nothing is kept or given up yet.
+        }
+        Inventory inventory = new Inventory(etcd(), now);
+        Kept kept = kept(taken);
+        List<DataCopy> readings = new ArrayList<>();
+        choice.selection().ifPresent(found -> readings.addAll(found.ranking().copies()));
+        while (true) {
+            Audit audit = new Audit(inventory, kept, sources.knowledge(readings, signs, now));
+            Optional<Item> next = audit.nextToRead();
+            if (next.isEmpty()) {
+                return audit.list();
+            }
+            DataCopy copy = new CopyReader(sources, now, etcd()).read(next.get(), readings);
+            readings.add(isComparable(kept) ? copy : copy.withFlaw("The members were not read."));
+        }
+    }
+
+    /** {@link Expectations} compares only the ranked copies with members that are read later. */
+    private boolean isComparable(Kept kept) {
+        return !kept.is(Kept.Basis.MEMBERS)
+                || choice.selection().orElseThrow().ranking().survivors().stream()
+                        .allMatch(DataCopy::isRead);
+    }
+
+    private Kept kept(Strategy taken) {
+        if (choice.selection().isPresent()) {
+            return ofSelection(choice.selection().get());
+        }
+        if (choice.rebuild().filter(this::hasBegun).isPresent()) {
+            return Kept.of(Kept.Basis.BEGUN, Set.of());
+        }
+        Optional<Rebuild> rebuild = choice.rebuild().filter(each -> !each.keepsData());
+        if (rebuild.isPresent()) {
+            return ofNamed(rebuild.get().data());
+        }
+        for (RecoveryPoint point : taken.restorePoints()) {
+            if (point.etcd().equals(etcd()) && point.loss() != RecoveryPoint.DataLoss.NONE) {
+                return Kept.of(Kept.Basis.COPY, volumesOf(point.survivors()))
+                        .until(point.source().map(RecoveryPoint.Source::at));
+            }
+        }
+        boolean serves = now.commits(etcd()).hasQuorum();
+        return Kept.of(serves ? Kept.Basis.SERVING : Kept.Basis.MEMBERS, volumesAfter(taken));
+    }
+
+    private Kept ofSelection(Selection selection) {
+        if (selection.used().isEmpty()) {
+            return Kept.of(Kept.Basis.NOTHING, Set.of());
+        }
+        DataCopy used = selection.used().get();
+        Set<String> names = new HashSet<>(Set.of(used.name()));
+        for (DataCopy copy : selection.ranking().copies()) {
+            boolean isFellowMember =
+                    used.is(DataCopy.Kind.MEMBER) && selection.ranking().survivors().contains(copy);
+            // Volumes are restored from all snapshots of the set, if none could be read.
+            boolean isOfSameSet = !used.isRead() && used.data().name().equals(copy.data().name());
+            if (isFellowMember || isOfSameSet) {
+                names.add(copy.name());
+            }
+        }
+        return Kept.of(onlyStarts() ? Kept.Basis.MEMBERS : Kept.Basis.COPY, names)
+                .from(used)
+                .until(selection.resetAt());
+    }
+
+    private boolean onlyStarts() {
+        boolean restoresVolumes = !choice.isOnNodes() && usual.restoresQuorum(etcd());
+        return !restoresVolumes && choice.rebuild().filter(Rebuild::formsQuorum).isEmpty();
+    }
+
+    private boolean hasBegun(Rebuild rebuild) {
+        Optional<String> begun = now.record().of(etcd()).begun().map(Rebuild::key);
+        return rebuild.formsQuorum() && begun.equals(Optional.of(rebuild.key()));
+    }
+
+    /** The data that --to or the record names, without a comparison. */
+    private static Kept ofNamed(Rebuild.Data data) {
+        return Kept.of(Kept.Basis.COPY, new HashSet<>(List.of(data.name(), data.location())))
+                .until(Optional.of(Instant.ofEpochMilli(data.at())));
+    }
+
+    private Set<String> volumesOf(List<String> members) {
+        return now.etcd(etcd()).claimsOfMembers().stream()
+                .filter(claim -> members.contains(claim.member()))
+                .map(claim -> claim.volume().id())
+                .collect(Collectors.toSet());
+    }
+
+    /** Those that these steps do not retire. */
+    private Set<String> volumesAfter(Strategy taken) {
+        Set<String> ids = new HashSet<>();
+        now.etcd(etcd()).claimsNotRetired().forEach(claim -> ids.add(claim.volume().id()));
+        for (CommandStep.Change change : taken.changes()) {
+            change.proposal().after(now.time()).volumes().stream()
+                    .filter(volume -> Trace.of(volume).isRetired())
+                    .forEach(volume -> ids.remove(volume.id()));
+        }
+        return ids;
+    }
+}
