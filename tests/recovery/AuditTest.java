@@ -170,6 +170,19 @@ class AuditTest {
     }
 
     @Test
+    void a_failed_volume_is_named_if_its_node_has_taken_the_spare() {
+        cause("1 none error intact created_spare five_minutes ours");
+        String failed = RecoverFixture.main("a");
+        model.account.ec2().detachVolume(r -> r.volumeId(failed).force(true));
+        model.nodes.rebootAll();
+
+        Harness.Ran plan = model.recover();
+
+        assertTrue(model.main().leader().isPresent());
+        assertEquals(List.of(failed), plan.texts("excluded_copies", "name"), plan.summary());
+    }
+
+    @Test
     void a_volume_whose_snapshot_EC2_refuses_is_given_up_only_after_another_question() {
         cause("1 none ruined intact nothing five_minutes none");
         model.account

@@ -132,7 +132,14 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
                 serving.stream().anyMatch(node -> Comparison.hasJoinedLately(etcd, node, serving));
         return !Observation.isExpendable(etcd)
                 && !commits()
-                && (hasNewMember || isLeftBehindByRemount());
+                && (hasNewMember || isLeftBehindByRemount() || isDisplacedBySpare());
+    }
+
+    /** A node takes any free volume with the right tags, however old its data is. */
+    private boolean isDisplacedBySpare() {
+        return hasSpare()
+                && now.disks(etcd).stream()
+                        .anyMatch(disk -> disk.member().equals(member) && disk.serves(etcd));
     }
 
     /** The fsck of another volume can have cut the WAL with which the quorum was formed. */
