@@ -74,6 +74,7 @@ class CopyGridTest {
                 "3 go_back hanging intact nothing denied none",
                 "1 none ruined intact created_spare five_minutes ours",
                 "1 none read_only intact created_spare five_minutes dlm",
+                "1 none ruined intact took_snapshot denied none",
                 "1 none database intact took_snapshot_and_deleted_data five_minutes none");
     }
 

@@ -40,7 +40,12 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
     }
 
     private boolean hasItsSource(Rebuild rejoin) {
-        boolean hasSnapshot = now.facts().snapshots().containsKey(rejoin.data().location());
+        String snapshot = rejoin.data().location();
+        boolean hasSnapshot =
+                now.facts().snapshots().containsKey(snapshot)
+                        && !now.record()
+                                .of(rejoin.etcd())
+                                .hasFailedVolumeFrom(snapshot, now.facts());
         List<String> leftOut = MemberDisk.names(now.placement(rejoin.etcd()).leftOut());
         return Collections.disjoint(leftOut, rejoin.survivors())
                 && now.disks(rejoin.etcd()).stream()

@@ -387,10 +387,7 @@ final class Methods {
     /** A volume from the snapshot of a failed one would have the same file system. */
     private boolean mayMount(Snapshot snapshot) {
         EtcdRecord record = now.record().of(name);
-        boolean wasTried =
-                record.volumeRepairs().stream()
-                        .flatMap(repair -> now.facts().volume(repair.volume()).stream())
-                        .anyMatch(volume -> volume.snapshot().equals(snapshot.id()));
+        boolean wasTried = record.hasFailedVolumeFrom(snapshot.id(), now.facts());
         return snapshot.isCompleted() && !wasTried && !record.isOfFailedVolume(snapshot);
     }
 

@@ -1,5 +1,6 @@
 package scripts.recovery.state;
 
+import cluster.Facts;
 import cluster.RaftPosition;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
@@ -260,6 +261,13 @@ public final class EtcdRecord {
 
     public boolean hasFailedVolume() {
         return !volumeRepairs.isEmpty();
+    }
+
+    /** If so, another volume from this snapshot would fail too. */
+    public boolean hasFailedVolumeFrom(String snapshot, Facts facts) {
+        return volumeRepairs.keySet().stream()
+                .flatMap(id -> facts.volume(id).stream())
+                .anyMatch(volume -> volume.snapshot().equals(snapshot));
     }
 
     /** Whether this recovery has taken the snapshot of a volume that had failed. */
