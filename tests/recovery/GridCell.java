@@ -186,15 +186,17 @@ record GridCell(
 
     /** Whether such a copy contradicts none of the proofs in docs/design.md, and can be found. */
     boolean canHave(LaterCopy copy) {
-        boolean hasAlwaysServed = fault == Fault.NONE && !isWiped() && !isDataDeleted();
+        boolean servesOwnData = isDataDeleted() ? members > 1 : fault == Fault.NONE && !isWiped();
+        // The model's backups lack the bump, so a member that answers seems to be ahead of them.
+        boolean hasBumpedMember = past == Past.GO_BACK && members > 1;
         boolean hasLaterIntactSnapshot =
                 isSavedByOperator()
                         && Set.of(Fault.NONE, Fault.READ_ONLY, Fault.HANGING).contains(fault);
         boolean isVolumeUnknown = fault == Fault.LOST && earlier == Earlier.NONE;
         return switch (copy) {
-            case BACKUP -> !hasAlwaysServed;
+            case BACKUP -> !servesOwnData && !hasBumpedMember;
             case UNTAGGED_SNAPSHOT -> canHave(LaterCopy.OUR_SET) && !isVolumeUnknown;
-            default -> !hasAlwaysServed && !hasLaterIntactSnapshot;
+            default -> !servesOwnData && !hasLaterIntactSnapshot;
         };
     }
 
