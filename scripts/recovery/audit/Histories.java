@@ -38,8 +38,8 @@ public final class Histories {
         return rivals.stream().map(Lineage::copies).toList();
     }
 
-    private List<List<DataCopy>> latest() {
-        return latest.stream().map(Lineage::copies).toList();
+    private boolean areInOneLatestHistory(DataCopy... some) {
+        return latest.stream().anyMatch(history -> history.copies().containsAll(List.of(some)));
     }
 
     /** Whether it may belong to the one history that is known to have served last. */
@@ -48,14 +48,14 @@ public final class Histories {
     }
 
     boolean isReplaced(DataCopy copy) {
-        return copy.identity().isKnown() && latest().stream().noneMatch(all -> all.contains(copy));
+        return copy.identity().isKnown() && !areInOneLatestHistory(copy);
     }
 
     boolean mayBeOfOneHistory(DataCopy one, DataCopy other) {
         return !one.identity().isKnown()
                 || !other.identity().isKnown()
                 || one.identity().matches(other.identity())
-                || latest().stream().anyMatch(all -> all.contains(one) && all.contains(other));
+                || areInOneLatestHistory(one, other);
     }
 
     /**

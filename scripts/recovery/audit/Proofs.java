@@ -79,15 +79,15 @@ final class Proofs {
         if (!isOfKeptHistory(copy)) {
             return true;
         }
-        boolean isCopy = kept.is(Kept.Basis.COPY);
-        if (keptMembers().allMatch(DataCopy::isRead) || isCopy && !copy.isRead()) {
+        boolean keepsOneCopy = kept.is(Kept.Basis.COPY);
+        boolean areKeptMembersRead = keptMembers().allMatch(DataCopy::isRead);
+        boolean canComparePositions = areKeptMembersRead || keepsOneCopy && !copy.isRead();
+        if (canComparePositions) {
             return source.isRead() && copy.isAfter(source);
         }
-        return isCopy
-                && copy.is(DataCopy.Kind.S3_BACKUP)
-                && source.position()
-                        .filter(copy.position().get()::hasHigherRevisionThan)
-                        .isPresent();
+        boolean hasHigherRevision =
+                source.position().filter(copy.position().get()::hasHigherRevisionThan).isPresent();
+        return keepsOneCopy && copy.is(DataCopy.Kind.S3_BACKUP) && hasHigherRevision;
     }
 
     boolean isOfKeptHistory(DataCopy copy) {
@@ -108,10 +108,11 @@ final class Proofs {
 
     private boolean hasNoLaterEntry(DataCopy copy) {
         boolean hasNoEntry = copy.position().filter(at -> at.index() == 0).isPresent();
-        return hasNoEntry && copy.is(DataCopy.Kind.SNAPSHOT)
-                || isOfKeptHistory(copy)
-                        && Stream.concat(kept.source().stream(), keptMembers())
-                                .anyMatch(own -> own.includes(copy));
+        if (hasNoEntry && copy.is(DataCopy.Kind.SNAPSHOT)) {
+            return true;
+        }
+        Stream<DataCopy> keptCopies = Stream.concat(kept.source().stream(), keptMembers());
+        return isOfKeptHistory(copy) && keptCopies.anyMatch(own -> own.includes(copy));
     }
 
     /** Whether the volume of this snapshot was read too, and has as much. */
@@ -292,19 +293,26 @@ final class Proofs {
         if (item.is(Item.Type.DELETED)) {
             return kept.is(Kept.Basis.NOTHING);
         }
-        boolean isBeforeRecoveryPoint =
-                kept.source().isEmpty() && kept.recoveryPoint().isPresent() && !kept.discards(item);
+        if (kept.is(Kept.Basis.BEGUN) || isBeforeRecoveryPoint(item)) {
+            return true;
+        }
         boolean isUnread = known.of(item.name()).isEmpty();
+        return isUnread && (wasDiscardedEarlier(item) || isSetAsideByRejoin(item.member()));
+    }
+
+    /** If the kept data was not read, only its time can be compared. */
+    private boolean isBeforeRecoveryPoint(Item item) {
+        return kept.source().isEmpty() && kept.recoveryPoint().isPresent() && !kept.discards(item);
+    }
+
+    /** By a restore, a rollback or etcd-manager. */
+    private boolean wasDiscardedEarlier(Item item) {
         Optional<Volume> volume = now.facts().volume(item.volume());
-        boolean isDiscarded =
-                switch (item.type()) {
-                    case VOLUME -> volume.map(Trace::of).filter(Trace::isRetired).isPresent();
-                    case SNAPSHOT -> volume.filter(RolledBackData::isOn).isPresent();
-                    case TRASHCAN -> !kept.discards(item);
-                    case S3_BACKUP, DELETED -> false;
-                };
-        return kept.is(Kept.Basis.BEGUN)
-                || isBeforeRecoveryPoint
-                || isUnread && (isDiscarded || isSetAsideByRejoin(item.member()));
+        return switch (item.type()) {
+            case VOLUME -> volume.map(Trace::of).filter(Trace::isRetired).isPresent();
+            case SNAPSHOT -> volume.filter(RolledBackData::isOn).isPresent();
+            case TRASHCAN -> !kept.discards(item);
+            case S3_BACKUP, DELETED -> false;
+        };
     }
 }

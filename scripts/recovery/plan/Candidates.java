@@ -118,7 +118,8 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
                 other.is(Kind.DAMAGED_MEMBER)
                         && other.volume().equals(torn.volume())
                         && !now.record().of(etcd).hasFailedVolume();
-        return (other.isRead() || other.is(Kind.MEMBER) || hasSameFiles) && covers(other, torn);
+        boolean isIntact = other.isRead() || other.is(Kind.MEMBER);
+        return (isIntact || hasSameFiles) && covers(other, torn);
     }
 
     /**
