@@ -27,9 +27,15 @@ import java.util.function.Function;
 import aws.Connection;
 import ec2.Ec2Queries;
 import change.Lookout;
+import change.PlanOptions;
+import change.PlanResult;
+import change.PlanRunner;
+import change.StepGuard;
+import command.ClusterOptions;
 import scripts.copies.Destination;
 import scripts.copies.SnapshotCopier;
-import change.PlannedCommand;
+import command.Context;
+import command.ReportingCommand;
 import command.TextForm;
 import scripts.copies.CopyPlan;
 import cluster.EtcdCluster;
@@ -37,6 +43,7 @@ import cluster.Facts;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import cluster.Plan;
 import cluster.Problem;
@@ -66,7 +73,13 @@ import sets.SnapshotSets;
         footer = {
             "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1",
             "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1 --to-profile backups --set nightly --yes"})
-public final class CopySnapshots extends PlannedCommand {
+public final class CopySnapshots extends ReportingCommand {
+    @Mixin
+    private ClusterOptions.NamedCluster clusterOptions;
+
+    @Mixin
+    private PlanOptions planOptions;
+
     @Option(names = "--to-region", paramLabel = "REGION", required = true, converter = TextForm.Region.class,
             description = "the destination region (required)")
     private String to;
@@ -99,6 +112,7 @@ public final class CopySnapshots extends PlannedCommand {
             description = "exit 21 if a copy does not complete (with --no-wait: start) within this time (default: ${DEFAULT-VALUE})")
     private Duration timeout;
 
+    private Context ops;
     private boolean isOnceADay;
 
     /** For a job that is repeated until the day has a complete copy. */
@@ -109,20 +123,20 @@ public final class CopySnapshots extends PlannedCommand {
     }
 
     @Override
-    protected void checkUsage() {
-        namedCluster();
+    protected void checkUsage(Context ops) {
+        ops.namedCluster();
         // EC2 API reference, CopySnapshot, CompletionDurationMinutes
         if (within.toMinutes() % 15 != 0 || within.toSecondsPart() != 0 || within.toHours() > 48) {
-            throw wrongUsage("--within must be a multiple of 15m, up to 48h");
+            throw ops.wrongUsage("--within must be a multiple of 15m, up to 48h");
         }
         wrongKey(key, to).ifPresent(why -> {
-            throw wrongUsage(why);
+            throw ops.wrongUsage(why);
         });
-        if (!scope().etcds().isEmpty()) {
-            throw wrongUsage("--etcd is not supported: a snapshot set is always copied with all of its etcd clusters");
+        if (!ops.scope().etcds().isEmpty()) {
+            throw ops.wrongUsage("--etcd is not supported: a snapshot set is always copied with all of its etcd clusters");
         }
         if (noWait && lockDays != null) {
-            throw wrongUsage("--lock cannot be used with --no-wait, because it waits for the copies to complete");
+            throw ops.wrongUsage("--lock cannot be used with --no-wait, because it waits for the copies to complete");
         }
     }
 
@@ -133,23 +147,24 @@ public final class CopySnapshots extends PlannedCommand {
     }
 
     @Override
-    protected Outcome work() {
-        Connection here = session().connection();
-        Connection there = session().connect(to, Optional.ofNullable(profile));
-        Facts facts = session().queries().facts();
-        String cluster = names().clusters(facts).get(0);
-        List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
-        names().mustHaveTrace(facts.withSnapshots(snapshots), cluster);
+    protected Outcome run(Context context) {
+        ops = context;
+        Connection here = ops.session().connection();
+        Connection there = ops.session().connect(to, Optional.ofNullable(profile));
+        Facts facts = ops.session().queries().facts();
+        String cluster = ops.names().clusters(facts).get(0);
+        List<Snapshot> snapshots = ops.session().queries().snapshotsOfCluster(cluster);
+        ops.names().mustHaveTrace(facts.withSnapshots(snapshots), cluster);
         SetToCopy chosen = toCopy(snapshots, facts, cluster, here.region());
         Destination destination = new Destination(new Ec2Queries(there), cluster);
         if (isOnceADay) {
-            DailyCopy today = DailyCopy.of(chosen, destination.searchAll(), report().startedAt());
+            DailyCopy today = DailyCopy.of(chosen, destination.searchAll(), ops.report().startedAt());
             if (today.isComplete()) {
                 return Outcome.UNCHANGED;
             }
             List<Problem> lasting = today.lastingFailures();
             if (!lasting.isEmpty()) {
-                throw refuse(lasting, commands().same(List.of())).leavingDecision();
+                throw ops.refuse(lasting, ops.commands().same(List.of())).leavingDecision();
             }
             chosen = today.unfinished(SnapshotSets.of(cluster, snapshots)).orElse(chosen);
         }
@@ -157,27 +172,27 @@ public final class CopySnapshots extends PlannedCommand {
     }
 
     private Outcome copy(SetToCopy chosen, Facts facts, Connection there, Destination destination) {
-        Connection here = session().connection();
+        Connection here = ops.session().connection();
         boolean isInPart = set == null && !chosen.isRestorable();
         List<SnapshotSet> sets = isInPart ? chosen.copyable() : chosen.parts();
         String cluster = sets.get(0).cluster();
         String source = sets.get(0).set();
-        report().sets().replace(chosen.parts());
+        ops.report().sets().replace(chosen.parts());
         List<String> zones = destination.zones();
         Map<String, String> labels = Labels.current(facts, cluster);
         Function<List<Snapshot>, CopyPlan> planned = found -> CopyPlan.of(sets, here.region(), to, zones, found, labels)
                 .withUnrestorable(chosen.unrestorable(), isInPart);
         List<Snapshot> standing = destination.of(source);
         CopyPlan first = planned.apply(standing);
-        first.warnings().forEach(report()::add);
-        SetFindings.failed(chosen.parts(), Problem.Severity.WARNING).forEach(report()::add);
-        SetFindings.failed(SnapshotSets.of(cluster, standing), Problem.Severity.WARNING).forEach(report()::add);
+        first.warnings().forEach(ops.report()::add);
+        SetFindings.failed(chosen.parts(), Problem.Severity.WARNING).forEach(ops.report()::add);
+        SetFindings.failed(SnapshotSets.of(cluster, standing), Problem.Severity.WARNING).forEach(ops.report()::add);
         if (profile != null) {
             refuseUnshared(uncopied(sets, here.region(), standing), source, here.region());
         }
         SnapshotCopier.How how = new SnapshotCopier.How(here.region(), Optional.ofNullable(key), (int) within.toMinutes(),
                 Optional.ofNullable(lockDays), timeout, !noWait && !timeout.isZero());
-        SnapshotCopier copier = new SnapshotCopier(there, how, first.tags(), destination, source, this::say);
+        SnapshotCopier copier = new SnapshotCopier(there, how, first.tags(), destination, source, ops::say);
         // --set accepts only a restorable set. The plan id pins the other.
         List<String> toName = set == null && !isInPart ? List.of("--set", source) : List.of();
         Function<Facts, ProposedPlan> again = now -> {
@@ -185,29 +200,30 @@ public final class CopySnapshots extends PlannedCommand {
             return new ProposedPlan(now, cluster, without(copier.copied(), then.plan()), then.refusals(), toName);
         };
         ProposedPlan proposal = new ProposedPlan(facts, cluster, first.plan(), first.refusals(), toName);
-        return carryOut(proposal, again, new Lookout(session().queries(), facts, Set.of()), copier, ended -> {
-            copier.labelsLeftOut().forEach(report()::add);
-            if (isYes() && ended.outcome() == Outcome.UNCHANGED && first.plan().open(facts).isEmpty()) {
-                List<String> copies = first.plan().changes().stream().map(change -> change.resource()).toList();
-                copier.finishLocks(copies, why -> survey().noteUnknown(source, why));
-            }
-            next(ended, cluster, source);
-        });
+        Lookout lookout = new Lookout(ops.session().queries(), facts, Set.of());
+        PlanResult result = new PlanRunner(ops, planOptions).showOrApply(proposal, lookout, new StepGuard(ops, lookout, again), copier);
+        copier.labelsLeftOut().forEach(ops.report()::add);
+        if (planOptions.isYes() && result.outcome() == Outcome.UNCHANGED && first.plan().open(facts).isEmpty()) {
+            List<String> copies = first.plan().changes().stream().map(change -> change.resource()).toList();
+            copier.finishLocks(copies, why -> ops.loader().noteUnknown(source, why));
+        }
+        next(result, cluster, source);
+        return result.outcomeOrThrow();
     }
 
     private SetToCopy toCopy(List<Snapshot> ofCluster, Facts facts, String cluster, String region) {
-        set = names().set(set, cluster, ofCluster);
+        set = ops.names().set(set, cluster, ofCluster);
         List<SnapshotSet> all = SnapshotSets.of(cluster, ofCluster);
         if (set != null) {
             String why = "snapshot set " + set + " of " + cluster + " was not found in " + region;
-            return SetToCopy.named(set, all).orElseThrow(() -> refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, set, why)),
-                    commands().of("verify-snapshots", "--cluster", cluster)));
+            return SetToCopy.named(set, all).orElseThrow(() -> ops.refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, set, why)),
+                    ops.commands().of("verify-snapshots", "--cluster", cluster)));
         }
-        List<String> current = QuorumJudgement.judge(facts, cluster, scope().generation(), Set.of()).stream()
+        List<String> current = QuorumJudgement.judge(facts, cluster, ops.scope().generation(), Set.of()).stream()
                 .filter(etcd -> !etcd.volumes().isEmpty()).map(EtcdCluster::etcd).toList();
         String why = "no snapshot set of " + cluster + " in " + region + " is restorable for main and all its other etcd clusters";
-        return SetToCopy.latest(all, current).orElseThrow(() -> refuse(List.of(Problem.error(ProblemCode.NO_SET, cluster, why)),
-                commands().of("snapshot-all", "--cluster", cluster)));
+        return SetToCopy.latest(all, current).orElseThrow(() -> ops.refuse(List.of(Problem.error(ProblemCode.NO_SET, cluster, why)),
+                ops.commands().of("snapshot-all", "--cluster", cluster)));
     }
 
     /** EC2 may not show yet what this run copied. */
@@ -216,11 +232,11 @@ public final class CopySnapshots extends PlannedCommand {
     }
 
     /** Once every copy is there, the other region can be looked at and restored. */
-    private void next(Ended ended, String cluster, String source) {
-        if (ended.outcome() == Outcome.DONE || ended.outcome() == Outcome.UNCHANGED) {
+    private void next(PlanResult result, String cluster, String source) {
+        if (result.outcome() == Outcome.DONE || result.outcome() == Outcome.UNCHANGED) {
             Optional<String> as = Optional.ofNullable(profile);
-            report().next(commands().inRegion(to, as, "verify-snapshots", "--cluster", cluster));
-            report().next(commands().inRegion(to, as, "restore-volume", "--cluster", cluster, "--set", source));
+            ops.report().next(ops.commands().inRegion(to, as, "verify-snapshots", "--cluster", cluster));
+            ops.report().next(ops.commands().inRegion(to, as, "restore-volume", "--cluster", cluster, "--set", source));
         }
     }
 
@@ -241,14 +257,14 @@ public final class CopySnapshots extends PlannedCommand {
     /** EC2 calls a snapshot that is not shared "not found", and only when it is to be copied. */
     private void refuseUnshared(List<String> snapshots, String source, String from) {
         Optional<String> as = Optional.of(profile);
-        Set<String> shared = snapshots.isEmpty() ? Set.of() : new Ec2Queries(session().connect(from, as)).mayCopy(snapshots);
+        Set<String> shared = snapshots.isEmpty() ? Set.of() : new Ec2Queries(ops.session().connect(from, as)).mayCopy(snapshots);
         List<String> unshared = snapshots.stream().filter(id -> !shared.contains(id)).toList();
         if (!unshared.isEmpty()) {
-            String share = "account=$(aws sts get-caller-identity --query Account --output text" + commands().awsOptions(from, as)
+            String share = "account=$(aws sts get-caller-identity --query Account --output text" + ops.commands().awsOptions(from, as)
                     + ") && for snapshot in " + String.join(" ", unshared) + "; do aws ec2 modify-snapshot-attribute"
                     + " --snapshot-id $snapshot --attribute createVolumePermission --operation-type add --user-ids $account"
-                    + commands().awsOptions(from, Optional.empty()) + "; done";
-            throw refuse(List.of(Problem.error(ProblemCode.NOT_SHARED, source, "the account of profile " + profile
+                    + ops.commands().awsOptions(from, Optional.empty()) + "; done";
+            throw ops.refuse(List.of(Problem.error(ProblemCode.NOT_SHARED, source, "the account of profile " + profile
                     + " is not allowed to copy " + String.join(", ", unshared), ProblemCode.NOT_SHARED.remedy())), share);
         }
     }

@@ -43,7 +43,10 @@ import practice.Worlds;
 import cluster.Problem;
 import cluster.ProblemCode;
 import report.Foreseen;
+import report.Launcher;
 import report.Outcome;
+import report.Report;
+import command.Context;
 import command.ReportingCommand;
 
 /** Hurts a practice cluster, types the commands an operator would type, and proves what they brought back. */
@@ -74,7 +77,13 @@ public final class GameDay extends ReportingCommand {
     @Mixin
     private ReportingCommand.PageOptions page;
 
+    private Context ops;
     private Day day;
+
+    /** It needs no connection to AWS. */
+    @Override
+    protected void warmUp(String[] args) {
+    }
 
     @Override
     protected boolean answers(PrintStream out) {
@@ -85,14 +94,16 @@ public final class GameDay extends ReportingCommand {
     }
 
     @Override
-    protected Outcome work() {
-        report().where("", Worlds.REGION, Worlds.CLUSTER);
-        day = new Day(scenario, nodes.etcdManager(), nodes.etcdVersion(), this::say, stop()::isAsked);
-        Path launcher = Day.launcher(console().env()).orElseThrow(() -> new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_CLONE,
+    protected Outcome run(Context context) {
+        ops = context;
+        String again = Launcher.of(ops.console().env()).command("game-day");
+        ops.report().where("", Worlds.REGION, Worlds.CLUSTER);
+        day = new Day(scenario, nodes.etcdManager(), nodes.etcdVersion(), ops::say, ops.stop()::isAsked);
+        Path launcher = Day.launcher(ops.console().env()).orElseThrow(() -> new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_CLONE,
                 "game-day needs a clone of etcd-ops, but ./jbang was not found in this directory or its parents",
                 "cd CLONE && ./jbang game-day"));
         day.lacks().ifPresent(what -> {
-            throw new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_ETCD, what, launcher().command("game-day"));
+            throw new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_ETCD, what, again);
         });
         try {
             day.run(launcher, nodes.tier());
@@ -101,23 +112,23 @@ public final class GameDay extends ReportingCommand {
         } catch (IOException cannot) {
             throw new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_REHEARSAL,
                     "cannot run scenario " + scenario.name() + ": " + cannot.getMessage(),
-                    launcher().command("game-day") + (nodes.tier().isEmpty() ? " --tier directory" : ""));
+                    again + (nodes.tier().isEmpty() ? " --tier directory" : ""));
         }
         count();
         if (day.verdict() == Day.Verdict.PROVED) {
             return Outcome.DONE;
         }
-        report().add(Problem.error(ProblemCode.NOT_PROVED, "", day.because(),
-                launcher().command("game-day") + " --scenario " + scenario.name()));
+        ops.report().add(Problem.error(ProblemCode.NOT_PROVED, "", day.because(),
+                again + " --scenario " + scenario.name()));
         return Outcome.LOST;
     }
 
     private void count() {
-        report().count("steps", day.entries().size());
-        report().count("commands", day.entries().stream().filter(e -> e.isCommand()).count());
+        ops.report().count("steps", day.entries().size());
+        ops.report().count("commands", day.entries().stream().filter(e -> e.isCommand()).count());
         day.proof().ifPresent(proof -> {
-            report().count("keys_acknowledged", proof.acked());
-            report().count("keys_lost", proof.lost());
+            ops.report().count("keys_acknowledged", proof.acked());
+            ops.report().count("keys_lost", proof.lost());
         });
     }
 
@@ -130,11 +141,11 @@ public final class GameDay extends ReportingCommand {
 
     @Override
     protected void table(PrintWriter out) {
-        new DayTable(out, console()).print(day);
+        new DayTable(out, ops.console()).print(day);
     }
 
     @Override
-    protected String page() {
+    protected String page(Report finished) {
         return DayPage.of(day).html();
     }
 

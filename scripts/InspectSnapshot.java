@@ -48,8 +48,11 @@ import image.SnapshotReader;
 import image.Member.Health;
 import image.MemberReader;
 import etcd.PrivateFolder;
-import scripts.export.ExportingCommand;
+import command.Context;
+import command.ReportingCommand;
 import scripts.export.CopyList;
+import scripts.export.ExportOptions;
+import scripts.export.Exporter;
 import scripts.export.Unserved;
 import cluster.CommandWords;
 import cluster.Plural;
@@ -72,6 +75,7 @@ import html.Block;
 import html.RowsBlock;
 import report.Foreseen;
 import report.Outcome;
+import report.Report;
 import command.ReportingCommand.PageOptions;
 import cluster.SnapshotRecord;
 import sets.SnapshotSet;
@@ -96,9 +100,12 @@ import store.BackupStore;
         footer = {
             "  ./jbang inspect-snapshot --cluster k8s.mycompany.tld --set night-1",
             "  ./jbang inspect-snapshot --cluster k8s.mycompany.tld --set night-1 --etcd main --export backups"})
-public final class InspectSnapshot extends ExportingCommand {
+public final class InspectSnapshot extends ReportingCommand {
     private static final List<Outcome> FROM_BEST =
             List.of(Outcome.HEALTHY, Outcome.DEGRADED, Outcome.AT_RISK, Outcome.UNKNOWN, Outcome.LOST);
+
+    @Mixin
+    private ExportOptions exportOptions;
 
     @Parameters(paramLabel = "SNAP", arity = "0..*", converter = TextForm.SnapshotId.class,
             description = "snapshot IDs of the members of an etcd cluster")
@@ -141,15 +148,12 @@ public final class InspectSnapshot extends ExportingCommand {
     private ClusterOptions.AnyCluster cluster;
 
     private final NamedBackups namedBackups = new NamedBackups();
+    private Context ops;
+    private Exporter exporter;
     private List<Judged> judged = List.of();
     private CopyList ranking = new CopyList(List.of());
     private Optional<Unserved> unserved = Optional.empty();
     private String taggedCluster = "CLUSTER";
-
-    @Override
-    protected ClusterOptions options() {
-        return cluster;
-    }
 
     @Override
     protected void warmUp(String[] args) {
@@ -159,66 +163,68 @@ public final class InspectSnapshot extends ExportingCommand {
     }
 
     @Override
-    protected void checkUsage() {
+    protected void checkUsage(Context ops) {
         if (Stream.of(!snapshots.isEmpty(), set != null, !files.isEmpty()).filter(given -> given).count() != 1) {
-            throw wrongUsage("specify exactly one of: snapshot IDs, --set or --file");
+            throw ops.wrongUsage("specify exactly one of: snapshot IDs, --set or --file");
         }
         if (set != null || notIn != null) {
-            namedCluster();
+            ops.namedCluster();
         }
         if (notIn != null && !files.isEmpty()) {
-            throw wrongUsage("--not-in compares snapshots and cannot be used with --file");
+            throw ops.wrongUsage("--not-in compares snapshots and cannot be used with --file");
         }
-        checkExport(hasNames || notIn != null || start.isAsked());
-        if ((isExporting() || start.isAsked()) && invocation().given().containsKey("--budget")) {
-            throw wrongUsage("--budget cannot be used with --export or --start, which read entire files");
+        exportOptions.checkUsage(ops, hasNames || notIn != null || start.isAsked());
+        if ((exportOptions.isExporting() || start.isAsked()) && ops.invocation().given().containsKey("--budget")) {
+            throw ops.wrongUsage("--budget cannot be used with --export or --start, which read entire files");
         }
-        if (isExporting() && start.isAsked()) {
-            throw wrongUsage("--start and --export cannot be used together; run them separately");
+        if (exportOptions.isExporting() && start.isAsked()) {
+            throw ops.wrongUsage("--start and --export cannot be used together; run them separately");
         }
-        if (!files.isEmpty() && !scope().etcds().isEmpty()) {
-            throw wrongUsage("--etcd cannot be used with --file, which reads every image given");
+        if (!files.isEmpty() && !ops.scope().etcds().isEmpty()) {
+            throw ops.wrongUsage("--etcd cannot be used with --file, which reads every image given");
         }
         files.stream().filter(file -> !Files.isReadable(file) || Files.isDirectory(file)).findFirst().ifPresent(file -> {
-            throw wrongUsage("--file " + file + ": not a readable file");
+            throw ops.wrongUsage("--file " + file + ": not a readable file");
         });
         files.stream().filter(file -> file.endsWith(BackupFiles.META)).findFirst().ifPresent(file -> {
-            throw wrongUsage("--file " + file + " only describes a backup. Its data is in " + file.resolveSibling(BackupFiles.DATA));
+            throw ops.wrongUsage("--file " + file + " only describes a backup. Its data is in " + file.resolveSibling(BackupFiles.DATA));
         });
     }
 
     @Override
-    protected Outcome work() {
+    protected Outcome run(Context context) {
+        ops = context;
+        exporter = new Exporter(ops, exportOptions, this::open, this::exportedCluster);
         List<Inspected> inspected = volumes();
         judged = Judged.of(inspected);
-        InspectionReport.problems(judged).forEach(report()::add);
-        report().count("snapshots", inspected.size());
-        report().count("blocks_read", inspected.stream().mapToInt(Inspected::blocks).sum());
+        InspectionReport.problems(judged).forEach(ops.report()::add);
+        ops.report().count("snapshots", inspected.size());
+        ops.report().count("blocks_read", inspected.stream().mapToInt(Inspected::blocks).sum());
         List<Inspected> named = new ArrayList<>(inspected);
-        onThisMachine(() -> named.addAll(namedBackups.check(backupPlaces(), start.isAsked(), inspected, copier())));
-        if (isExporting() && !namedBackups.problems().isEmpty()) {
-            throw refuse(namedBackups.problems(), commands().of("list-snapshots", "--cluster", exportedCluster()));
+        onThisMachine(() -> named.addAll(namedBackups.check(backupPlaces(), start.isAsked(), inspected, exporter.copier())));
+        if (exportOptions.isExporting() && !namedBackups.problems().isEmpty()) {
+            throw ops.refuse(namedBackups.problems(), ops.commands().of("list-snapshots", "--cluster", exportedCluster()));
         }
-        namedBackups.problems().forEach(report()::add);
+        namedBackups.problems().forEach(ops.report()::add);
         List<Inspected> stored = new ArrayList<>();
-        if (inspected.isEmpty() && isToS3()) {
-            storesOf(named);
-        } else if (!inspected.isEmpty() && (files.isEmpty() || isToS3())) {
-            stored.addAll(backups(inspected));
+        if (inspected.isEmpty() && exportOptions.isToS3()) {
+            exporter.storesOf(named);
+        } else if (!inspected.isEmpty() && (files.isEmpty() || exportOptions.isToS3())) {
+            stored.addAll(exporter.backups(inspected));
         }
         List<Inspected> copies = Stream.concat(named.stream(), stored.stream()).toList();
         ranking = new CopyList(copies);
         if (hasNames) {
-            onThisMachine(() -> ranking.readNames(copier()));
+            onThisMachine(() -> ranking.readNames(exporter.copier()));
         }
         if (notIn != null) {
             compare(named, stored);
         }
-        if (isExporting()) {
-            return export(ranking);
+        if (exportOptions.isExporting()) {
+            return exporter.export(ranking);
         }
         if (start.isAsked()) {
-            judged.forEach(etcd -> start.prove(new StartOptions.Asked(report().cluster(), set, etcd, before(etcd)), here(), report()));
+            judged.forEach(etcd -> start.prove(new StartOptions.Asked(ops.report().cluster(), set, etcd, before(etcd)), exporter.here(), ops.report()));
         }
         Stream<Outcome> ofVolumes = start.isAsked() ? Stream.of(start.outcome()) : judged.stream().map(this::outcome);
         return Stream.concat(ofVolumes, namedBackups.outcome().stream()).max(Comparator.comparing(FROM_BEST::indexOf))
@@ -245,7 +251,7 @@ public final class InspectSnapshot extends ExportingCommand {
     }
 
     private List<BackupPlace> backupPlaces() throws IOException {
-        List<BackupPlace> places = new ArrayList<>(isBackup(set) ? findBackup(set) : List.of());
+        List<BackupPlace> places = new ArrayList<>(isBackup(set) ? exporter.findBackup(set) : List.of());
         for (Path file : files) {
             if (isBackup(file)) {
                 places.add(BackupPlace.of(file));
@@ -259,8 +265,8 @@ public final class InspectSnapshot extends ExportingCommand {
         if (set == null) {
             return Optional.empty();
         }
-        String of = report().cluster();
-        List<SnapshotSet> sets = SnapshotSets.of(of, session().queries().snapshotsOfCluster(of)).stream()
+        String of = ops.report().cluster();
+        List<SnapshotSet> sets = SnapshotSets.of(of, ops.session().queries().snapshotsOfCluster(of)).stream()
                 .filter(s -> s.etcd().equals(etcd.etcd()) && s.newestStartAt().isPresent())
                 .sorted(Comparator.comparing(s -> s.newestStartAt().orElseThrow())).toList();
         SnapshotSet before = null;
@@ -271,8 +277,8 @@ public final class InspectSnapshot extends ExportingCommand {
             before = each;
         }
         return Optional.ofNullable(before).map(s -> new StartOptions.Asked(of, s.set(), Judged.of(s.etcd(), SnapshotReader.read(
-                session().connection(), s.parts().stream().map(SnapshotSet.Part::snapshot).toList(), false, Integer.MAX_VALUE,
-                console()))));
+                ops.session().connection(), s.parts().stream().map(SnapshotSet.Part::snapshot).toList(), false, Integer.MAX_VALUE,
+                ops.console()))));
     }
 
     private void compare(List<Inspected> named, List<Inspected> stored) {
@@ -280,18 +286,18 @@ public final class InspectSnapshot extends ExportingCommand {
         String name = notIn;
         if (isBackup(notIn)) {
             NamedBackups other = new NamedBackups();
-            onThisMachine(() -> others.addAll(other.check(findBackup(notIn), false, List.of(), copier())));
+            onThisMachine(() -> others.addAll(other.check(exporter.findBackup(notIn), false, List.of(), exporter.copier())));
             if (!other.problems().isEmpty()) {
-                throw refuse(other.problems(), commands().of("list-snapshots", "--cluster", exportedCluster()));
+                throw ops.refuse(other.problems(), ops.commands().of("list-snapshots", "--cluster", exportedCluster()));
             }
         } else {
             List<Snapshot> ofSet = ofSet(notIn);
             name = nameOf(ofSet);
-            others.addAll(SnapshotReader.read(session().connection(), ofSet, deep, budget, console()));
+            others.addAll(SnapshotReader.read(ops.session().connection(), ofSet, deep, budget, ops.console()));
         }
         Unserved found = new Unserved(name);
-        onThisMachine(() -> found.compare(named, stored, others, copier()));
-        found.reversedOrder().ifPresent(report()::add);
+        onThisMachine(() -> found.compare(named, stored, others, exporter.copier()));
+        found.reversedOrder().ifPresent(ops.report()::add);
         unserved = Optional.of(found);
     }
 
@@ -306,23 +312,21 @@ public final class InspectSnapshot extends ExportingCommand {
             throw new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_ETCD, "starting the backup: " + missing.getMessage(), missing.remedy());
         } catch (IOException cannot) {
             throw new Foreseen(Outcome.UNKNOWN, ProblemCode.EXPORT_FAILED, "cannot copy data locally: " + cannot.getMessage(),
-                    "df -h " + CommandWords.quoted(here().folder().toString()));
+                    "df -h " + CommandWords.quoted(exporter.here().folder().toString()));
         }
     }
 
     /** Opens the image of a snapshot or of a file, of which most is going to be read. */
-    @Override
-    public void open(Inspected of, Consumer<Image> reading) {
+    private void open(Inspected of, Consumer<Image> reading) {
         if (files.isEmpty()) {
-            SnapshotReader.open(session().connection(), of.resource(), console(), reading);
+            SnapshotReader.open(ops.session().connection(), of.resource(), ops.console(), reading);
         } else {
             open(Path.of(of.resource()), reading);
         }
     }
 
-    @Override
-    protected String exportedCluster() {
-        return cluster.cluster(console().env()).orElse(taggedCluster);
+    private String exportedCluster() {
+        return cluster.cluster(ops.console().env()).orElse(taggedCluster);
     }
 
     private Inspected read(Path file) {
@@ -332,7 +336,7 @@ public final class InspectSnapshot extends ExportingCommand {
             read[0] = new Inspected(file.toString(), Optional.empty(), Optional.empty(), found.member(), found.copies(), true,
                     image.blocksRead());
         });
-        say("Read " + file);
+        ops.say("Read " + file);
         return read[0];
     }
 
@@ -358,7 +362,7 @@ public final class InspectSnapshot extends ExportingCommand {
     }
 
     private void openPacked(Path file, String byHand, Consumer<Image> reading) {
-        try (PrivateFolder folder = PrivateFolder.in(here().folder())) {
+        try (PrivateFolder folder = PrivateFolder.in(exporter.here().folder())) {
             Path image = folder.path().resolve("image");
             ImageForm.unpack(file, image);
             open(image, file, reading);
@@ -380,23 +384,23 @@ public final class InspectSnapshot extends ExportingCommand {
     }
 
     private List<Inspected> ofAws() {
-        List<Snapshot> found = set == null ? asked(session().queries().snapshots(snapshots)) : ofSet(set);
+        List<Snapshot> found = set == null ? asked(ops.session().queries().snapshots(snapshots)) : ofSet(set);
         Set<String> ids = found.stream().map(Snapshot::id).collect(Collectors.toSet());
         snapshots.stream().filter(id -> !ids.contains(id)).findFirst().ifPresent(this::missing);
         if (set != null) {
             set = nameOf(found);
         }
-        say("Account " + found.get(0).account() + ", region " + session().connection().region() + ", " + Plural.of(found.size(), "snapshot"));
-        report().where(found.get(0).account(), session().connection().region(), report().cluster());
+        ops.say("Account " + found.get(0).account() + ", region " + ops.session().connection().region() + ", " + Plural.of(found.size(), "snapshot"));
+        ops.report().where(found.get(0).account(), ops.session().connection().region(), ops.report().cluster());
         taggedCluster = SnapshotRecord.of(found.get(0)).cluster().filter(TextForm.ClusterName::isPossible).orElse(taggedCluster);
-        return SnapshotReader.read(session().connection(), found, deep, budget, console());
+        return SnapshotReader.read(ops.session().connection(), found, deep, budget, ops.console());
     }
 
     private List<Snapshot> ofSet(String named) {
-        String of = namedCluster();
-        List<Snapshot> found = session().queries().snapshotsOfSet(named, of);
+        String of = ops.namedCluster();
+        List<Snapshot> found = ops.session().queries().snapshotsOfSet(named, of);
         if (found.isEmpty()) {
-            found = session().queries().snapshotsOfSet(names().set(named, of, session().queries().snapshotsOfCluster(of)), of);
+            found = ops.session().queries().snapshotsOfSet(ops.names().set(named, of, ops.session().queries().snapshotsOfCluster(of)), of);
         }
         List<Snapshot> asked = asked(found);
         if (asked.isEmpty()) {
@@ -413,14 +417,14 @@ public final class InspectSnapshot extends ExportingCommand {
     /** Those of the etcd clusters that are meant. */
     private List<Snapshot> asked(List<Snapshot> found) {
         return found.stream()
-                .filter(s -> scope().etcds().isEmpty() || SnapshotRecord.of(s).etcd().filter(scope().etcds()::contains).isPresent())
+                .filter(s -> ops.scope().etcds().isEmpty() || SnapshotRecord.of(s).etcd().filter(ops.scope().etcds()::contains).isPresent())
                 .sorted(Comparator.comparing((Snapshot s) -> SnapshotRecord.of(s).member().orElse(""))
                         .thenComparing(Snapshot::id)).toList();
     }
 
     private void missing(String what) {
-        throw refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, what, "no such snapshot or snapshot set in this region")),
-                "aws ec2 describe-snapshots --owner-ids self" + commands().awsOptions());
+        throw ops.refuse(List.of(Problem.error(ProblemCode.NO_SNAPSHOT, what, "no such snapshot or snapshot set in this region")),
+                "aws ec2 describe-snapshots --owner-ids self" + ops.commands().awsOptions());
     }
 
     /** One snapshot alone is asked about itself; of several it is asked whether they make a quorum. */
@@ -448,7 +452,7 @@ public final class InspectSnapshot extends ExportingCommand {
         ranking.fill(json);
         unserved.ifPresent(found -> found.fill(json));
         start.fill(json);
-        fillExports(json);
+        exporter.fillExports(json);
     }
 
     /** --not-in asks what was lost. Whether the old snapshots could start a quorum is shown only on request. */
@@ -460,11 +464,11 @@ public final class InspectSnapshot extends ExportingCommand {
         }
         out.println(unserved.get().summary());
         out.println();
-        unserved.get().lines(isVerbose()).forEach(line -> console().fitted(line, 2).forEach(out::println));
-        if (hasNames || isExporting() || start.isAsked() || invocation().given().containsKey("--verbose")) {
+        unserved.get().lines(isVerbose()).forEach(line -> ops.console().fitted(line, 2).forEach(out::println));
+        if (hasNames || exportOptions.isExporting() || start.isAsked() || ops.invocation().given().containsKey("--verbose")) {
             out.println();
             super.table(out);
-        } else if (report().outcome().exitCode() != 0) {
+        } else if (ops.report().outcome().exitCode() != 0) {
             out.println();
             out.println("The exit code refers to the health of the inspected snapshots. See --verbose.");
         }
@@ -477,17 +481,17 @@ public final class InspectSnapshot extends ExportingCommand {
         out.println();
         ranking.lines().forEach(out::println);
         start.lines().forEach(out::println);
-        exportLines().forEach(out::println);
+        exporter.exportLines().forEach(out::println);
     }
 
     @Override
-    protected String page() {
+    protected String page(Report finished) {
         String sentence = Stream.concat(judged.stream().map(e -> e.etcd() + ": " + InspectionReport.able(e)), namedBackups.sentences().stream())
                 .collect(Collectors.joining("; "));
         List<Block> blocks = new ArrayList<>(start.blocks().stream().map(RowsBlock::new).toList());
         judged.forEach(etcd -> blocks.add(logs(etcd)));
         String lost = unserved.map(found -> found.summary() + ". ").orElse("");
-        return JudgementPage.of(report(), "Data in snapshots", lost + sentence + ".", blocks).html();
+        return JudgementPage.of(finished, "Data in snapshots", lost + sentence + ".", blocks).html();
     }
 
     private static Logs logs(Judged etcd) {

@@ -30,7 +30,8 @@ import cluster.Snapshot;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.ClusterOptions;
-import command.OpsCommand;
+import command.Context;
+import command.ReportingCommand;
 
 import inventory.Protection;
 
@@ -84,7 +85,7 @@ import java.util.stream.Stream;
             "  ./jbang list-snapshots --cluster k8s.mycompany.tld",
             "  ./jbang list-snapshots | jq -r '.recovery_points[].name'"
         })
-public final class ListSnapshots extends OpsCommand {
+public final class ListSnapshots extends ReportingCommand {
     @Mixin private ClusterOptions.AnyCluster cluster;
 
     @Mixin private BackupStores stores;
@@ -94,49 +95,47 @@ public final class ListSnapshots extends OpsCommand {
             description = "list every S3 backup (default: the latest and the kept ones)")
     private boolean listsAll;
 
+    private Context ops;
+
     /** Empty until everything was read, so that a failure does not look like a lack of backups. */
     private Optional<BackupList> list = Optional.empty();
 
     @Override
-    protected ClusterOptions options() {
-        return cluster;
-    }
-
-    @Override
-    protected Outcome work() {
-        Facts region = session().queries().volumesAndNodes();
+    protected Outcome run(Context context) {
+        ops = context;
+        Facts region = ops.session().queries().volumesAndNodes();
         List<String> selected =
-                scope().cluster().map(List::of).orElseGet(() -> allClusters(region));
-        List<String> clusters = names().clusters(region, selected, false);
+                ops.scope().cluster().map(List::of).orElseGet(() -> allClusters(region));
+        List<String> clusters = ops.names().clusters(region, selected, false);
         Set<String> locked = lockedSnapshots();
         List<Backup> backups = new ArrayList<>();
         for (String name : clusters) {
-            Facts facts = session().queries().withAllOf(List.of(name), region);
+            Facts facts = ops.session().queries().withAllOf(List.of(name), region);
             List<Backup> found = backups(name, facts, locked);
             if (found.isEmpty()) {
-                names().mustHaveTrace(facts, name);
-                report().next(commands().of("snapshot-all", "--cluster", name));
+                ops.names().mustHaveTrace(facts, name);
+                ops.report().next(ops.commands().of("snapshot-all", "--cluster", name));
             }
             backups.addAll(found);
         }
-        list = Optional.of(new BackupList(backups, report().startedAt()));
-        report().count("recovery_points", backups.size());
-        report().qualify(Plural.of(backups.size(), "recovery point"));
+        list = Optional.of(new BackupList(backups, ops.report().startedAt()));
+        ops.report().count("recovery_points", backups.size());
+        ops.report().qualify(Plural.of(backups.size(), "recovery point"));
         return Outcome.DONE;
     }
 
     private List<String> allClusters(Facts region) {
         Set<String> clusters = new TreeSet<>(QuorumJudgement.clusters(region));
-        List<Snapshot> snapshots = session().queries().snapshotsOfSets(Optional.empty());
+        List<Snapshot> snapshots = ops.session().queries().snapshotsOfSets(Optional.empty());
         clusters.addAll(SnapshotSets.byCluster(snapshots).keySet());
         return List.copyOf(clusters);
     }
 
     private Set<String> lockedSnapshots() {
         try {
-            return session().queries().lockedSnapshots();
+            return ops.session().queries().lockedSnapshots();
         } catch (AwsFailure failure) {
-            survey().noteUnknown("", failure.getMessage());
+            ops.loader().noteUnknown("", failure.getMessage());
             return Set.of();
         }
     }
@@ -145,27 +144,30 @@ public final class ListSnapshots extends OpsCommand {
         // Every kops cluster has these two, and their S3 backups can outlive all volumes.
         Set<String> etcds = new LinkedHashSet<>(List.of("main", "events"));
         etcds.addAll(QuorumJudgement.etcds(new Clusters(facts), name));
-        etcds.addAll(scope().etcds());
-        StoreContents store = stores.look(session().connection(), console().env(), name, etcds);
+        etcds.addAll(ops.scope().etcds());
+        StoreContents store =
+                stores.look(ops.session().connection(), ops.console().env(), name, etcds);
         store.problems().forEach(this::warn);
 
         Map<String, List<String>> members = new HashMap<>();
         Facts specified = facts.withSpecified(store.spec().members());
         for (EtcdCluster etcd :
-                QuorumJudgement.judge(specified, name, scope().generation(), Set.of())) {
+                QuorumJudgement.judge(specified, name, ops.scope().generation(), Set.of())) {
             members.put(etcd.etcd(), etcd.membersExpected());
         }
         Collection<Snapshot> snapshots = facts.snapshots().values();
         SetFindings.failed(SnapshotSets.of(name, List.copyOf(snapshots)), Problem.Severity.NOTE)
-                .forEach(report()::add);
+                .forEach(ops.report()::add);
         List<String> keys = snapshots.stream().map(Snapshot::kmsKey).toList();
-        Set<String> unusable = new KeyStates(session().connection()).unusable(keys).keySet();
-        Protection.Holds holds = new Protection.Holds(locked, survey().imagesOf(snapshots));
+        Set<String> unusable = new KeyStates(ops.session().connection()).unusable(keys).keySet();
+        Protection.Holds holds = new Protection.Holds(locked, ops.loader().imagesOf(snapshots));
         List<Backup> backups =
-                new Inventory(name, facts, members, holds, unusable, report().startedAt())
+                new Inventory(name, facts, members, holds, unusable, ops.report().startedAt())
                         .backups(
                                 store.backups(),
-                                etcd -> scope().etcds().isEmpty() || scope().etcds().contains(etcd),
+                                etcd ->
+                                        ops.scope().etcds().isEmpty()
+                                                || ops.scope().etcds().contains(etcd),
                                 listsAll);
         store.backups().forEach(each -> sayHowToUnarchive(each, backups));
         return backups;
@@ -178,12 +180,14 @@ public final class ListSnapshots extends OpsCommand {
                 .flatMap(backup -> Stream.ofNullable(store.files().get(backup.name())))
                 .filter(BackupFiles::isArchived)
                 .findFirst()
-                .ifPresent(files -> report().add(files.archivedProblem(Problem.Severity.WARNING)));
+                .ifPresent(
+                        files -> ops.report().add(files.archivedProblem(Problem.Severity.WARNING)));
     }
 
     /** An unreadable backup store is only a note elsewhere, but here it leaves rows out. */
     private void warn(Problem note) {
-        report().add(
+        ops.report()
+                .add(
                         new Problem(
                                 note.code(),
                                 Problem.Severity.WARNING,
@@ -202,10 +206,10 @@ public final class ListSnapshots extends OpsCommand {
         if (list.isEmpty()) {
             return;
         }
-        RowText text = new RowText(out, console().hasColour(), console().width());
-        for (String name : report().clusters()) {
+        RowText text = new RowText(out, ops.console().hasColour(), ops.console().width());
+        for (String name : ops.report().clusters()) {
             BackupList ofCluster = list.get().of(name);
-            if (report().clusters().size() > 1) {
+            if (ops.report().clusters().size() > 1) {
                 String count = Plural.of(ofCluster.backups().size(), "recovery point");
                 text.print(paragraph("Cluster " + CommandWords.quoted(name) + ": " + count));
             }
@@ -213,7 +217,7 @@ public final class ListSnapshots extends OpsCommand {
                 text.print(ofCluster.table(isVerbose()));
             }
         }
-        if (stores.named(console().env()).isEmpty()) {
+        if (stores.named(ops.console().env()).isEmpty()) {
             text.print(paragraph("S3 backups are not listed. Add --state-store to see them."));
         }
     }

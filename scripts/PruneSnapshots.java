@@ -36,6 +36,10 @@ import java.util.stream.Collectors;
 import aws.AwsFailure;
 import ec2.Ec2Writer;
 import change.Lookout;
+import change.PlanOptions;
+import change.PlanResult;
+import change.PlanRunner;
+import command.ClusterOptions;
 import report.RowText;
 import scripts.retention.KeepOptions;
 import scripts.retention.RetentionPlanner;
@@ -44,7 +48,8 @@ import scripts.retention.SnapshotPruner;
 import command.ClusterState;
 import command.ClusterStateLoader.ContentReader;
 import change.PlanExecution.Guard;
-import change.PlannedCommand;
+import command.Context;
+import command.ReportingCommand;
 import command.TextForm;
 import cluster.CommandWords;
 import cluster.Facts;
@@ -86,7 +91,13 @@ import cluster.Clusters;
         footer = {
             "  ./jbang prune-snapshots --cluster k8s.mycompany.tld --keep-hourly 24 --keep-daily 7 --keep-weekly 5",
             "  ./jbang prune-snapshots --cluster k8s.mycompany.tld --keep-within 7d --yes --plan 3f9a1c2b77aa"})
-public final class PruneSnapshots extends PlannedCommand {
+public final class PruneSnapshots extends ReportingCommand {
+    @Mixin
+    private ClusterOptions.NamedCluster clusterOptions;
+
+    @Mixin
+    private PlanOptions planOptions;
+
     @Mixin
     private BackupStores stores;
 
@@ -114,89 +125,91 @@ public final class PruneSnapshots extends PlannedCommand {
             description = "do not start deleting a snapshot set unless it can be finished within this time (default: no limit)")
     private Duration timeout;
 
+    private Context ops;
+
     /** Whether the region holds copies of a cluster that runs elsewhere. */
     private boolean isBackupRegion;
 
     private Optional<RetentionView> view = Optional.empty();
 
     @Override
-    protected void checkUsage() {
-        namedCluster();
-        if (!scope().etcds().isEmpty()) {
-            throw wrongUsage("--etcd is not supported: a snapshot set is always deleted with all of its etcd clusters");
+    protected void checkUsage(Context ops) {
+        ops.namedCluster();
+        if (!ops.scope().etcds().isEmpty()) {
+            throw ops.wrongUsage("--etcd is not supported: a snapshot set is always deleted with all of its etcd clusters");
         }
         if (keep.policy().isEmpty() && !isDeletedCluster) {
-            throw wrongUsage("specify a retention policy, such as --keep-daily 7");
+            throw ops.wrongUsage("specify a retention policy, such as --keep-daily 7");
         }
     }
 
     @Override
-    protected Outcome work() {
-        keep.ambiguity().ifPresent(report()::add);
-        Facts seen = session().queries().facts();
-        String cluster = namedCluster();
+    protected Outcome run(Context context) {
+        ops = context;
+        keep.ambiguity().ifPresent(ops.report()::add);
+        Facts seen = ops.session().queries().facts();
+        String cluster = ops.namedCluster();
         boolean hasVolumes = QuorumJudgement.clusters(seen).contains(cluster);
-        List<Snapshot> snapshots = isDeletedCluster ? List.of() : session().queries().snapshotsOfCluster(cluster);
+        List<Snapshot> snapshots = isDeletedCluster ? List.of() : ops.session().queries().snapshotsOfCluster(cluster);
         boolean hasOnlyCopies = !hasVolumes && Copies.newestIfCopy(snapshots).isPresent();
         isBackupRegion = hasOnlyCopies || onlyCopies && !snapshots.isEmpty();
-        List<String> clusters = names().clusters(seen, !isBackupRegion);
+        List<String> clusters = ops.names().clusters(seen, !isBackupRegion);
         if (isDeletedCluster) {
             return ofDeletedCluster(seen, cluster);
         }
         if (!hasVolumes && !isBackupRegion) {
             throw refuseForWantOfVolumes(snapshots, cluster);
         }
-        ClusterState state = survey().loadFleet(seen, clusters, stores.named(console().env()), ContentReader.NONE).get(0);
-        state.store().problems().forEach(report()::add);
+        ClusterState state = ops.loader().loadFleet(seen, clusters, stores.named(ops.console().env()), ContentReader.NONE).get(0);
+        state.store().problems().forEach(ops.report()::add);
         Facts facts = state.facts();
-        keep.resolveNames(set -> names().set(set, cluster, snapshots));
-        Instant now = console().time().instant();
-        survey().checkClock(snapshots, now);
-        Set<String> unusable = survey().unusableKeys(snapshots.stream().map(Snapshot::kmsKey).toList(), facts, cluster).keySet();
+        keep.resolveNames(set -> ops.names().set(set, cluster, snapshots));
+        Instant now = ops.now();
+        ops.loader().checkClock(snapshots, now);
+        Set<String> unusable = ops.loader().unusableKeys(snapshots.stream().map(Snapshot::kmsKey).toList(), facts, cluster).keySet();
         return prune(cluster, facts, look -> {
-            List<EtcdCluster> judged = QuorumJudgement.judge(look, cluster, scope().generation(), Set.of());
+            List<EtcdCluster> judged = QuorumJudgement.judge(look, cluster, ops.scope().generation(), Set.of());
             RetentionPlanner.Seen all = seen(look, judged, cluster, unusable);
             return new RetentionPlanner(keep.policy(), cluster, all, onlyCopies || isBackupRegion, now).ofLiveCluster(maxAge).atMost(most);
         });
     }
 
-    @Override
-    protected List<EtcdCluster> reportVolumes(Facts facts, String cluster) {
-        boolean hasNoVolumesOnPurpose = isBackupRegion || isDeletedCluster && !QuorumJudgement.clusters(facts).contains(cluster);
-        return hasNoVolumesOnPurpose ? List.of() : super.reportVolumes(facts, cluster);
+    private boolean expectsVolumes(Facts facts) {
+        boolean isGoneOnPurpose = isDeletedCluster && !QuorumJudgement.clusters(facts).contains(ops.namedCluster());
+        return !isBackupRegion && !isGoneOnPurpose;
     }
 
     private RetentionPlanner.Seen seen(Facts look, List<EtcdCluster> judged, String cluster, Set<String> unusable) {
-        List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
-        Protection.Holds holds = new Protection.Holds(session().queries().lockedSnapshots(), survey().imagesOf(snapshots));
+        List<Snapshot> snapshots = ops.session().queries().snapshotsOfCluster(cluster);
+        Protection.Holds holds = new Protection.Holds(ops.session().queries().lockedSnapshots(), ops.loader().imagesOf(snapshots));
         return new RetentionPlanner.Seen(look, judged, snapshots, holds, unusable);
     }
 
     /** What is left may be the only copy of a cluster that was deleted by mistake. So there is one way, and it is a long one. */
     private Foreseen refuseForWantOfVolumes(List<Snapshot> snapshots, String cluster) {
         if (snapshots.isEmpty()) {
-            return names().refuseForWantOfVolumes();
+            return ops.names().refuseForWantOfVolumes();
         }
-        String all = commands().of(List.of("prune-snapshots", "--cluster", cluster, "--deleted-cluster"),
-                invocation().safetyOptions());
-        report().next(all);
-        return refuse(List.of(Problem.error(ProblemCode.CLUSTER_GONE, cluster, cluster
+        String all = ops.commands().of(List.of("prune-snapshots", "--cluster", cluster, "--deleted-cluster"),
+                ops.invocation().safetyOptions());
+        ops.report().next(all);
+        return ops.refuse(List.of(Problem.error(ProblemCode.CLUSTER_GONE, cluster, cluster
                 + " has snapshot sets but no volumes. They may be the only copy of its data", "if it was deleted intentionally: " + all)),
                 all);
     }
 
     /** Every instance that holds a volume is looked at, since the cluster lives on while any node of it does. */
     private Outcome ofDeletedCluster(Facts seen, String cluster) {
-        List<Snapshot> snapshots = session().queries().snapshotsOfCluster(cluster);
+        List<Snapshot> snapshots = ops.session().queries().snapshotsOfCluster(cluster);
         if (snapshots.isEmpty()) {
-            throw names().refuseForWantOfVolumes();
+            throw ops.names().refuseForWantOfVolumes();
         }
-        keep.resolveNames(set -> names().set(set, cluster, snapshots));
+        keep.resolveNames(set -> ops.names().set(set, cluster, snapshots));
         Set<String> attached = seen.volumes().stream().filter(v -> v.attachedTo().isPresent()).map(Volume::id)
                 .collect(Collectors.toSet());
-        return prune(cluster, session().queries().facts(attached), look -> {
+        return prune(cluster, ops.session().queries().facts(attached), look -> {
             RetentionPlanner.Seen all = seen(look, List.of(), cluster, Set.of());
-            return new RetentionPlanner(keep.policy(), cluster, all, onlyCopies, report().startedAt())
+            return new RetentionPlanner(keep.policy(), cluster, all, onlyCopies, ops.report().startedAt())
                     .ofDeletedCluster(againstDeletion(look, cluster)).atMost(most);
         });
     }
@@ -206,7 +219,7 @@ public final class PruneSnapshots extends PlannedCommand {
         Clusters.traces(look, cluster).stream().findFirst().ifPresent(trace -> refusals.add(Problem.error(
                 ProblemCode.QUORUM_IN_DOUBT, trace, "the cluster still exists: " + trace + " belongs to " + cluster,
                 "to delete its remaining resources: kops delete cluster " + CommandWords.quoted(cluster))));
-        if (isYes() && !isPlanNamed()) {
+        if (planOptions.isYes() && !planOptions.isNamed()) {
             refusals.add(Problem.error(ProblemCode.SET_NOT_NAMED, cluster,
                     "deleting all snapshot sets of a cluster requires a reviewed plan",
                     "run without --yes to review the plan, then add --plan ID"));
@@ -216,20 +229,22 @@ public final class PruneSnapshots extends PlannedCommand {
 
     private Outcome prune(String cluster, Facts facts, Function<Facts, Retention> decision) {
         Retention first = decision.apply(facts);
-        view = Optional.of(new RetentionView(first, report(), isVerbose()));
+        view = Optional.of(new RetentionView(first, ops.report(), isVerbose()));
         Plan plan = new Plan(first.changes());
-        Lookout lookout = new Lookout(session().queries(), facts, Set.of());
-        SnapshotPruner pruner = new SnapshotPruner(plan.changes(), lookout, new Ec2Writer(session().connection()));
-        report().count("sets_kept", first.kept().size());
-        report().count("sets_to_delete", first.notKept().size());
-        report().count("snapshots_to_delete", first.deleted().values().stream().mapToInt(List::size).sum());
+        Lookout lookout = new Lookout(ops.session().queries(), facts, Set.of());
+        SnapshotPruner pruner = new SnapshotPruner(plan.changes(), lookout, new Ec2Writer(ops.session().connection()));
+        ops.report().count("sets_kept", first.kept().size());
+        ops.report().count("sets_to_delete", first.notKept().size());
+        ops.report().count("snapshots_to_delete", first.deleted().values().stream().mapToInt(List::size).sum());
         SetBySet guard = new SetBySet(pruner, first, facts, () -> {
-            session().queries().forgetSnapshots();
+            ops.session().queries().forgetSnapshots();
             Facts look = lookout.look();
             return Map.entry(look, decision.apply(look));
         });
         ProposedPlan proposal = new ProposedPlan(facts, cluster, plan, first.refusals(), List.of());
-        return carryOut(proposal, lookout, guard, pruner, ended -> explain(first));
+        PlanResult result = new PlanRunner(ops, planOptions, this::expectsVolumes).showOrApply(proposal, lookout, guard, pruner);
+        explain(first);
+        return result.outcomeOrThrow();
     }
 
     /**
@@ -237,7 +252,7 @@ public final class PruneSnapshots extends PlannedCommand {
      * that would not be deleted in time.
      */
     private final class SetBySet implements Guard {
-        private final SnapshotPruner.PruneWatch watch = new SnapshotPruner.PruneWatch(session().queries());
+        private final SnapshotPruner.PruneWatch watch = new SnapshotPruner.PruneWatch(ops.session().queries());
         private final SnapshotPruner pruner;
         private final Supplier<Map.Entry<Facts, Retention>> anew;
         private final Map<String, String> setOf = new HashMap<>();
@@ -256,7 +271,7 @@ public final class PruneSnapshots extends PlannedCommand {
         private void rely(Retention decision, Facts facts) {
             decided = decision;
             List<Volume> used = new ArrayList<>();
-            for (EtcdCluster etcd : QuorumJudgement.judge(facts, namedCluster(), scope().generation(), Set.of())) {
+            for (EtcdCluster etcd : QuorumJudgement.judge(facts, ops.namedCluster(), ops.scope().generation(), Set.of())) {
                 etcd.members().forEach(member -> member.claims().forEach(claim -> used.add(claim.volume())));
             }
             watch.rely(facts, used);
@@ -288,12 +303,12 @@ public final class PruneSnapshots extends PlannedCommand {
         }
 
         private void mustBeInTime() {
-            Instant now = console().time().instant();
+            Instant now = ops.now();
             if (begun != null) {
                 longest = Collections.max(List.of(longest, Duration.between(begun, now)));
             }
             begun = now;
-            if (timeout != null && now.plus(longest.multipliedBy(2)).isAfter(report().startedAt().plus(timeout))) {
+            if (timeout != null && now.plus(longest.multipliedBy(2)).isAfter(ops.report().startedAt().plus(timeout))) {
                 throw AwsFailure.outOfTime("deleting snapshot set " + set, "not enough time before --timeout, so it was left intact");
             }
         }
@@ -312,10 +327,10 @@ public final class PruneSnapshots extends PlannedCommand {
     }
 
     private void explain(Retention retention) {
-        retention.kept().keySet().forEach(set -> report().add(new Problem(ProblemCode.SET_KEPT.word(), Problem.Severity.NOTE, set,
+        retention.kept().keySet().forEach(set -> ops.report().add(new Problem(ProblemCode.SET_KEPT.word(), Problem.Severity.NOTE, set,
                 "snapshot set " + set + " is kept: " + String.join("; ", retention.reasonsFor(set)), "")));
         if (!retention.notKept().isEmpty()) {
-            report().add(new Problem(ProblemCode.GONE_FOR_GOOD.word(), Problem.Severity.NOTE, "",
+            ops.report().add(new Problem(ProblemCode.GONE_FOR_GOOD.word(), Problem.Severity.NOTE, "",
                     ProblemCode.GONE_FOR_GOOD.sentence(), ProblemCode.GONE_FOR_GOOD.remedy()));
         }
     }
@@ -328,7 +343,7 @@ public final class PruneSnapshots extends PlannedCommand {
 
     @Override
     protected void table(PrintWriter out) {
-        view.ifPresentOrElse(shown -> shown.print(new RowText(out, console().hasColour(), console().width())), () -> super.table(out));
+        view.ifPresentOrElse(shown -> shown.print(new RowText(out, ops.console().hasColour(), ops.console().width())), () -> super.table(out));
     }
 
     public static void main(String[] args) {

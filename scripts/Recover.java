@@ -30,13 +30,12 @@ import cluster.QuorumJudgement;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.ClusterOptions;
-import command.OpsCommand;
+import command.Context;
+import command.ReportingCommand;
 import command.TextForm;
 
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
-
-import guide.RecoverySteps;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,8 +63,10 @@ import scripts.recovery.view.Advice;
 import scripts.recovery.view.LastLines;
 import scripts.recovery.view.RecoverReport;
 import scripts.recovery.view.RecoverView;
+import scripts.volumes.RestoreValues;
 
 import steps.CommandStep;
+import steps.RecoverySteps;
 
 import store.BackupStores;
 
@@ -105,7 +106,7 @@ import java.util.Optional;
             "  ./jbang recover --cluster k8s.mycompany.tld",
             "  ./jbang recover --cluster k8s.mycompany.tld --to night-1"
         })
-public final class Recover extends OpsCommand {
+public final class Recover extends ReportingCommand {
     @Mixin private ClusterOptions.WholeCluster clusterOptions;
     @Mixin private BackupStores stores;
     @Mixin private PlanOptions plan;
@@ -135,7 +136,7 @@ public final class Recover extends OpsCommand {
     @Option(
             names = "--init-rate",
             paramLabel = "MIBPS",
-            converter = RestoreVolume.Rate.class,
+            converter = RestoreValues.Rate.class,
             description =
                     "initialize restored volumes at this rate, 100 to 300 MiB/s; costs extra (default: load blocks on first read)")
     private Optional<Integer> initRate = Optional.empty();
@@ -147,6 +148,7 @@ public final class Recover extends OpsCommand {
     private boolean avoidsInstanceConnect;
 
     private final Optional<NodeCommands> givenNodes;
+    private Context ops;
     private Optional<RecoveryRun> run = Optional.empty();
     private Optional<Foreseen> stoppedBy = Optional.empty();
     private boolean isPlanShown;
@@ -161,25 +163,23 @@ public final class Recover extends OpsCommand {
     }
 
     @Override
-    protected ClusterOptions options() {
-        return clusterOptions;
-    }
-
-    @Override
-    protected void checkUsage() {
-        namedCluster();
+    protected void checkUsage(Context ops) {
+        ops.namedCluster();
         if (isAbort && (target.isPresent() || !stopNodes.isEmpty())) {
-            throw wrongUsage("--abort cannot be combined with --to or --stop-node");
+            throw ops.wrongUsage("--abort cannot be combined with --to or --stop-node");
         }
     }
 
     @Override
-    protected Outcome work() {
+    protected Outcome run(Context context) {
+        ops = context;
         String cluster = resolveCluster();
-        try (CommandsFile file = new CommandsFile(console().env(), stop());
+        try (CommandsFile file = new CommandsFile(ops.console().env(), ops.stop());
                 Databases databases =
                         new Databases(
-                                session().connection(), console(), nameOnThisMachine(cluster))) {
+                                ops.session().connection(),
+                                ops.console(),
+                                nameOnThisMachine(cluster))) {
             Wiring wiring = wire(cluster, givenNodes.orElse(file), databases);
             run = Optional.of(new RecoveryRun(request(), plan.named(), wiring));
             Outcome outcome = runOrExplain(run.get());
@@ -199,31 +199,32 @@ public final class Recover extends OpsCommand {
 
     private Wiring wire(String cluster, NodeCommands functions, Databases databases) {
         ClusterShell shell =
-                new ClusterShell(functions, awsVariables(), report().region(), cluster);
+                new ClusterShell(functions, awsVariables(), ops.report().region(), cluster);
         if (avoidsInstanceConnect) {
             shell.turnOffInstanceConnect();
         }
-        NodeQueries queries = new NodeQueries(shell, session().queries(), line -> say("  " + line));
+        NodeQueries queries =
+                new NodeQueries(shell, ops.session().queries(), line -> ops.say("  " + line));
         return new Wiring(
                 subject(cluster),
                 nameOnThisMachine(cluster),
-                new Observer(survey(), stores, queries, databases, stopNodes, console()),
+                new Observer(ops.loader(), stores, queries, databases, stopNodes, ops.console()),
                 shell,
                 queries,
                 databases,
-                session().queries(),
-                new Ec2Writer(session().connection()),
+                ops.session().queries(),
+                new Ec2Writer(ops.session().connection()),
                 this::runCommand,
-                commands()::withStore,
+                ops.commands()::withStore,
                 initRate,
-                new EvidenceFolders(console().env()),
-                this::say,
+                new EvidenceFolders(ops.console().env()),
+                ops::say,
                 isVerbose(),
-                stop());
+                ops.stop());
     }
 
     private String subject(String cluster) {
-        return String.join(" ", report().account(), report().region(), cluster);
+        return String.join(" ", ops.report().account(), ops.report().region(), cluster);
     }
 
     /** All local simulators have the same account id, so their ports tell them apart. */
@@ -238,12 +239,12 @@ public final class Recover extends OpsCommand {
         Advice advice =
                 new Advice(
                         recovery,
-                        report(),
-                        commands(),
-                        recoverySteps(),
-                        awsErrors(),
+                        ops.report(),
+                        ops.commands(),
+                        new RecoverySteps(ops),
+                        ops.awsErrors(),
                         stores.again(),
-                        console());
+                        ops.console());
         try {
             return advice.after(
                     recovery.run(
@@ -252,8 +253,8 @@ public final class Recover extends OpsCommand {
                                     plan.named(),
                                     () -> isConfirmedOnTerminal(recovery))));
         } catch (Halt halt) {
-            if (stop().isAsked()) {
-                report().next(commands().same(List.of()));
+            if (ops.stop().isAsked()) {
+                ops.report().next(ops.commands().same(List.of()));
                 return Outcome.INTERRUPTED;
             }
             Foreseen failure = advice.halted(halt);
@@ -268,10 +269,11 @@ public final class Recover extends OpsCommand {
             throw advice.halted(
                     new Halt(ProblemCode.CHECK_FAILED, cause + ". Set EVIDENCE to a directory."));
         } finally {
-            new RecoverReport(recovery).describe(report(), recoverySteps(), stores.again());
-            boolean hasStopped = stoppedBy.isPresent() || stop().isAsked();
+            new RecoverReport(recovery)
+                    .describe(ops.report(), new RecoverySteps(ops), stores.again());
+            boolean hasStopped = stoppedBy.isPresent() || ops.stop().isAsked();
             if (recovery.isApplying() && hasStopped && !endsInTable(recovery)) {
-                new LastLines(recovery).asMessages().forEach(this::say);
+                new LastLines(recovery).asMessages().forEach(ops::say);
             }
         }
     }
@@ -280,8 +282,8 @@ public final class Recover extends OpsCommand {
     private boolean endsInTable(RecoveryRun recovery) {
         return recovery.isApplying()
                 && showsTable()
-                && console().outIsTerminal()
-                && console().errIsTerminal();
+                && ops.console().outIsTerminal()
+                && ops.console().errIsTerminal();
     }
 
     private Outcome stopWith(Foreseen failure, boolean isInTable) {
@@ -289,49 +291,49 @@ public final class Recover extends OpsCommand {
         if (!isInTable) {
             throw failure;
         }
-        report().add(failure.problem());
+        ops.report().add(failure.problem());
         return failure.outcome();
     }
 
     private boolean isConfirmedOnTerminal(RecoveryRun recovery) {
-        if (!console().isInteractive()) {
+        if (!ops.console().isInteractive()) {
             return false;
         }
-        Report preview = new Report(name(), console().time());
-        preview.where(report().account(), report().region(), report().cluster());
-        new RecoverReport(recovery).describe(preview, recoverySteps(), stores.again());
-        preview.end(Outcome.PLANNED, console().time());
-        PrintWriter out = new TerminalText(console().err());
-        new RecoverView(recovery, console(), Optional.empty()).printState(preview, out);
+        Report preview = ops.scratchReport();
+        preview.where(ops.report().account(), ops.report().region(), ops.report().cluster());
+        new RecoverReport(recovery).describe(preview, new RecoverySteps(ops), stores.again());
+        preview.end(Outcome.PLANNED, ops.console().time());
+        PrintWriter out = new TerminalText(ops.console().err());
+        new RecoverView(recovery, ops.console(), Optional.empty()).printState(preview, out);
         out.flush();
         isPlanShown = true;
         String verb = recovery.plan().isAbort() ? "abort the recovery of " : "recover ";
-        return console()
-                .ask("Type yes to " + verb + report().cluster() + ": ", stop())
+        return ops.console()
+                .ask("Type yes to " + verb + ops.report().cluster() + ": ", ops.stop())
                 .equals("yes");
     }
 
     /** This is the only search of the whole region. */
     private String resolveCluster() {
-        Ec2Queries ec2 = session().queries();
+        Ec2Queries ec2 = ops.session().queries();
         Facts region = ec2.facts();
-        String cluster = names().clusters(region, !hasOnlyNodes(region)).get(0);
+        String cluster = ops.names().clusters(region, !hasOnlyNodes(region)).get(0);
         Facts all = ec2.withAllOf(List.of(cluster), region);
-        names().mustHaveTrace(all, cluster);
-        session().searchWith(new FollowedCluster(ec2, cluster, all));
+        ops.names().mustHaveTrace(all, cluster);
+        ops.session().searchWith(new FollowedCluster(ec2, cluster, all));
         return cluster;
     }
 
     /** Running nodes show that the account and the region are right, even without any volume. */
     private boolean hasOnlyNodes(Facts seen) {
-        String cluster = namedCluster();
+        String cluster = ops.namedCluster();
         return !QuorumJudgement.clusters(seen).contains(cluster)
-                && !session().queries().withNodes(seen).runningNodes(cluster).isEmpty();
+                && !ops.session().queries().withNodes(seen).runningNodes(cluster).isEmpty();
     }
 
     private Map<String, String> awsVariables() {
-        Map<String, String> variables = new HashMap<>(console().env());
-        variables.putAll(commands().aws().asVariables(console().env()));
+        Map<String, String> variables = new HashMap<>(ops.console().env());
+        variables.putAll(ops.commands().aws().asVariables(ops.console().env()));
         return variables;
     }
 
@@ -340,7 +342,7 @@ public final class Recover extends OpsCommand {
             List<String> given,
             Optional<String> store,
             PrintStream progress) {
-        OpsCommand command =
+        ReportingCommand command =
                 switch (which) {
                     case SNAPSHOT_ALL -> new SnapshotAll();
                     case VERIFY_QUORUM_VOLUMES -> new VerifyQuorumVolumes();
@@ -350,8 +352,8 @@ public final class Recover extends OpsCommand {
                             throw new IllegalStateException("only suggested, never run");
                 };
         List<String> arguments = new ArrayList<>(CommandWords.joined(given));
-        arguments.addAll(commands().aws().asArguments());
-        Map<String, String> env = new HashMap<>(console().env());
+        arguments.addAll(ops.commands().aws().asArguments());
+        Map<String, String> env = new HashMap<>(ops.console().env());
         store.ifPresent(url -> env.put("KOPS_STATE_STORE", url));
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Console around =
@@ -361,9 +363,9 @@ public final class Recover extends OpsCommand {
                         false,
                         false,
                         env,
-                        console().time(),
+                        ops.console().time(),
                         Console.Verbosity.WITHOUT_ROUTINE);
-        return command.runWithin(session(), arguments, around);
+        return command.runWithin(ops.session(), arguments, around);
     }
 
     @Override
@@ -377,11 +379,11 @@ public final class Recover extends OpsCommand {
             super.table(out);
             return;
         }
-        RecoverView view = new RecoverView(run.get(), console(), stoppedBy);
+        RecoverView view = new RecoverView(run.get(), ops.console(), stoppedBy);
         if (!isPlanShown || run.get().isApplying()) {
-            view.printState(report(), out);
+            view.printState(ops.report(), out);
         }
-        view.printNext(report(), out);
+        view.printNext(ops.report(), out);
     }
 
     static final class InstanceId extends TextForm {
@@ -395,10 +397,6 @@ public final class Recover extends OpsCommand {
         PointName() {
             super("[\\w.:+-]+", "is not a name from list-snapshots");
         }
-    }
-
-    private RecoverySteps recoverySteps() {
-        return new RecoverySteps(scope(), commands(), report(), console().time());
     }
 
     public static void main(String[] args) {

@@ -36,7 +36,8 @@ import java.util.stream.Stream;
 
 import aws.KeyStates;
 import command.ClusterOptions;
-import command.OpsCommand;
+import command.Context;
+import command.ReportingCommand;
 import command.TextForm;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -101,7 +102,7 @@ import store.StoreContents;
         footer = {
             "  ./jbang verify-snapshots --max-age 3h --metrics /var/lib/node_exporter/etcd-ops.prom",
             "  ./jbang verify-snapshots | jq -r '.freshness[] | select(.fresh | not) | .cluster'"})
-public final class VerifySnapshots extends OpsCommand {
+public final class VerifySnapshots extends ReportingCommand {
     @Mixin
     private ClusterOptions.AnyCluster cluster;
 
@@ -135,6 +136,7 @@ public final class VerifySnapshots extends OpsCommand {
     @Mixin
     private EtcdOptions etcds;
 
+    private Context ops;
     private final List<Freshness> judged = new ArrayList<>();
     /** Those of which no volume is left, so that no new set can hold them. */
     private final List<Freshness> withoutVolumes = new ArrayList<>();
@@ -143,39 +145,35 @@ public final class VerifySnapshots extends OpsCommand {
     private List<NewestBackup> newestBackups = List.of();
 
     @Override
-    protected ClusterOptions options() {
-        return cluster;
-    }
-
-    @Override
-    protected void checkUsage() {
+    protected void checkUsage(Context ops) {
         etcds.wrongUsage().ifPresent(why -> {
-            throw wrongUsage(why);
+            throw ops.wrongUsage(why);
         });
-        if (maxBackupAge != null && stores.named(console().env()).isEmpty()) {
-            throw wrongUsage("--max-backup-age needs --state-store or KOPS_STATE_STORE");
+        if (maxBackupAge != null && stores.named(ops.console().env()).isEmpty()) {
+            throw ops.wrongUsage("--max-backup-age needs --state-store or KOPS_STATE_STORE");
         }
         if (metrics != null && !new OutputFile(metrics).isWritable()) {
-            throw wrongUsage("--metrics " + metrics + ": not a writable file");
+            throw ops.wrongUsage("--metrics " + metrics + ": not a writable file");
         }
     }
 
     @Override
-    protected Outcome work() {
-        inspection.begin(session().connection(), console(), report(), false);
-        boolean isNamed = !report().cluster().isEmpty();
-        Facts seen = session().queries().volumesAndNodes();
-        List<String> clusters = scope().clusters(seen);
-        List<Snapshot> snapshots = session().queries().snapshotsOfSets(isNamed ? Optional.of(clusters.get(0)) : Optional.empty());
+    protected Outcome run(Context context) {
+        ops = context;
+        inspection.begin(ops.session().connection(), ops.console(), ops.report(), false);
+        boolean isNamed = !ops.report().cluster().isEmpty();
+        Facts seen = ops.session().queries().volumesAndNodes();
+        List<String> clusters = ops.scope().clusters(seen);
+        List<Snapshot> snapshots = ops.session().queries().snapshotsOfSets(isNamed ? Optional.of(clusters.get(0)) : Optional.empty());
         List<Snapshot> ofNamed = isNamed ? snapshots : List.of();
-        names().clusters(seen, clusters, Copies.newestIfCopy(ofNamed).isEmpty());
-        clusters.forEach(c -> names().mustHaveTrace(seen.withSnapshots(ofNamed), c));
+        ops.names().clusters(seen, clusters, Copies.newestIfCopy(ofNamed).isEmpty());
+        clusters.forEach(c -> ops.names().mustHaveTrace(seen.withSnapshots(ofNamed), c));
         Clusters index = new Clusters(seen.withSnapshots(snapshots));
-        Instant now = console().time().instant();
-        survey().checkClock(snapshots, now);
+        Instant now = ops.now();
+        ops.loader().checkClock(snapshots, now);
         Map<String, List<SnapshotSet>> sets = SnapshotSets.byCluster(snapshots);
         // A key that KMS does not tell of is taken for usable: nobody needs kms:DescribeKey to look at sets.
-        Set<String> unusable = new KeyStates(session().connection()).unusable(snapshots.stream().map(Snapshot::kmsKey).toList()).keySet();
+        Set<String> unusable = new KeyStates(ops.session().connection()).unusable(snapshots.stream().map(Snapshot::kmsKey).toList()).keySet();
         for (String name : new TreeSet<>(Stream.concat(clusters.stream(), sets.keySet().stream()).toList())) {
             judge(told(index, name), name, isNamed, sets.getOrDefault(name, List.of()), unusable, now);
         }
@@ -185,10 +183,10 @@ public final class VerifySnapshots extends OpsCommand {
         BackupCheck backups = checkBackups(index);
         ResetWatch resets = checkResets(backups);
         Outcome outcome = report(clusters.size());
-        SetMetrics.Run run = new SetMetrics.Run(isNamed ? Optional.of(clusters.get(0)) : Optional.empty(), now, report().dangers().size());
-        write(SetMetrics.of(session().connection().region(), judged, newestBackups, resets.results(), run));
+        SetMetrics.Run run = new SetMetrics.Run(isNamed ? Optional.of(clusters.get(0)) : Optional.empty(), now, ops.report().dangers().size());
+        write(SetMetrics.of(ops.session().connection().region(), judged, newestBackups, resets.results(), run));
         if (backups.hasFailed()) {
-            report().next(Launcher.readLine("runbooks/scheduled-backups.md", "S3 backups have stopped", console().env()));
+            ops.report().next(Launcher.readLine("runbooks/scheduled-backups.md", "S3 backups have stopped", ops.console().env()));
         }
         if (backups.hasFailed() || resets.hasFailed()) {
             return Outcome.STALE;
@@ -198,8 +196,8 @@ public final class VerifySnapshots extends OpsCommand {
 
     private BackupCheck checkBackups(Clusters index) {
         BackupCheck.Depth depth = inspection.isAsked() ? BackupCheck.Depth.CONTENTS : BackupCheck.Depth.LISTING;
-        BackupCheck backups = new BackupCheck(session().connection(), workplace(),
-                start.isAsked() ? BackupCheck.Depth.RESTORE_TEST : depth, Optional.ofNullable(maxBackupAge), report());
+        BackupCheck backups = new BackupCheck(ops.session().connection(), workplace(),
+                start.isAsked() ? BackupCheck.Depth.RESTORE_TEST : depth, Optional.ofNullable(maxBackupAge), ops.report());
         List<BackupStore> managed = new ArrayList<>();
         for (Freshness of : judged) {
             StoreContents contents = stored.get(of.cluster());
@@ -215,7 +213,7 @@ public final class VerifySnapshots extends OpsCommand {
     }
 
     private ResetWatch checkResets(BackupCheck backups) {
-        ResetWatch resets = new ResetWatch(backups, inspection, workplace(), report(), commands());
+        ResetWatch resets = new ResetWatch(backups, inspection, workplace(), ops.report(), ops.commands());
         for (Freshness of : judged) {
             if (inspection.isAsked() && of.etcd().equals(ClusterIdentity.ETCD)) {
                 resets.check(of, Optional.ofNullable(stored.get(of.cluster())).flatMap(store -> store.backupsOf(of.etcd())));
@@ -225,11 +223,11 @@ public final class VerifySnapshots extends OpsCommand {
     }
 
     private Clusters told(Clusters index, String cluster) {
-        if (stores.named(console().env()).isEmpty()) {
+        if (stores.named(ops.console().env()).isEmpty()) {
             return index;
         }
-        StoreContents contents = stores.look(session().connection(), console().env(), cluster, QuorumJudgement.etcds(index, cluster));
-        contents.problems().forEach(report()::add);
+        StoreContents contents = stores.look(ops.session().connection(), ops.console().env(), cluster, QuorumJudgement.etcds(index, cluster));
+        contents.problems().forEach(ops.report()::add);
         stored.put(cluster, contents);
         return contents.addTo(index);
     }
@@ -237,33 +235,33 @@ public final class VerifySnapshots extends OpsCommand {
     /** Starts real etcds from the set that counts. */
     private void prove(SnapshotSet set) {
         List<Snapshot> snapshots = set.parts().stream().map(SnapshotSet.Part::snapshot).toList();
-        Judged data = Judged.ofSet(set.etcd(), SnapshotReader.read(session().connection(), snapshots, false, Integer.MAX_VALUE, console()));
-        start.prove(new StartOptions.Asked(set.cluster(), set.set(), data), workplace(), report());
+        Judged data = Judged.ofSet(set.etcd(), SnapshotReader.read(ops.session().connection(), snapshots, false, Integer.MAX_VALUE, ops.console()));
+        start.prove(new StartOptions.Asked(set.cluster(), set.set(), data), workplace(), ops.report());
     }
 
     private Workplace workplace() {
-        return new Workplace((of, reading) -> SnapshotReader.open(session().connection(), of.resource(), console(), reading),
-                etcds.programs(console().env()), PrivateFolder.parent(console().env()), stop()::isAsked, this::say);
+        return new Workplace((of, reading) -> SnapshotReader.open(ops.session().connection(), of.resource(), ops.console(), reading),
+                etcds.programs(ops.console().env()), PrivateFolder.parent(ops.console().env()), ops.stop()::isAsked, ops::say);
     }
 
     /** Sets are judged by today's members. Where no volume shows these, the sets are judged only if the cluster was named. */
     private void judge(Clusters index, String name, boolean isNamed, List<SnapshotSet> sets, Set<String> unusable, Instant now) {
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
-        List<EtcdCluster> volumes = new ArrayList<>(QuorumJudgement.judge(index, name, scope().generation(), scope().etcds()));
+        List<EtcdCluster> volumes = new ArrayList<>(QuorumJudgement.judge(index, name, ops.scope().generation(), ops.scope().etcds()));
         // One that has no volume left may have been given up on purpose.
         volumes.removeIf(etcd -> etcd.claims().isEmpty() && !etcd.etcd().equals("main"));
         volumes.forEach(e -> members.put(e.etcd(), e.membersExpected()));
         if (volumes.stream().anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY)) {
-            report().next(commands().of("verify-quorum-volumes", "--cluster", name)); // comes before any further set
+            ops.report().next(ops.commands().of("verify-quorum-volumes", "--cluster", name)); // comes before any further set
         }
-        Set<String> removed = scope().etcds().isEmpty() ? RemovedEtcds.of(index, name, volumes, sets) : Set.of();
+        Set<String> removed = ops.scope().etcds().isEmpty() ? RemovedEtcds.of(index, name, volumes, sets) : Set.of();
         for (SnapshotSet set : sets) {
-            if (scope().etcds().isEmpty() || scope().etcds().contains(set.etcd())) {
+            if (ops.scope().etcds().isEmpty() || ops.scope().etcds().contains(set.etcd())) {
                 members.putIfAbsent(set.etcd(), List.of());
             }
         }
         members.keySet().removeAll(removed);
-        removed.forEach(etcd -> report().add(Problem.note(ProblemCode.CLUSTER_GONE, name, etcd + " of " + name
+        removed.forEach(etcd -> ops.report().add(Problem.note(ProblemCode.CLUSTER_GONE, name, etcd + " of " + name
                 + " counts as removed, because the spec, a tag or the latest copies say so. Its snapshot sets were skipped", "")));
         members.forEach((etcd, today) -> {
             List<SnapshotSet> all = sets.stream().filter(s -> s.etcd().equals(etcd)).toList();
@@ -274,7 +272,7 @@ public final class VerifySnapshots extends OpsCommand {
                     withoutVolumes.add(freshness);
                 }
             } else if (!all.isEmpty()) {
-                report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.NOTE, name, etcd + " of " + name + ": "
+                ops.report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.NOTE, name, etcd + " of " + name + ": "
                         + ProblemCode.CLUSTER_GONE.sentence(), ProblemCode.CLUSTER_GONE.remedy()));
             }
         });
@@ -289,43 +287,43 @@ public final class VerifySnapshots extends OpsCommand {
     }
 
     private void sayDangers(EtcdCluster etcd, Clusters index) {
-        VolumeDangers dangers = new VolumeDangers(index.facts(), commands(), report());
+        VolumeDangers dangers = new VolumeDangers(index.facts(), ops.commands(), ops.report());
         dangers.checkFailedSnapshots(etcd, index.records(etcd.cluster(), etcd.etcd()));
         freshnessOf(etcd).ifPresent(of -> dangers.checkForReset(etcd, of));
     }
 
     /** Stale copies may be the last backup of a cluster that runs elsewhere, so they need a newer copy and no pruning. */
     private void sayHowToCopy(String cluster, Snapshot copy) {
-        String here = session().connection().region();
-        List<Snapshot> withAllTags = session().queries().snapshots(List.of(copy.id()));
-        withAllTags.stream().flatMap(s -> Copies.sourceRegion(s).stream()).forEach(from -> report().next(
-                commands().inRegion(from, Optional.empty(), "copy-snapshots", "--cluster", cluster, "--to-region", here)));
+        String here = ops.session().connection().region();
+        List<Snapshot> withAllTags = ops.session().queries().snapshots(List.of(copy.id()));
+        withAllTags.stream().flatMap(s -> Copies.sourceRegion(s).stream()).forEach(from -> ops.report().next(
+                ops.commands().inRegion(from, Optional.empty(), "copy-snapshots", "--cluster", cluster, "--to-region", here)));
     }
 
     /** An etcd cluster or a whole cluster may be gone on purpose. Its sets get older for ever, and no new one can be taken. */
     private void sayHowToEnd(Clusters index, String cluster, List<String> left) {
-        boolean hasOthers = !left.isEmpty() || !scope().etcds().isEmpty() && index.names().contains(cluster);
+        boolean hasOthers = !left.isEmpty() || !ops.scope().etcds().isEmpty() && index.names().contains(cluster);
         if (!hasOthers) {
-            sayHowToEnd(cluster, "the cluster", commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster"));
+            sayHowToEnd(cluster, "the cluster", ops.commands().of("prune-snapshots", "--cluster", cluster, "--deleted-cluster"));
             return;
         }
         for (Freshness gone : withoutVolumes) {
             if (QuorumJudgement.REQUIRED_ETCDS.contains(gone.etcd()) || stored.containsKey(cluster) || index.isRemoved(cluster, gone.etcd())) {
-                report().add(Problem.warning(ProblemCode.CLUSTER_GONE, cluster, "no volumes remain for " + gone.etcd() + " of " + cluster,
+                ops.report().add(Problem.warning(ProblemCode.CLUSTER_GONE, cluster, "no volumes remain for " + gone.etcd() + " of " + cluster,
                         "run verify-quorum-volumes"));
-                report().next(commands().verify(cluster));
+                ops.report().next(ops.commands().verify(cluster));
             } else {
                 List<String> last = gone.all().get(0).snapshots().stream().map(Snapshot::id).toList();
                 sayHowToEnd(cluster, gone.etcd(), "aws ec2 create-tags --resources " + CommandWords.quoted(last) + " --tags Key="
-                        + OwnTags.STATE + ",Value=" + OwnTags.REMOVED + commands().awsOptions());
+                        + OwnTags.STATE + ",Value=" + OwnTags.REMOVED + ops.commands().awsOptions());
             }
         }
     }
 
     private void sayHowToEnd(String cluster, String what, String line) {
-        report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.WARNING, cluster, "snapshot sets of " + cluster
+        ops.report().add(new Problem(ProblemCode.CLUSTER_GONE.word(), Severity.WARNING, cluster, "snapshot sets of " + cluster
                 + " exist, but no volumes remain for " + what, "if you removed " + what + " intentionally: " + line));
-        report().next(line);
+        ops.report().next(line);
     }
 
     /** While a member has no volume, no new set is whole. kops update makes volumes, and does harm where no quorum serves. */
@@ -337,9 +335,9 @@ public final class VerifySnapshots extends OpsCommand {
         String who = String.join(" and ", missing.stream().map(CommandWords::quoted).toList());
         String hint = etcd.running(facts).size() < etcd.quorum()
                 ? "do not run kops update or kops reconcile until quorum is restored. Start with: "
-                        + commands().of("verify-quorum-volumes", "--cluster", etcd.cluster())
+                        + ops.commands().of("verify-quorum-volumes", "--cluster", etcd.cluster())
                 : "if you removed " + who + " intentionally, update the cluster spec; kops update cluster then rewrites the member list";
-        report().add(new Problem(Reason.Code.NO_VOLUME.word(), Severity.WARNING, etcd.etcd(), etcd.etcd() + " of "
+        ops.report().add(new Problem(Reason.Code.NO_VOLUME.word(), Severity.WARNING, etcd.etcd(), etcd.etcd() + " of "
                 + etcd.cluster() + ": new snapshot sets are incomplete, because there is no volume for " + who, hint));
     }
 
@@ -349,17 +347,17 @@ public final class VerifySnapshots extends OpsCommand {
 
     private Outcome report(int clusters) {
         List<SnapshotSet> counting = judged.stream().flatMap(f -> f.counts().stream()).toList();
-        report().sets().replace(judged.stream().flatMap(f -> Stream.concat(f.counts().stream(),
+        ops.report().sets().replace(judged.stream().flatMap(f -> Stream.concat(f.counts().stream(),
                 f.passed().stream().limit(Freshness.SHOWN).map(Freshness.Passed::set))).toList());
-        report().count("clusters", clusters);
-        report().count("etcd_clusters", judged.size());
-        report().count("fresh", judged.stream().filter(f -> f.stale().isEmpty()).count());
-        report().count("stale", judged.stream().filter(f -> f.stale().isPresent()).count());
-        SnapshotSets.byVerdict(judged.stream().flatMap(f -> f.all().stream()).toList()).forEach(report()::count);
-        judged.forEach(f -> report().add(f.problem()));
-        judged.forEach(f -> f.failures().forEach(report()::add));
+        ops.report().count("clusters", clusters);
+        ops.report().count("etcd_clusters", judged.size());
+        ops.report().count("fresh", judged.stream().filter(f -> f.stale().isEmpty()).count());
+        ops.report().count("stale", judged.stream().filter(f -> f.stale().isPresent()).count());
+        SnapshotSets.byVerdict(judged.stream().flatMap(f -> f.all().stream()).toList()).forEach(ops.report()::count);
+        judged.forEach(f -> ops.report().add(f.problem()));
+        judged.forEach(f -> f.failures().forEach(ops.report()::add));
         List<Problem> skewed = SetFindings.of(counting, false, Optional.ofNullable(maxSkew));
-        skewed.forEach(report()::add);
+        skewed.forEach(ops.report()::add);
         sayWhatToTake();
         return outcome(skewed.stream().anyMatch(p -> p.severity() == Severity.ERROR));
     }
@@ -374,7 +372,7 @@ public final class VerifySnapshots extends OpsCommand {
         }
         if (!toTake.isEmpty()) {
             List<String> named = toTake.size() == 1 ? List.of("--cluster", toTake.iterator().next()) : List.of();
-            report().next(commands().of(List.of("snapshot-all"), named));
+            ops.report().next(ops.commands().of(List.of("snapshot-all"), named));
         }
     }
 
@@ -395,7 +393,7 @@ public final class VerifySnapshots extends OpsCommand {
     private void write(String text) {
         try {
             if (metrics != null) {
-                new OutputFile(metrics).write(text, this::say);
+                new OutputFile(metrics).write(text, ops::say);
             }
         } catch (IOException e) {
             throw new Foreseen(Outcome.UNKNOWN, e.getClass().getSimpleName(), "cannot write the metrics to " + metrics + ": "
@@ -415,7 +413,7 @@ public final class VerifySnapshots extends OpsCommand {
             of.counts().ifPresentOrElse(s -> node.put("age_s", of.age().toSeconds()), () -> node.putNull("age_s"));
         }
         if (!stored.isEmpty()) {
-            new BackupView(newestBackups, report().startedAt()).fill(json.putArray("s3_backups"));
+            new BackupView(newestBackups, ops.report().startedAt()).fill(json.putArray("s3_backups"));
         }
         start.fill(json);
     }
@@ -423,10 +421,10 @@ public final class VerifySnapshots extends OpsCommand {
     @Override
     protected void details(PrintWriter out) {
         start.lines().forEach(out::println);
-        BackupView view = new BackupView(newestBackups, report().startedAt());
-        RowText text = new RowText(out, console().hasColour(), console().width());
+        BackupView view = new BackupView(newestBackups, ops.report().startedAt());
+        RowText text = new RowText(out, ops.console().hasColour(), ops.console().width());
         for (String name : view.clusters()) {
-            if (report().clusters().size() > 1) {
+            if (ops.report().clusters().size() > 1) {
                 text.print(new Rows("", List.of(Row.prose("Cluster " + CommandWords.quoted(name)))));
             }
             text.print(view.table(name));

@@ -38,6 +38,10 @@ public final class AwsOptions {
     @Option(names = "--debug", description = "log each AWS request to stderr: action, status, duration and request ID")
     private boolean isDebug;
 
+    /** {@link ReportingCommand} answers it. */
+    @Option(names = "--iam-policy", description = "print a least-privilege IAM policy for the command and exit")
+    private boolean printsPolicy;
+
     /** The region in use, if the AWS CLI would choose another one from the same settings. */
     private Optional<String> disputedRegion = Optional.empty();
 

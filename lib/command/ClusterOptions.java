@@ -6,13 +6,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-
-/** The options that say which cluster and which of its etcd clusters are meant. */
+/** The options that say which cluster and which of its etcd clusters are meant, and in which AWS account. */
 public abstract class ClusterOptions {
     /** The variable that kops itself reads. */
     private static final String KOPS_CLUSTER_NAME = "KOPS_CLUSTER_NAME";
+
+    @Mixin
+    private AwsOptions aws;
+
+    /** Those that a command declares. Empty if it does not use AWS. */
+    static Optional<ClusterOptions> of(CommandSpec command) {
+        return command.mixins().values().stream().map(CommandSpec::userObject).filter(ClusterOptions.class::isInstance)
+                .map(ClusterOptions.class::cast).findFirst();
+    }
+
+    final AwsOptions aws() {
+        return aws;
+    }
 
     abstract Optional<String> option();
 

@@ -19,6 +19,8 @@ import cluster.ValueForms;
 import cluster.Volume;
 import cluster.VolumeHealth;
 
+import command.Context.Scope;
+
 import ec2.ClusterSearch;
 
 import report.Foreseen;

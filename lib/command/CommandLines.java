@@ -2,17 +2,32 @@ package command;
 
 import cluster.CommandWords;
 
+import picocli.CommandLine.Option;
+
 import report.Launcher;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Builds commands for the operator to paste. They target the same AWS account as this run. */
 public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation invocation) {
-    public static final String FAILED = "--failed";
+    private static final String FAILED = "--failed";
+
+    /** Declares the option that names failed volumes, which printed commands repeat. */
+    public static final class FailedVolumes {
+        @Option(
+                names = FAILED,
+                paramLabel = "VOLUME",
+                converter = TextForm.VolumeId.class,
+                description =
+                        "treat this volume as failed, and its data as lost (not verified); repeatable")
+        private Set<String> ids = new LinkedHashSet<>();
+    }
 
     /** They repeat the option, so that the next command plans with the same facts. */
     private static final List<String> WITH_FAILED =

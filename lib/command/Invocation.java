@@ -10,6 +10,7 @@ import report.TerminalText;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ public final class Invocation {
     private final CommandSpec spec;
     private final String[] arguments;
     private final Map<String, String> env;
+    private final Map<String, String> corrections = new HashMap<>();
 
     Invocation(CommandSpec spec, String[] arguments, Map<String, String> env) {
         this.spec = spec;
@@ -56,6 +58,10 @@ public final class Invocation {
         return given;
     }
 
+    public boolean has(String option) {
+        return given().containsKey(option);
+    }
+
     /** The typed options that protect snapshots. A command that prints itself must keep them. */
     public List<String> safetyOptions() {
         List<String> words = new ArrayList<>();
@@ -71,17 +77,19 @@ public final class Invocation {
 
     /** Whether the command has this option, and the command line does not use it. */
     boolean omits(String option) {
-        return spec.findOption(option) != null && !given().containsKey(option);
+        return spec.findOption(option) != null && !has(option);
     }
 
-    private static List<String> texts(Object value) {
+    private List<String> texts(Object value) {
         return (value instanceof Collection<?> all ? all.stream() : Stream.of(value))
                 .map(String::valueOf)
+                .map(text -> corrections.getOrDefault(text, text))
                 .toList();
     }
 
     /** Corrects a typed name, so that commands printed from now on use the right one. */
     public void replace(String typed, String name) {
+        corrections.put(typed, name);
         for (int n = 0; n < arguments.length; n++) {
             String option = arguments[n].replaceFirst("(?s)^(--[a-z-]+=).*", "$1");
             arguments[n] =

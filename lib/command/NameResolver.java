@@ -4,6 +4,7 @@ import aws.AwsSettings;
 
 import cluster.Characters;
 import cluster.Clusters;
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Instance;
@@ -13,6 +14,9 @@ import cluster.QuorumJudgement;
 import cluster.Reason;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Volume;
+
+import command.Context.Scope;
 
 import report.Foreseen;
 import report.Outcome;
@@ -168,11 +172,25 @@ public final class NameResolver {
         }
     }
 
-    /** Resolves a member of the selected etcd cluster. Returns null if none was typed. */
-    public String member(String typed, Facts facts, String cluster) {
-        if (typed == null) {
-            return null;
+    /** Refuses a volume that EC2 has not returned, and names the cluster's own. */
+    public void mustSeeVolume(String typed, Facts facts, String cluster) {
+        if (facts.volume(typed).isPresent()) {
+            return;
         }
+        Names volumes =
+                new Names(new Clusters(facts).volumes(cluster).stream().map(Volume::id).toList());
+        String what = "the volume was not found in this region";
+        String hint =
+                "etcd volumes of "
+                        + CommandWords.quoted(cluster)
+                        + ": "
+                        + volumes.nearestInWords(typed);
+        Problem problem = Problem.error(ProblemCode.VOLUME_UNSEEN, typed, what, hint);
+        throw refuse.apply(List.of(problem), commands.verify(cluster)).leavingDecision();
+    }
+
+    /** Resolves a member of the selected etcd cluster. */
+    public String member(String typed, Facts facts, String cluster) {
         List<EtcdCluster> judged =
                 QuorumJudgement.judge(facts, cluster, scope.generation(), scope.etcds());
         return meant(typed, judged.stream().flatMap(e -> e.membersExpected().stream()).toList());

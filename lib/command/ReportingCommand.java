@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +24,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import aws.AwsFailure;
+import aws.Connection;
 import cluster.CommandWords;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -33,7 +34,6 @@ import process.Daemon;
 import process.Stop;
 import report.Console;
 import report.Foreseen;
-import report.HelpFooter;
 import report.HelpLayout;
 import report.Launcher;
 import report.Outcome;
@@ -44,8 +44,8 @@ import report.RowText;
 import report.TerminalText;
 
 /**
- * The run of every command: parse, work, print one report, end with its code. A command only finds, decides and fills the
- * report. A command throws whatever goes wrong; only this class turns that into lines and codes.
+ * The base class of every command that writes a report. It parses the command line, hands the command a {@link Context}, prints the
+ * report and exits. A command throws whatever goes wrong; only this class turns that into messages and exit codes.
  */
 @Command(
         mixinStandardHelpOptions = true,
@@ -81,6 +81,7 @@ public abstract class ReportingCommand {
     private CommandSpec spec;
 
     private Stop stop = new Stop();
+    private Optional<AwsSession> outer = Optional.empty();
     private final CountDownLatch ended = new CountDownLatch(1);
     private Console console;
     private Report report;
@@ -88,25 +89,16 @@ public abstract class ReportingCommand {
     private boolean isSaid;
     private Invocation invocation;
 
-    /** Finds, decides, fills the report; returns how the command ended. Throws {@link Foreseen} when it cannot go on. */
-    protected abstract Outcome work();
+    /** The command's procedure. It fills the report, and throws {@link Foreseen} if it cannot go on. */
+    protected abstract Outcome run(Context ops);
 
-    /** The variables of the environment, as whoever set them means them. */
-    protected Map<String, String> meant(Map<String, String> env) {
-        return env;
-    }
-
-    /** Throws {@link #wrongUsage} when options do not fit together. Nothing is begun yet. */
-    protected void checkUsage() {
+    /** Throws {@link Context#wrongUsage} if options do not fit together. It must not call AWS. */
+    protected void checkUsage(Context ops) {
     }
 
     /** Loads what the run will need, while the command line is parsed. */
     protected void warmUp(String[] args) {
-    }
-
-    /** The foreseen failure that another exception stands for; empty for a bug. */
-    protected Optional<Foreseen> foreseen(RuntimeException failure) {
-        return Optional.empty();
+        Connection.warmUp(AwsOptions.endpointIn(args).or(() -> Connection.endpointOf(System.getenv())));
     }
 
     /** Adds the fields that only this command's report has. */
@@ -129,17 +121,13 @@ public abstract class ReportingCommand {
     }
 
     /** The report as one HTML page. A command with {@link PageOptions} overrides it. */
-    protected String page() {
-        throw new UnsupportedOperationException(name() + " has no HTML report");
+    protected String page(Report finished) {
+        throw new UnsupportedOperationException(spec.name() + " has no HTML report");
     }
 
     /** Answers a question about the command itself, such as a list of names. If it did, there is no work and no report. */
     protected boolean answers(PrintStream out) {
         return false;
-    }
-
-    protected final ParameterException wrongUsage(String message) {
-        return new ParameterException(spec.commandLine(), message);
     }
 
     protected final boolean isVerbose() {
@@ -148,52 +136,6 @@ public abstract class ReportingCommand {
 
     protected final boolean showsTable() {
         return output == null ? console.outIsTerminal() : output == Output.table;
-    }
-
-    protected final Console console() {
-        return console;
-    }
-
-    protected final Report report() {
-        return report;
-    }
-
-    protected final Stop stop() {
-        return stop;
-    }
-
-    protected final String name() {
-        return spec.name();
-    }
-
-    protected final Invocation invocation() {
-        return invocation;
-    }
-
-    /** How the user started this command. */
-    protected final Launcher launcher() {
-        return Launcher.of(console.env());
-    }
-
-    /** A step that has become true. */
-    protected final void say(String step) {
-        console.progress(step);
-    }
-
-    /** The same for refusals whose hint is a whole command. */
-    protected final Foreseen refuse(List<Problem> refusals) {
-        return refuse(refusals, refusals.get(0).hint());
-    }
-
-    /** Reports every refusal; the first one is the error. */
-    protected final Foreseen refuse(List<Problem> refusals, String tryCommand) {
-        List<Problem> problems = refusals.stream().distinct().toList();
-        problems.forEach(report::add);
-        int more = problems.size() - 1;
-        Problem first = problems.get(0);
-        return new Foreseen(Outcome.REFUSED, first, "refused" + (first.resource().isEmpty() ? "" : " on " + first.resource())
-                + ": " + first.code() + ": " + first.summary() + (more == 0 ? "" : " (" + more + " more in the report)"),
-                tryCommand);
     }
 
     /** Runs as a process: Ctrl-C still prints the report, and the process ends with the command's code. */
@@ -234,40 +176,34 @@ public abstract class ReportingCommand {
         }
     }
 
-    /** Runs as a step of another command, whose Ctrl-C stops this one too. */
-    public final Report runWithin(Stop outer, List<String> args, Console around) {
-        stop = outer;
+    /** Runs as a step of another command, with its sign-in, its Ctrl-C and what it has found. */
+    public final Report runWithin(AwsSession shared, List<String> args, Console around) {
+        outer = Optional.of(shared);
+        stop = shared.connection().stop();
         run(args.toArray(String[]::new), around);
-        return Objects.requireNonNull(report, () -> "wrong usage of " + name() + ": " + args);
+        return Objects.requireNonNull(report, () -> "wrong usage of " + spec.name() + ": " + args);
     }
 
     public final int run(String[] typed, Console around) {
-        console = around.with(meant(around.env()));
         CommandLine line = new CommandLine(this).setExpandAtFiles(false);
+        console = ClusterOptions.of(spec).isPresent() ? around.with(TextForm.TypedVariables.meant(around.env())) : around;
         String[] args = Typed.Words.meant(line.getCommandSpec(), typed);
         stop.goBy(Clock.of(console.time()));
         invocation = new Invocation(spec, args, console.env());
         try {
             line.parseArgs(args);
             console = isQuiet ? console.quiet() : console;
-            boolean answered = true;
-            if (line.isUsageHelpRequested()) {
-                console.out().print(launcher().inWords(HelpFooter.installIn(HelpLayout.installIn(line)).getUsageMessage()));
-            } else if (line.isVersionHelpRequested()) {
-                line.printVersionHelp(console.out());
-            } else {
-                answered = answers(console.out());
-            }
-            if (answered) {
+            Context ops = new Context(spec, invocation, console, stop, outer);
+            if (answersAboutItself(line, ops)) {
                 return console.ended(0, invocation.again(List.of(args)));
             }
-            checkFiles();
-            checkUsage();
-            return runParsed();
+            checkFiles(ops);
+            checkUsage(ops);
+            return runParsed(ops);
         } catch (ParameterException e) {
             Optional<String> planning = invocation.insteadOfDryRun();
             if (planning.isPresent()) {
-                console.error(name() + " has no --dry-run, because planning is the default", planning.get());
+                console.error(spec.name() + " has no --dry-run, because planning is the default", planning.get());
                 return Outcome.USAGE;
             }
             String message = e.getMessage();
@@ -284,19 +220,35 @@ public abstract class ReportingCommand {
         }
     }
 
-    private int runParsed() {
-        report = new Report(spec.name(), console.time());
+    private boolean answersAboutItself(CommandLine line, Context ops) {
+        if (line.isUsageHelpRequested()) {
+            console.out().print(Launcher.of(console.env()).inWords(HelpLayout.installIn(line).getUsageMessage()));
+        } else if (line.isVersionHelpRequested()) {
+            line.printVersionHelp(console.out());
+        } else if (invocation.has("--iam-policy")) {
+            checkUsage(ops);
+            console.out().println(json(ops.iamPolicy()));
+        } else {
+            return answers(console.out());
+        }
+        return true;
+    }
+
+    private int runParsed(Context ops) {
+        report = ops.report();
         Outcome outcome;
         try {
-            outcome = work();
+            outcome = run(ops);
         } catch (Foreseen foreseen) {
             outcome = fail(foreseen);
-        } catch (RuntimeException failure) {
-            outcome = foreseen(failure).map(this::fail).orElseGet(() -> {
-                report.add(Problem.error(ProblemCode.BUG, "", failure.toString()));
-                failure.printStackTrace(console.err());
-                return Outcome.CRASHED;
-            });
+        } catch (AwsFailure failure) {
+            outcome = fail(ops.awsErrors().explain(failure));
+        } catch (ParameterException usage) {
+            throw usage; // Some usage errors only show once AWS has answered.
+        } catch (RuntimeException bug) {
+            report.add(Problem.error(ProblemCode.BUG, "", bug.toString()));
+            bug.printStackTrace(console.err());
+            outcome = Outcome.CRASHED;
         }
         return print(stop.isAsked() ? Outcome.INTERRUPTED : outcome).exitCode();
     }
@@ -337,7 +289,7 @@ public abstract class ReportingCommand {
                     kept ? "cat " + CommandWords.quoted(file.get().toString()) : lookAgain());
         }
         Optional<OutputFile> page = pageFile();
-        written &= unread.isEmpty() & (page.isEmpty() || write(page.get(), "the HTML report", page()));
+        written &= unread.isEmpty() & (page.isEmpty() || write(page.get(), "the HTML report", page(report)));
         return written || outcome.exitCode() != 0 ? outcome : Outcome.UNKNOWN;
     }
 
@@ -364,7 +316,7 @@ public abstract class ReportingCommand {
     }
 
     /** @param tree of maps, lists and plain values */
-    protected static String json(Object tree) {
+    private static String json(Object tree) {
         try {
             return TerminalText.lines(new ObjectMapper().writer(pretty()).writeValueAsString(tree));
         } catch (IOException e) {
@@ -377,12 +329,12 @@ public abstract class ReportingCommand {
         return new DefaultPrettyPrinter().withObjectIndenter(indent).withArrayIndenter(indent);
     }
 
-    private void checkFiles() {
+    private void checkFiles(Context ops) {
         Optional<OutputFile> page = pageFile();
-        check("--report", reportFile());
-        check("--page", page);
+        check(ops, "--report", reportFile());
+        check(ops, "--page", page);
         if (page.isPresent() && reportFile().filter(page.get()::isSame).isPresent()) {
-            throw wrongUsage("--page " + page.get() + ": --report names the same file");
+            throw ops.wrongUsage("--page " + page.get() + ": --report names the same file");
         }
     }
 
@@ -394,15 +346,15 @@ public abstract class ReportingCommand {
         return Optional.ofNullable(spec.findOption("--page")).map(ArgSpec::<Path>getValue).map(OutputFile::new);
     }
 
-    private void check(String option, Optional<OutputFile> file) {
+    private void check(Context ops, String option, Optional<OutputFile> file) {
         if (file.isPresent() && !file.get().isWritable()) {
-            throw wrongUsage(option + " " + file.get() + ": not a writable file");
+            throw ops.wrongUsage(option + " " + file.get() + ": not a writable file");
         }
     }
 
     private boolean write(OutputFile file, String what, String text) {
         try {
-            file.write(text, this::say);
+            file.write(text, console::progress);
             return true;
         } catch (IOException e) {
             console.error("cannot write " + what + " to " + file + ": " + e.getMessage()

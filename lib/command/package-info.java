@@ -5,13 +5,12 @@
 //SOURCES ClusterState.java
 //SOURCES ClusterStateLoader.java
 //SOURCES CommandLines.java
+//SOURCES Context.java
 //SOURCES Invocation.java
 //SOURCES NameResolver.java
 //SOURCES Names.java
-//SOURCES OpsCommand.java
 //SOURCES OutputFile.java
 //SOURCES ReportingCommand.java
-//SOURCES Scope.java
 //SOURCES TextForm.java
 //SOURCES Typed.java
 //DEPS info.picocli:picocli:4.7.7
@@ -20,7 +19,6 @@
 //DEPS com.fasterxml.jackson.core:jackson-annotations:2.23
 
 /**
- * What commands share: their options, typed input, error handling, how a plan is shown and carried out, and what AWS's failures
- * mean to the operator.
+ * What commands share: their base class and context, options, typed input, and what AWS's failures mean to the operator.
  */
 package command;

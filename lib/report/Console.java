@@ -196,7 +196,7 @@ public record Console(
             error(wrong.getMessage().lines().findFirst().orElse("invalid usage"), name + " --help");
             return Outcome.USAGE;
         });
-        int code = HelpFooter.installIn(command).execute(args);
+        int code = command.execute(args);
         out.print(launcher.inWords(help.toString()));
         return ended(code, name + " " + CommandWords.quoted(List.of(args)));
     }

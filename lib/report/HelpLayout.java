@@ -15,6 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,8 @@ public final class HelpLayout {
     private static final String SEE_ALSO =
             "%nSee docs/report.md for the JSON report and docs/codes.md for the codes.%n";
 
+    private static final String EXAMPLE = "  ./jbang ";
+
     private HelpLayout() {}
 
     /** Applies the layout to the command, and returns the command. */
@@ -63,6 +66,7 @@ public final class HelpLayout {
                 .parameterListHeading("%nArguments:%n")
                 .exitCodeListHeading("%nExit codes:%n");
         command.getHelpSectionMap().put(SECTION_KEY_OPTION_LIST, HelpLayout::options);
+        command.getHelpSectionMap().put(SECTION_KEY_FOOTER, HelpLayout::footer);
         command.getHelpSectionMap()
                 .put(
                         SEE_ALSO_KEY,
@@ -80,6 +84,20 @@ public final class HelpLayout {
                         SECTION_KEY_EXIT_CODE_LIST_HEADING,
                         SECTION_KEY_EXIT_CODE_LIST,
                         SEE_ALSO_KEY));
+    }
+
+    /** Unlike picocli's footer, it does not wrap the examples, so that they can be pasted. */
+    private static String footer(Help help) {
+        UsageMessageSpec usage = help.commandSpec().usageMessage();
+        StringBuilder footer = new StringBuilder();
+        for (String line : usage.footer()) {
+            if (line.startsWith(EXAMPLE)) {
+                footer.append(line).append(System.lineSeparator());
+            } else {
+                Help.join(help.ansi(), usage.width(), false, new String[] {line}, footer);
+            }
+        }
+        return footer.toString();
     }
 
     private static boolean hasReport(CommandSpec command) {

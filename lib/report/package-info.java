@@ -3,7 +3,6 @@
 //SOURCES Console.java
 //SOURCES ExpectedProblems.java
 //SOURCES Foreseen.java
-//SOURCES HelpFooter.java
 //SOURCES HelpLayout.java
 //SOURCES Launcher.java
 //SOURCES NextRows.java

@@ -5,7 +5,8 @@
 //SOURCES CopyList.java
 //SOURCES Differences.java
 //SOURCES ExportChoice.java
-//SOURCES ExportingCommand.java
+//SOURCES ExportOptions.java
+//SOURCES Exporter.java
 //SOURCES FoundCopy.java
 //SOURCES NamedBackups.java
 //SOURCES StoreWriter.java

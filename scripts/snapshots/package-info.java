@@ -1,4 +1,6 @@
+//SOURCES ClusterSnapshots.java
+//SOURCES SnapshotRun.java
 //SOURCES SnapshotTaker.java
 
-/** Takes the snapshots of a snapshot set, for snapshot-all. */
+/** The steps of snapshot-all. */
 package scripts.snapshots;

@@ -25,7 +25,7 @@ import change.ChangeMaker;
 import ec2.Ec2Writer;
 import ec2.LabelFallback;
 import change.Lookout;
-import repair.TagChanger;
+import change.TagChanger;
 
 /**
  * Makes the changes of a restore: tags, and volumes, for which it waits until they can be used. The client token is made from the restore's name and the member. So the

@@ -1,5 +1,11 @@
 //SOURCES CreatedVolumes.java
+//SOURCES RestoreFollowUp.java
+//SOURCES RestorePlanner.java
+//SOURCES RestoreRun.java
+//SOURCES RestoreValues.java
+//SOURCES RollbackRun.java
+//SOURCES VolumeChanges.java
 //SOURCES VolumeMaker.java
 
-/** Creates volumes from snapshots, for restore-volume. */
+/** The steps of restore-volume. fix-tags applies its plans with {@code VolumeChanges} too. */
 package scripts.volumes;

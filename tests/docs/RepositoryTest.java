@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import cluster.PlannedChange;
+import command.ReportingCommand;
 import report.Outcome;
 import scripts.ListSnapshots;
 import sets.SnapshotSet;
@@ -56,7 +57,6 @@ public class RepositoryTest {
             "lib/sets", List.of("java.", "cluster."),
             "lib/inventory", List.of("java.", "cluster.", "sets."),
             "lib/restore", List.of("java.", "cluster.", "sets."),
-            "lib/steps", List.of("java.", "cluster.", "sets.", "restore."),
             "lib/process", List.of("java."),
             "lib/etcd", List.of("java.", "javax.net.", "process.", "com.fasterxml.jackson."),
             "lib/report", List.of("java.", "cluster.", "sets.", "process.", "picocli.", "com.fasterxml.jackson."),
@@ -73,15 +73,18 @@ public class RepositoryTest {
             "lib/restoretest", List.of("java.", "cluster.", "report.", "image.", "etcd.", "data.", "picocli.", "com.fasterxml.jackson."),
             "lib/command", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "picocli.",
                     "store.", "com.fasterxml.jackson."),
+            "lib/steps", List.of("java.", "cluster.", "sets.", "restore.", "report.", "command."),
             "lib/change", List.of("java.", "cluster.", "process.", "report.", "aws.", "ec2.", "command.", "picocli."),
-            "lib/guide", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "report.", "command.", "picocli."),
-            "lib/repair", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "report.", "html.", "aws.", "ec2.", "change.", "guide."),
             "scripts/copies", List.of("java.", "change.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
             "scripts/retention", List.of("java.", "cluster.", "sets.", "inventory.", "process.", "report.", "aws.", "ec2.",
                     "command.", "change.", "picocli.", "com.fasterxml.jackson."),
             "scripts/listing", List.of("java.", "inventory.", "cluster.", "sets.", "report.", "store.", "com.fasterxml.jackson."),
-            "scripts/snapshots", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
-            "scripts/volumes", List.of("java.", "change.", "repair.", "cluster.", "restore.", "process.", "report.", "aws.", "ec2."),
+            "scripts/snapshots", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "store.", "command."),
+            "scripts/quorum", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "store.", "image.",
+                    "command."),
+            "scripts/tags", List.of("java.", "cluster.", "restore.", "report.", "command.", "change.", "com.fasterxml.jackson."),
+            "scripts/volumes", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.", "store.",
+                    "image.", "command.", "change.", "picocli."),
             "scripts/recovery/state", List.of("java.", "com.google.protobuf.", "restore.", "cluster.", "sets.", "store.", "report.", "image.", "com.fasterxml.jackson."),
             // The audit checks a choice, so it must not know the steps or the plan.
             "scripts/recovery/audit", List.of("java.", "cluster.", "restore.RolledBackData", "store.", "scripts.recovery.state."),
@@ -95,7 +98,7 @@ public class RepositoryTest {
             "scripts/recovery/run", List.of("java.", "image.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.",
                     "store.", "scripts.recovery.state.", "scripts.recovery.audit.", "scripts.recovery.plan.", "scripts.recovery.nodes.",
                     "scripts.recovery.observe."),
-            "scripts/recovery/view", List.of("java.", "cluster.", "sets.", "restore.", "report.", "aws.", "store.", "command.", "guide.",
+            "scripts/recovery/view", List.of("java.", "cluster.", "sets.", "restore.", "report.", "aws.", "store.", "command.", "steps.RecoverySteps",
                     "com.fasterxml.jackson.",
                     "scripts.recovery.state.", "scripts.recovery.audit.", "scripts.recovery.plan.", "scripts.recovery.nodes.", "scripts.recovery.observe.",
                     "scripts.recovery.run."),
@@ -255,13 +258,35 @@ public class RepositoryTest {
     @ParameterizedTest
     @CsvSource({
         "SnapshotAll, scripts/snapshots",
-        "VerifyQuorumVolumes, lib/image lib/restore lib/steps lib/guide lib/html",
-        "FixTags, lib/image lib/restore lib/steps lib/guide lib/html lib/change lib/repair",
-        "RestoreVolume, lib/image lib/restore lib/steps lib/guide lib/html lib/change lib/repair scripts/volumes"})
+        "VerifyQuorumVolumes, lib/image lib/restore lib/steps lib/html scripts/quorum",
+        "FixTags, lib/image lib/restore lib/steps lib/html lib/change scripts/volumes scripts/tags",
+        "RestoreVolume, lib/image lib/restore lib/steps lib/html lib/change scripts/volumes"})
     void a_main_script_reaches_only_the_shared_packages_and_its_own(String script, String own) {
         Set<String> allowed = new TreeSet<>(SHARED);
         allowed.addAll(List.of(own.split(" ")));
         assertEquals(allowed, packagesOf(ROOT.resolve("scripts/" + script + ".java")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SnapshotAll, 220", "VerifyQuorumVolumes, 220", "FixTags, 220", "RestoreVolume, 280"})
+    void a_main_script_is_short_and_its_procedure_fits_on_a_screen(String script, int limit) {
+        List<String> lines = read(ROOT.resolve("scripts/" + script + ".java")).lines().toList();
+        assertTrue(lines.size() <= limit, lines.size() + " lines");
+        List<String> procedure = lines.subList(lines.indexOf("    protected Outcome run(Context ops) {"), lines.size());
+        assertTrue(procedure.indexOf("    }") < 30, procedure.indexOf("    }") + " lines in the procedure");
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void a_command_has_one_base_class(Class<?> type) {
+        assertEquals(ReportingCommand.class, type.getSuperclass());
+    }
+
+    @Test
+    void steps_are_planned_without_the_report_or_the_command_line() {
+        assertEquals(List.of("RecoverySteps.java"), javaFiles("lib/steps").stream()
+                .filter(file -> !all("^import (report|command)\\.", read(file)).isEmpty())
+                .map(file -> file.getFileName().toString()).toList());
     }
 
     /** JBang fetches them one by one. */
@@ -347,7 +372,7 @@ public class RepositoryTest {
                 "\"((?:No|Garbled|Not|Changed)[A-Z]\\w+)\"");
         List<String> decided = List.of("(?:refuse|unproven|Proof|tag|change)\\([^;]*?\"([A-Z]+_[A-Z_]+)\"");
         List<String> words = new ArrayList<>(Stream.concat(
-                words(said, "lib/command", "lib/change", "lib/guide", "lib/repair", "lib/report", "lib/aws", "lib/ec2",
+                words(said, "lib/command", "lib/change", "lib/steps", "lib/report", "lib/aws", "lib/ec2",
                         REHEARSAL + "gameday", "scripts"),
                 words(decided, "lib/restore")).distinct().sorted().toList());
         Stream.of(Verdict.values()).map(Verdict::word).forEach(words::add);

@@ -74,7 +74,7 @@ final class Commands {
     private int left;
     private boolean isAnyRefuted;
 
-    /** The refusals if the second stage plans again midway, as PlannedCommand does. */
+    /** The refusals if the second stage plans again midway, as StepGuard does. */
     private Supplier<List<Problem>> replan = List::of;
 
     /**

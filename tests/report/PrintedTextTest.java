@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Command;
 import practice.Cloud;
 import practice.Worlds;
+import command.Context;
 import command.ReportingCommand;
 import support.Harness;
 import support.Processes;
@@ -144,7 +145,7 @@ class PrintedTextTest {
     @Command(name = "broken")
     private static final class Broken extends ReportingCommand {
         @Override
-        protected Outcome work() {
+        protected Outcome run(Context ops) {
             throw new IllegalStateException(EVIL + " http://user:" + SECRET + "@host", new IllegalStateException(EVIL));
         }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import command.Context;
 import command.ReportingCommand;
 
 import html.JudgementPage;
@@ -49,9 +50,9 @@ class ReportViewsTest {
         }
 
         @Override
-        protected Outcome work() {
-            found.accept(report());
-            page = JudgementPage.of(report()).html();
+        protected Outcome run(Context ops) {
+            found.accept(ops.report());
+            page = JudgementPage.of(ops.report()).html();
             return Outcome.LOST;
         }
     }

@@ -25,7 +25,7 @@ import aws.Connection;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 import change.Lookout;
-import repair.TagChanger;
+import change.TagChanger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

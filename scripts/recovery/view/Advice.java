@@ -11,8 +11,6 @@ import cluster.Restores;
 import command.AwsErrors;
 import command.CommandLines;
 
-import guide.RecoverySteps;
-
 import report.Console;
 import report.Foreseen;
 import report.Launcher;
@@ -43,6 +41,8 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.VolumeUsers;
 
 import sets.RecoveryPoint;
+
+import steps.RecoverySteps;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -12,8 +12,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.CommandLines;
 
-import guide.RecoverySteps;
-
 import report.Report;
 
 import scripts.recovery.observe.Workers;
@@ -36,6 +34,8 @@ import scripts.recovery.state.RecoveryRecord.Status;
 import scripts.recovery.state.Salvage;
 
 import sets.RecoveryPoint;
+
+import steps.RecoverySteps;
 
 import store.BackupStore;
 

@@ -13,18 +13,14 @@ import cluster.ProblemCode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import command.OpsCommand;
+import command.Context;
 
-import data.EtcdPrograms.EtcdOptions;
 import data.Workplace;
 
 import etcd.PrivateFolder;
 
 import image.Flaw;
 import image.Inspected;
-
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 import report.Foreseen;
 import report.Outcome;
@@ -34,7 +30,6 @@ import scripts.export.ExportChoice.Chosen;
 
 import store.BackupFiles;
 import store.BackupStore;
-import store.BackupStores;
 import store.StoreContents;
 
 import java.io.IOException;
@@ -52,48 +47,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A command that reads copies of members' data, and with --export makes backups of the newest that
+ * Finds a cluster's S3 backups, and with --export writes the newest data as a backup that
  * etcd-manager restores.
  */
-public abstract class ExportingCommand extends OpsCommand implements Workplace.ImageSource {
+public final class Exporter {
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private static final List<String> KNOWN_ETCDS = List.of("main", "events", "cilium", "leases");
 
-    @Option(
-            names = "--export",
-            paramLabel = "WHERE",
-            description =
-                    "export the newest data as an etcd-manager backup, with every Secret: to a"
-                            + " directory, which is written at once, or with --yes to the cluster's backup store (s3://...)")
-    private String where;
-
-    @Option(
-            names = "--token",
-            paramLabel = "TOKEN",
-            description =
-                    "with --export, use this subdirectory of data or data-trashcan if the volumes"
-                            + " contain data from several clusters")
-    private String token;
-
-    @Option(
-            names = "--accept-foreign-store",
-            description =
-                    "allow the export, which contains every Secret, to go to a bucket that the"
-                            + " cluster spec does not name")
-    private boolean mayBeForeign;
-
-    @Mixin private PlanOptions plan;
-
-    @Mixin private BackupStores stores;
-
-    @Mixin private EtcdOptions etcds;
-
+    private final Context ops;
+    private final ExportOptions options;
+    private final Workplace.ImageSource images;
+    private final Supplier<String> cluster;
     private final List<Exported> exports = new ArrayList<>();
     private final Set<String> loggedBackups = new HashSet<>();
 
@@ -103,70 +74,44 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     /** Empty in an export from files to a folder, which makes no AWS calls. */
     private Optional<StoreContents> stateStore = Optional.empty();
 
-    /** The cluster whose backup stores are looked at. */
-    protected abstract String exportedCluster();
-
-    protected final boolean isExporting() {
-        return where != null;
-    }
-
-    /** Whether AWS is asked, also where the images lie in files. */
-    protected final boolean isToS3() {
-        return isExporting() && where.startsWith("s3://");
-    }
-
     /**
-     * @param readsLogs whether a log is read also without --export
+     * @param cluster whose backup stores are read. Its name may be known only from the snapshots.
      */
-    protected final void checkExport(boolean readsLogs) {
-        etcds.wrongUsage()
-                .ifPresent(
-                        why -> {
-                            throw wrongUsage(why);
-                        });
-        if (!isExporting()) {
-            boolean isAlone =
-                    token != null
-                            || etcds.isGiven() && !readsLogs
-                            || mayBeForeign
-                            || plan.isYes()
-                            || plan.isNamed();
-            if (isAlone) {
-                throw wrongUsage(
-                        "these options require --export, which sets where to write the backup");
-            }
-        } else if (where.isBlank()) {
-            throw wrongUsage("--export requires a directory or s3://BUCKET");
-        } else if (!isToS3() && (plan.isYes() || plan.isNamed())) {
-            throw wrongUsage(
-                    "--yes and --plan apply only to --export s3://..., which writes to AWS");
-        }
+    public Exporter(
+            Context ops,
+            ExportOptions options,
+            Workplace.ImageSource images,
+            Supplier<String> cluster) {
+        this.ops = ops;
+        this.options = options;
+        this.images = images;
+        this.cluster = cluster;
     }
 
     private Path temporary() {
-        return PrivateFolder.parent(console().env());
+        return PrivateFolder.parent(ops.console().env());
     }
 
-    protected final Workplace here() {
+    public Workplace here() {
         return new Workplace(
-                this,
-                etcds.programs(console().env()),
+                images,
+                options.etcds.programs(ops.console().env()),
                 temporary(),
-                () -> stop().isAsked(),
-                this::say);
+                () -> ops.stop().isAsked(),
+                ops::say);
     }
 
     /** Brings the data of a copy onto this machine. */
-    protected final Copier copier() {
-        return new Copier(here(), () -> session().connection(), loggedBackups);
+    public Copier copier() {
+        return new Copier(here(), () -> ops.session().connection(), loggedBackups);
     }
 
     /**
      * The newest backups that etcd-manager has taken of the same etcd clusters; none where no state
      * store is named.
      */
-    protected final List<Inspected> backups(List<Inspected> volumes) {
-        StoredBackups stored = new StoredBackups(copier(), report()::add);
+    public List<Inspected> backups(List<Inspected> volumes) {
+        StoredBackups stored = new StoredBackups(copier(), ops.report()::add);
         List<Inspected> backups = new ArrayList<>();
         for (BackupStore store : storesOf(volumes)) {
             backups.addAll(stored.newest(store, FoundCopy.of(volumes)));
@@ -175,7 +120,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     }
 
     /** The backup stores of the etcd clusters to which these copies belong. */
-    protected final List<BackupStore> storesOf(List<Inspected> copies) {
+    public List<BackupStore> storesOf(List<Inspected> copies) {
         StoreContents contents =
                 look(
                         FoundCopy.of(copies).stream()
@@ -185,15 +130,16 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     }
 
     /** The backup of this name, in each etcd cluster that has one. */
-    protected final List<BackupPlace> findBackup(String name) {
-        StoreContents contents = look(scope().etcds().isEmpty() ? KNOWN_ETCDS : scope().etcds());
+    public List<BackupPlace> findBackup(String name) {
+        StoreContents contents =
+                look(ops.scope().etcds().isEmpty() ? KNOWN_ETCDS : ops.scope().etcds());
         List<BackupPlace> places = new ArrayList<>();
         for (BackupStore store : contents.backups()) {
             if (store.backups().contains(name)) {
                 BackupFiles files = store.files().get(name);
                 if (files.isArchived()) {
                     Problem archived = files.archivedProblem(Problem.Severity.ERROR);
-                    throw refuse(List.of(archived), archived.hint());
+                    throw ops.refuse(List.of(archived), archived.hint());
                 }
                 places.add(
                         new BackupPlace(
@@ -208,47 +154,49 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
 
     private Foreseen missingBackup(String name, StoreContents contents) {
         if (contents.url().isEmpty()) {
-            return refuse(
+            return ops.refuse(
                     List.of(
                             Problem.error(
                                     ProblemCode.NO_SNAPSHOT,
                                     name,
                                     "a backup is found only with a state store")),
-                    commands().same(List.of("--state-store", "s3://BUCKET")));
+                    ops.commands().same(List.of("--state-store", "s3://BUCKET")));
         }
         if (contents.entries().stream().anyMatch(entry -> entry.failure().isPresent())) {
             return new Foreseen(
                     Outcome.UNKNOWN,
                     ProblemCode.BACKUP_UNREAD,
                     "cannot look for the backup: " + contents.problems().get(0).summary(),
-                    commands().same(List.of()));
+                    ops.commands().same(List.of()));
         }
         String why =
                 "the state store has no such backup. etcd-manager deletes most backups after an hour";
-        return refuse(
+        return ops.refuse(
                 List.of(Problem.error(ProblemCode.NO_SNAPSHOT, name, why)),
-                commands()
+                ops.commands()
                         .of(
-                                List.of("list-snapshots", "--cluster", exportedCluster()),
-                                stores.again()));
+                                List.of("list-snapshots", "--cluster", cluster.get()),
+                                options.stores.again()));
     }
 
     private StoreContents look(Collection<String> etcds) {
         if (stateStore.filter(known -> known.covers(etcds)).isPresent()) {
             return stateStore.get().only(etcds);
         }
-        Map<String, String> env = new HashMap<>(console().env());
-        if (isToS3()) {
-            env.putIfAbsent("KOPS_STATE_STORE", where.replaceFirst("^(s3://[^/]+).*", "$1"));
+        Map<String, String> env = new HashMap<>(ops.console().env());
+        if (options.isToS3()) {
+            env.putIfAbsent(
+                    "KOPS_STATE_STORE", options.where.replaceFirst("^(s3://[^/]+).*", "$1"));
         }
-        StoreContents contents = stores.look(session().connection(), env, exportedCluster(), etcds);
+        StoreContents contents =
+                options.stores.look(ops.session().connection(), env, cluster.get(), etcds);
         stateStore = Optional.of(contents);
         List<Problem> problems = new ArrayList<>(contents.problems());
-        if (stores.named(console().env()).isEmpty()) {
+        if (options.stores.named(ops.console().env()).isEmpty()) {
             // The export's bucket was only a guess, and need not contain the cluster.
             problems.removeIf(problem -> problem.severity() == Problem.Severity.WARNING);
         }
-        problems.forEach(report()::add);
+        problems.forEach(ops.report()::add);
         if (!contents.spec().members().isEmpty()) {
             contents.backups().forEach(store -> found.put(store.etcd(), store));
         }
@@ -258,35 +206,37 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     private String backupStoreUrl(String etcd) {
         return stateStore
                 .map(contents -> contents.address(etcd))
-                .orElseGet(() -> stores.address(console().env(), exportedCluster(), etcd));
+                .orElseGet(() -> options.stores.address(ops.console().env(), cluster.get(), etcd));
     }
 
     /** Makes a backup for each etcd cluster, or plans it. */
-    protected final Outcome export(CopyList ranking) {
-        ExportChoice choice = ExportChoice.of(ranking.copies(), token);
-        List<Problem> refusals = choice.refusals(token);
+    public Outcome export(CopyList ranking) {
+        ExportChoice choice = ExportChoice.of(ranking.copies(), options.token);
+        List<Problem> refusals = choice.refusals(options.token);
         if (!refusals.isEmpty()) {
             List<String> lines = new ArrayList<>();
             for (FoundCopy copy : choice.unclear()) {
-                lines.add(commands().same(List.of("--token", copy.copy().token())));
+                lines.add(ops.commands().same(List.of("--token", copy.copy().token())));
             }
-            lines.forEach(report()::next);
-            throw refuse(refusals, lines.isEmpty() ? commands().same(List.of()) : lines.get(0))
+            lines.forEach(ops.report()::next);
+            throw ops.refuse(
+                            refusals,
+                            lines.isEmpty() ? ops.commands().same(List.of()) : lines.get(0))
                     .leavingDecision();
         }
-        choice.newerBackups().forEach((etcd, backup) -> report().add(newer(backup, choice)));
+        choice.newerBackups().forEach((etcd, backup) -> ops.report().add(newer(backup, choice)));
         try {
-            return isToS3() ? toS3(choice) : toFolder(choice);
+            return options.isToS3() ? toS3(choice) : toFolder(choice);
         } catch (Flaw damaged) { // a look does not read every page
             List<String> read = new ArrayList<>();
             choice.newest().values().forEach(chosen -> read.add(chosen.copy().in().resource()));
-            throw refuse(
+            throw ops.refuse(
                     List.of(
                             Problem.error(
                                     ProblemCode.MEMBER_DAMAGED,
                                     read.stream().distinct().collect(Collectors.joining(" ")),
                                     damaged.getMessage())),
-                    commands().same(List.of("--deep")));
+                    ops.commands().same(List.of("--deep")));
         } catch (IOException cannot) {
             throw cannotWrite(cannot);
         } catch (UncheckedIOException cannot) {
@@ -296,13 +246,13 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
 
     private Foreseen cannotWrite(IOException why) {
         List<String> places = new ArrayList<>(List.of(temporary().toString()));
-        if (!isToS3()) {
-            places.add(where);
+        if (!options.isToS3()) {
+            places.add(options.where);
         }
         return new Foreseen(
                 Outcome.UNKNOWN,
                 ProblemCode.EXPORT_FAILED,
-                "writing the backup to " + where + ": " + why.getMessage(),
+                "writing the backup to " + options.where + ": " + why.getMessage(),
                 "df -h " + CommandWords.quoted(places));
     }
 
@@ -328,7 +278,8 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
         try (PrivateFolder folder = PrivateFolder.in(temporary())) {
             for (Chosen chosen : choice.newest().values()) {
                 FoundCopy copy = chosen.copy();
-                Path store = Path.of(where).resolve(copy.etcd()).toAbsolutePath().normalize();
+                Path store =
+                        Path.of(options.where).resolve(copy.etcd()).toAbsolutePath().normalize();
                 Files.createDirectories(store, OWNER_ONLY);
                 Collection<String> taken = names(store);
                 Exported exported =
@@ -340,20 +291,21 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                                 isWhole -> Backup.name(copy.writtenAt(), taken, isWhole));
                 String name = exported.name();
                 move(exported.files(), store.resolve(name));
-                say("Wrote backup " + name + " to " + store);
+                ops.say("Wrote backup " + name + " to " + store);
                 told(exported);
                 String there = backupStoreUrl(copy.etcd()) + "/" + name;
                 if (choice.newerBackups().containsKey(copy.etcd())) {
                     // The older one would give up the writes in between.
-                    report().next(restore(choice.newerBackups().get(copy.etcd())));
+                    ops.report().next(restore(choice.newerBackups().get(copy.etcd())));
                 } else {
                     String from = CommandWords.quoted(store.resolve(name).toString());
-                    report().next(
+                    ops.report()
+                            .next(
                                     "aws s3 cp --recursive "
                                             + from
                                             + " "
                                             + CommandWords.quoted(there));
-                    report().next(restore(copy.etcd(), there));
+                    ops.report().next(restore(copy.etcd(), there));
                 }
             }
         }
@@ -389,11 +341,11 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
             changes.add(change(copy, url + "/" + BackupFiles.META));
         }
         Plan now = new Plan(changes);
-        PlanExecution execution = new PlanExecution(report(), now, changes, this::say);
-        plan.check(now, commands().same(List.of()));
-        if (!plan.isYes()) {
-            choice.newerBackups().values().forEach(b -> report().next(restore(b)));
-            report().next(commands().same(PlanOptions.agreeingTo(now)));
+        PlanExecution execution = new PlanExecution(ops.report(), now, changes, ops::say);
+        options.plan.check(now, ops.commands().same(List.of()));
+        if (!options.plan.isYes()) {
+            choice.newerBackups().values().forEach(b -> ops.report().next(restore(b)));
+            ops.report().next(ops.commands().same(PlanOptions.agreeingTo(now)));
             return Outcome.PLANNED;
         }
         try (PrivateFolder folder = PrivateFolder.in(temporary())) {
@@ -413,7 +365,9 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
             }
             Outcome written =
                     execution.run(
-                            stop(), change -> write(ready.get(change.etcd()), change), left -> {});
+                            ops.stop(),
+                            change -> write(ready.get(change.etcd()), change),
+                            left -> {});
             if (written != Outcome.DONE) {
                 return written;
             }
@@ -421,7 +375,8 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                 told(exported);
                 FoundCopy newer = choice.newerBackups().get(exported.from().etcd());
                 String own = exported.store() + "/" + exported.name();
-                report().next(
+                ops.report()
+                        .next(
                                 newer == null
                                         ? restore(exported.from().etcd(), own)
                                         : restore(newer));
@@ -434,7 +389,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
         String url = change.resource();
         try {
             StoreWriter.add(
-                    session().connection(),
+                    ops.session().connection(),
                     url,
                     ready.files().resolve(url.substring(url.lastIndexOf('/') + 1)));
             return new ChangeResult(url, false);
@@ -457,24 +412,24 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
 
     /** A whole backup store may be named, or the state store that it lies in. */
     private String store(BackupStore own, String etcd) {
-        String named = where.replaceFirst("/+$", "");
+        String named = options.where.replaceFirst("/+$", "");
         if (own != null && (own.url() + "/").startsWith(named + "/")) {
             return own.url();
         }
-        if (mayBeForeign) {
+        if (options.mayBeForeign) {
             return named + "/" + etcd;
         }
         if (own == null) {
             String why = "no cluster spec was found that names the backup store";
-            throw refuse(
+            throw ops.refuse(
                     List.of(Problem.error(ProblemCode.FOREIGN_STORE, named, why)),
-                    commands().same(List.of("--state-store", "s3://BUCKET")));
+                    ops.commands().same(List.of("--state-store", "s3://BUCKET")));
         }
         String why = "the cluster's backup store is " + own.url();
-        invocation().replace(where, own.url());
-        throw refuse(
+        ops.invocation().replace(options.where, own.url());
+        throw ops.refuse(
                 List.of(Problem.error(ProblemCode.FOREIGN_STORE, named, why)),
-                commands().same(List.of()));
+                ops.commands().same(List.of()));
     }
 
     /**
@@ -485,8 +440,8 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     private String restore(String etcd, String url) {
         int name = url.lastIndexOf('/') + 1;
         String store = url.substring(0, name - 1);
-        return commands()
-                .onNodes(exportedCluster(), etcd, "restore_backup", url.substring(name), store);
+        return ops.commands()
+                .onNodes(cluster.get(), etcd, "restore_backup", url.substring(name), store);
     }
 
     private String restore(FoundCopy backup) {
@@ -495,7 +450,8 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
 
     private void told(Exported exported) {
         exports.add(exported);
-        report().add(
+        ops.report()
+                .add(
                         Problem.warning(
                                 ProblemCode.RESTORE_REPLACES_DATA,
                                 exported.from().etcd(),
@@ -503,7 +459,7 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
                                         .formatted(exported.from().etcd()),
                                 "To get back single objects, see runbooks/restore-objects.md"));
         if (!exported.isWhole()) {
-            report().add(exported.behind());
+            ops.report().add(exported.behind());
         }
     }
 
@@ -512,15 +468,15 @@ public abstract class ExportingCommand extends OpsCommand implements Workplace.I
     }
 
     /** The part of the report that says what was written. */
-    protected final void fillExports(ObjectNode json) {
-        if (isExporting()) {
+    public void fillExports(ObjectNode json) {
+        if (options.isExporting()) {
             ArrayNode all = json.putArray("exports");
             exports.forEach(exported -> exported.fill(all.addObject()));
         }
     }
 
     /** The same for people. */
-    protected final List<String> exportLines() {
+    public List<String> exportLines() {
         return exports.stream().map(exported -> "  " + exported.line()).toList();
     }
 }

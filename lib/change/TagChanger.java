@@ -1,4 +1,4 @@
-package repair;
+package change;
 
 import java.util.List;
 import java.util.Map;
@@ -6,8 +6,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-import change.ChangeMaker;
-import change.Lookout;
 import cluster.Facts;
 import cluster.Volume;
 import cluster.PlannedChange;

@@ -1,4 +1,4 @@
-package guide;
+package steps;
 
 import cluster.CommandWords;
 import cluster.Facts;
@@ -6,7 +6,8 @@ import cluster.PlannedChange;
 import cluster.VolumeSummary;
 
 import command.CommandLines;
-import command.Scope;
+import command.Context;
+import command.Context.Scope;
 
 import report.Launcher;
 import report.RecoverySection.WayStep;
@@ -16,16 +17,6 @@ import restore.PendingSet;
 
 import sets.SetProof;
 import sets.SnapshotSet;
-
-import steps.CommandStep;
-import steps.NodeStep;
-import steps.PendingWait;
-import steps.PlanningState;
-import steps.Question;
-import steps.QuestionStep;
-import steps.Recovery;
-import steps.RecoveryPlanner;
-import steps.Step;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +29,10 @@ import java.util.function.Function;
 
 /** Reports the steps that lead to a healthy cluster. */
 public record RecoverySteps(Scope scope, CommandLines commands, Report report, InstantSource time) {
+    public RecoverySteps(Context ops) {
+        this(ops.scope(), ops.commands(), ops.report(), ops.console().time());
+    }
+
     /**
      * Adds all steps to the report, and the first one as the next command.
      *

@@ -1,0 +1,169 @@
+package scripts.quorum;
+
+import cluster.Content;
+import cluster.EtcdCluster;
+import cluster.EtcdCluster.Member;
+import cluster.Facts;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.SnapshotRecord;
+import cluster.Verdict;
+import cluster.Volume;
+
+import command.ClusterState;
+import command.Context;
+
+import image.Inspection;
+
+import report.Report;
+
+import restore.RolledBackData;
+
+import sets.SetProof;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+
+import steps.Recovery;
+import steps.RecoverySteps;
+
+import store.BackupFindings;
+import store.BackupStore;
+import store.Lifecycles;
+import store.StoreContents;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The checks of one cluster. Each adds its findings to the report. */
+public final class ClusterCheck {
+    private final Context ops;
+    private final Report report;
+    private final ClusterState state;
+    private final String cluster;
+    private final Facts facts;
+    private final StoreContents store;
+
+    public ClusterCheck(Context ops, ClusterState state) {
+        this.ops = ops;
+        this.state = state;
+        report = ops.report();
+        cluster = state.cluster();
+        facts = state.facts();
+        Set<String> selected = ops.scope().etcds();
+        store = selected.isEmpty() ? state.store() : state.store().only(selected);
+    }
+
+    /** Returns the status of each selected etcd cluster. */
+    public List<EtcdCluster> checkVolumes() {
+        store.problems().forEach(report::add);
+        return ops.loader().judge(state.index(), cluster);
+    }
+
+    /** Checks etcd-manager's backup stores, and reads the lifecycle rules of their buckets. */
+    public void checkBackupStores(List<EtcdCluster> etcds) {
+        Map<String, EtcdCluster> byName =
+                etcds.stream().collect(Collectors.toMap(EtcdCluster::etcd, etcd -> etcd));
+        for (BackupStore backups : store.backups()) {
+            report.recovery().backups(cluster, backups.etcd(), backups.newestAt());
+            BackupFindings.dangers(backups, Problem.Severity.WARNING).forEach(report::add);
+            report.add(BackupFindings.backups(backups, ops.now()));
+            EtcdCluster etcd = byName.get(backups.etcd());
+            if (etcd.lacksData() || etcd.anew() == EtcdCluster.Anew.UNTOLD) {
+                reportLatestCopy(etcd, backups);
+            }
+        }
+        Lifecycles.dangers(ops.session().connection(), store.backups(), ops.now())
+                .forEach(report::add);
+    }
+
+    /** Says whether a survivor, a snapshot set or an S3 backup has the latest data. */
+    private void reportLatestCopy(EtcdCluster etcd, BackupStore backups) {
+        RolledBackData rolledBack = new RolledBackData(facts);
+        // Of two sets with the same data, the older one is the original.
+        Comparator<SnapshotSet> byData =
+                Comparator.<SnapshotSet, Instant>comparing(rolledBack::timeOf)
+                        .thenComparing(
+                                set -> set.newestStartAt().orElseThrow(),
+                                Comparator.reverseOrder());
+        Optional<SnapshotSet> latest =
+                SnapshotSets.withOtherTools(cluster, facts, Optional.empty()).stream()
+                        .filter(set -> set.etcd().equals(etcd.etcd()))
+                        .filter(
+                                set ->
+                                        set.onceCompleted().verdict()
+                                                == SnapshotSet.Verdict.RESTORABLE)
+                        .max(byData);
+        Optional<String> survivor =
+                etcd.members().stream().filter(Member::counted).map(Member::name).findFirst();
+        Optional<Instant> takenAt = latest.map(rolledBack::timeOf);
+        BackupFindings.newestWay(
+                        backups, survivor, latest.map(SnapshotSet::set), takenAt, ops.now())
+                .ifPresent(report::add);
+    }
+
+    /** Asks EC2 whether recently restored volumes are still loading their data. */
+    public void checkInitialization(List<EtcdCluster> etcds) {
+        for (EtcdCluster etcd : etcds) {
+            List<String> restored =
+                    etcd.members().stream()
+                            .flatMap(member -> member.volume().stream())
+                            .filter(this::isRecentlyRestored)
+                            .map(Volume::id)
+                            .toList();
+            ops.session().queries().loaded(restored).stream()
+                    .min(Comparator.naturalOrder())
+                    .ifPresent(percent -> report.add(loadingNote(etcd, percent)));
+        }
+    }
+
+    private boolean isRecentlyRestored(Volume volume) {
+        Instant since = ops.now().minus(SnapshotRecord.SETTLED);
+        return !volume.snapshot().isEmpty() && volume.createdAt().isAfter(since);
+    }
+
+    private Problem loadingNote(EtcdCluster etcd, long percent) {
+        String progress =
+                percent < 100
+                        ? "restored volumes are slow until EC2 has loaded their data ("
+                                + percent
+                                + "% loaded)"
+                        : "the restored volumes are fully loaded";
+        String summary = etcd.etcd() + " of " + cluster + ": " + progress;
+        return Problem.note(ProblemCode.LAZY_LOAD, etcd.etcd(), summary, "");
+    }
+
+    /** Lists the Recycle Bin only if a member has no volume. */
+    public void checkRecycleBin(List<EtcdCluster> etcds) {
+        if (etcds.stream().anyMatch(etcd -> etcd.verdict() != Verdict.HEALTHY)) {
+            ops.loader().checkRecycleBin(etcds, cluster);
+        }
+    }
+
+    /** Reports the steps to a healthy cluster, if it needs any. */
+    public void suggestRecovery(List<EtcdCluster> etcds, Inspection inspection) {
+        if (etcds.stream().allMatch(etcd -> etcd.isAtHome(facts))) {
+            return;
+        }
+        Recovery recovery =
+                new RecoverySteps(ops)
+                        .add(facts, cluster, List.of(), set -> readIfRuined(set, inspection));
+        if (recovery.suitsRecover() && etcds.stream().noneMatch(EtcdCluster::isRunByProtokube)) {
+            String recover = ops.commands().withStore(List.of("recover", "--cluster", cluster));
+            report.recovery().recommend(recover);
+        }
+    }
+
+    /** The latest sets of a ruined volume may be ruined too, so no step may name one unread. */
+    private SetProof readIfRuined(SnapshotSet set, Inspection inspection) {
+        boolean isAnyRuined =
+                set.snapshots().stream()
+                        .flatMap(snapshot -> facts.volume(snapshot.volume()).stream())
+                        .anyMatch(volume -> facts.isKnown(volume, Content.Kind.RUINED));
+        return isAnyRuined ? inspection.proof(set) : SetProof.UNREAD;
+    }
+}

@@ -1,0 +1,80 @@
+package scripts.quorum;
+
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Plural;
+import cluster.Verdict;
+
+import command.ClusterState;
+
+import report.Outcome;
+import report.Report;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/** The totals and the outcome of all clusters that were checked. */
+public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds) {
+    public void addTo(Report report) {
+        report.count("clusters", clusters.size());
+        report.count("etcd_clusters", etcds.size());
+        for (Verdict verdict : Verdict.values()) {
+            report.count(verdict.word(), sum(etcd -> etcd.verdict() == verdict ? 1 : 0));
+        }
+        report.count("members_expected", sum(etcd -> etcd.membersExpected().size()));
+        report.count("members_counted", sum(EtcdCluster::counted));
+        report.count("near_misses", sum(etcd -> etcd.nearMisses().size()));
+        report.count("volumes_read", facts().volumes().size());
+        addNodes(report);
+    }
+
+    /** The outcome is only about volumes, so a healthy headline must say if etcd cannot be up. */
+    private void addNodes(Report report) {
+        int expected = expectedNodes();
+        int running =
+                clusters.stream()
+                        .mapToInt(state -> facts().runningNodes(state.cluster()).size())
+                        .sum();
+        int unattached = sum(etcd -> etcd.members().size() - etcd.running(facts()).size());
+        report.count("nodes_expected", expected);
+        report.count("nodes_running", running);
+        if (unattached > 0 && etcds.stream().allMatch(etcd -> etcd.verdict() == Verdict.HEALTHY)) {
+            String nodes = running + " of " + Plural.of(expected, "node") + " running";
+            String idle =
+                    running < expected
+                            ? ""
+                            : ", " + Plural.of(unattached, "volume") + " not attached";
+            report.qualify("volumes fine, " + nodes + idle);
+        }
+    }
+
+    /** A cluster has one node for each member of its largest etcd cluster. */
+    private int expectedNodes() {
+        Map<String, Integer> byCluster = new HashMap<>();
+        for (EtcdCluster etcd : etcds) {
+            byCluster.merge(etcd.cluster(), etcd.membersExpected().size(), Math::max);
+        }
+        return byCluster.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    /** Each state has the facts of the whole region. */
+    private Facts facts() {
+        return clusters.get(0).facts();
+    }
+
+    private int sum(ToIntFunction<EtcdCluster> count) {
+        return etcds.stream().mapToInt(count).sum();
+    }
+
+    /** The worst status decides. */
+    public Outcome outcome() {
+        return etcds.stream()
+                .map(EtcdCluster::verdict)
+                .max(Comparator.naturalOrder())
+                .map(Outcome::of)
+                .orElse(Outcome.LOST);
+    }
+}

@@ -1,0 +1,6 @@
+//SOURCES ClusterCheck.java
+//SOURCES HealthWait.java
+//SOURCES QuorumSummary.java
+
+/** Checks the volumes and backup stores of clusters, for verify-quorum-volumes. */
+package scripts.quorum;

@@ -1,0 +1,220 @@
+package scripts.snapshots;
+
+import aws.AwsFailure;
+
+import cluster.Clusters;
+import cluster.EtcdCluster;
+import cluster.Plural;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.Times;
+import cluster.Verdict;
+
+import command.Context;
+
+import ec2.Admission;
+import ec2.Ec2Queries;
+import ec2.Ec2Writer;
+
+import report.Report;
+import report.TimeText;
+
+import scripts.snapshots.SnapshotTaker.SnapshotStep;
+
+import sets.KeepUntil;
+import sets.SetFindings;
+import sets.SnapshotPlan;
+import sets.SnapshotPlan.Source;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+import sets.SnapshotTags;
+
+import store.BackupStores;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** One cluster's part of a snapshot set. */
+final class ClusterSnapshots {
+    private final Context ops;
+    private final Report report;
+    private final Ec2Queries queries;
+    private final SnapshotRun.Request request;
+    private final String cluster;
+    private final Consumer<SnapshotStep> log;
+    private final SnapshotTaker taker;
+    private List<EtcdCluster> statuses;
+    private List<Source> sources;
+    private SnapshotPlan plan;
+    private Map<Source, Snapshot> snapshots;
+
+    ClusterSnapshots(
+            Context ops,
+            SnapshotRun.Request request,
+            Ec2Writer writer,
+            String cluster,
+            Consumer<SnapshotStep> log) {
+        this.ops = ops;
+        this.request = request;
+        this.cluster = cluster;
+        this.log = log;
+        report = ops.report();
+        queries = ops.session().queries();
+        taker = new SnapshotTaker(queries, writer, this::isLate, request.set(), cluster, log);
+    }
+
+    /** Starts all snapshots or none, so that a run that is killed leaves whole sets. */
+    void start(Clusters index, List<EtcdCluster> etcds) {
+        statuses = etcds;
+        sources = SnapshotPlan.sources(index, etcds);
+        plan = plan(index, etcds, () -> existing(index, sources));
+        snapshots = take(plan);
+    }
+
+    /** Adds the volumes and tags that the search has revealed since the start. */
+    void addRevealed(Clusters index, List<EtcdCluster> etcds) {
+        List<Source> revealed = SnapshotPlan.sources(index, etcds);
+        if (!revealed.equals(sources)) {
+            List<Snapshot> started = new ArrayList<>(snapshots.values());
+            started.addAll(existing(index, revealed));
+            snapshots = take(plan(index, etcds, () -> started));
+        }
+        statuses = etcds;
+        sources = revealed;
+    }
+
+    /** Waits while the region has too many pending snapshots. */
+    private SnapshotPlan plan(
+            Clusters index, List<EtcdCluster> etcds, Supplier<List<Snapshot>> existing) {
+        Supplier<SnapshotPlan> planner = () -> SnapshotPlan.of(index, etcds, existing.get());
+        Admission admission = new Admission(queries, this::isLate, ops::say);
+        try {
+            return request.isDryRun() ? planner.get() : admission.await(cluster, planner);
+        } catch (AwsFailure failure) {
+            for (Source source : SnapshotPlan.sources(index, etcds)) {
+                log.accept(SnapshotStep.failed(source, failure));
+            }
+            return SnapshotPlan.NOTHING;
+        }
+    }
+
+    private Map<Source, Snapshot> take(SnapshotPlan due) {
+        due.existing().forEach((source, old) -> log.accept(SnapshotStep.already(source, old)));
+        SetFindings.impossible(due).forEach(report::add);
+        if (request.isDryRun()) {
+            for (SnapshotPlan.SnapshotCall call : due.calls()) {
+                call.sources().forEach(source -> log.accept(SnapshotStep.planned(source)));
+            }
+            return due.existing();
+        }
+        Map<Source, Snapshot> taken = taker.take(due);
+        taker.strays().forEach(report::add);
+        taker.labelsLeftOut(taken.keySet()).forEach(report::add);
+        taken.putAll(due.former());
+        request.keepFor()
+                .map(time -> KeepUntil.after(report.startedAt(), time.duration()))
+                .ifPresent(until -> taker.keep(taken, until));
+        request.lockDays().ifPresent(days -> taker.lock(taken, days));
+        return taken;
+    }
+
+    private boolean isLate() {
+        return !ops.now().isBefore(report.startedAt().plus(request.timeout()));
+    }
+
+    /**
+     * The snapshots that a named set already has. Asking by volume needs no search of the region.
+     */
+    private List<Snapshot> existing(Clusters index, List<Source> wanted) {
+        if (!request.isSetNamed()) {
+            return List.of();
+        }
+        String set = request.set();
+        Set<String> volumes = new TreeSet<>(index.everHad(cluster));
+        wanted.forEach(source -> volumes.add(source.volume().id()));
+        List<Snapshot> existing = new ArrayList<>(queries.snapshotsOfSet(set, cluster, volumes));
+        if (request.mayProtectOldSet()) {
+            queries.snapshotsOfCluster(cluster).stream()
+                    .filter(snapshot -> SnapshotRecord.isOfSet(snapshot, set, cluster))
+                    .filter(snapshot -> !volumes.contains(snapshot.volume()))
+                    .forEach(existing::add);
+        }
+        return existing;
+    }
+
+    /** Otherwise old snapshots, even those of former volumes, would look like a new backup. */
+    void warnIfReused(Clusters index) {
+        List<Snapshot> existing = new ArrayList<>(plan.existing().values());
+        index.records(cluster).stream()
+                .filter(record -> SnapshotRecord.isOfSet(record, request.set(), cluster))
+                .forEach(existing::add);
+        existing.removeIf(Snapshot::isFailed);
+        Times.earliest(existing, Snapshot::startAt).ifPresent(this::warnOfReuse);
+    }
+
+    private void warnOfReuse(Instant takenAt) {
+        String summary =
+                "snapshot set %s already existed. Its snapshots from %s, were reused and lack all later writes"
+                        .formatted(request.set(), TimeText.withAge(takenAt, report.startedAt()));
+        if (leavesOutVolumes()) {
+            summary +=
+                    ". It gets no snapshot of " + Plural.of(plan.leftOut().size(), "newer volume");
+        }
+        report.add(Problem.warning(ProblemCode.SET_REUSED, request.set(), summary));
+    }
+
+    /** Tags only the new snapshots, because the others may be of an earlier version. */
+    void tagWithVersions(BackupStores stores) {
+        if (request.isDryRun() || plan.calls().isEmpty()) {
+            return;
+        }
+        List<String> etcds = statuses.stream().map(EtcdCluster::etcd).toList();
+        BackupStores.Versions versions =
+                stores.versions(
+                        ops.session().connection(),
+                        ops.console().env(),
+                        cluster,
+                        etcds,
+                        report::add);
+        taker.add(
+                source ->
+                        SnapshotTags.versions(
+                                versions.etcd().getOrDefault(source.etcd(), ""), versions.kops()));
+    }
+
+    /** {@link SnapshotTaker.SnapshotWatch} updates this map as the snapshots complete. */
+    Map<Source, Snapshot> snapshots() {
+        return snapshots;
+    }
+
+    List<SnapshotSet> sets() {
+        return plan.isOfOtherVolumes()
+                ? SnapshotSets.of(cluster, List.copyOf(snapshots.values()))
+                : SnapshotSet.of(request.set(), statuses, snapshots);
+    }
+
+    boolean hasNothingToTake() {
+        return snapshots.isEmpty() && plan.calls().isEmpty();
+    }
+
+    /** Whether the set is older than some volumes, and so cannot get their snapshots. */
+    boolean leavesOutVolumes() {
+        return !plan.leftOut().isEmpty();
+    }
+
+    boolean hasImpossibleSnapshot() {
+        return !plan.impossible().isEmpty();
+    }
+
+    boolean isHealthy() {
+        return statuses.stream().allMatch(etcd -> etcd.verdict() == Verdict.HEALTHY);
+    }
+}

@@ -1,0 +1,313 @@
+package scripts.snapshots;
+
+import aws.AwsFailure;
+
+import cluster.Clusters;
+import cluster.EtcdCluster;
+import cluster.Facts;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.QuorumJudgement;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+
+import command.CommandLines;
+import command.Context;
+import command.TextForm.KeepTime;
+
+import ec2.Ec2Writer;
+
+import report.Foreseen;
+import report.Outcome;
+import report.ProgressBar;
+import report.Report;
+
+import scripts.snapshots.SnapshotTaker.SnapshotStep;
+import scripts.snapshots.SnapshotTaker.SnapshotWatch;
+
+import sets.SetFindings;
+import sets.SnapshotPlan.Source;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+
+import store.BackupStores;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** The steps of snapshot-all for all selected clusters, and their outcome. */
+public final class SnapshotRun {
+    /**
+     * @param set the name from --set, otherwise the run ID
+     */
+    public record Request(
+            String set,
+            boolean isSetNamed,
+            boolean isDryRun,
+            boolean waits,
+            Duration timeout,
+            Optional<Duration> maxSkew,
+            Optional<KeepTime> keepFor,
+            Optional<Integer> lockDays) {
+        /** Then all its snapshots must be found, even those of volumes that nothing else names. */
+        boolean mayProtectOldSet() {
+            return isSetNamed && (keepFor.isPresent() || lockDays.isPresent());
+        }
+    }
+
+    private final Context ops;
+    private final Report report;
+    private final BackupStores stores;
+    private final Request request;
+
+    /** One for all clusters, because it paces the calls. */
+    private final Ec2Writer writer;
+
+    private final Map<String, ClusterSnapshots> started = new TreeMap<>();
+    private boolean hasChangedAws;
+    private Optional<AwsFailure> firstFailure = Optional.empty();
+    private Optional<AwsFailure> lastFailure = Optional.empty();
+
+    public SnapshotRun(Context ops, BackupStores stores, Request request) {
+        this.ops = ops;
+        this.stores = stores;
+        this.request = request;
+        report = ops.report();
+        writer = new Ec2Writer(ops.session().connection());
+    }
+
+    /**
+     * Starts the snapshots that the volumes alone determine. For an unhealthy cluster or a new
+     * empty volume, earlier snapshots decide which volumes belong to the set, and which may be
+     * empty.
+     */
+    public void startHealthyClusters(Facts volumes) {
+        Clusters index = new Clusters(volumes);
+        List<String> healthy =
+                ops.scope().clusters(volumes).stream()
+                        .filter(cluster -> needsNoSearch(index, cluster))
+                        .toList();
+        if (request.isDryRun() || request.mayProtectOldSet() || healthy.isEmpty()) {
+            return;
+        }
+        ops.names().clusters(volumes);
+        healthy.forEach(cluster -> start(index, cluster, statuses(index, cluster)));
+        report.sets().replace(sets()); // Ctrl-C does not wait for the search.
+    }
+
+    private boolean needsNoSearch(Clusters index, String cluster) {
+        Instant since = report.startedAt().minus(SnapshotRecord.SETTLED);
+        boolean mayBeEmpty =
+                index.volumes(cluster).stream()
+                        .anyMatch(
+                                volume ->
+                                        volume.snapshot().isEmpty()
+                                                && volume.createdAt().isAfter(since));
+        return !mayBeEmpty && ops.loader().isHealthy(index, cluster);
+    }
+
+    /** It also adds what the search has revealed to the clusters that were started before it. */
+    public void startOtherClusters(Facts searched) {
+        // The set's own snapshots are no evidence that a volume has data.
+        List<Snapshot> own = snapshots().stream().flatMap(each -> each.values().stream()).toList();
+        Facts seen = searched.withoutSnapshots(own);
+        List<String> clusters = report.clusters();
+        if (started.isEmpty() || !clusters.equals(ops.scope().clusters(seen))) {
+            clusters = ops.names().clusters(seen);
+        }
+        Clusters index =
+                new Clusters(ops.loader().withRecords(seen, clusters).withoutSnapshots(own));
+        clusters.forEach(cluster -> ops.names().mustHaveTrace(index.facts(), cluster));
+        for (String cluster : clusters) {
+            List<EtcdCluster> etcds = ops.loader().judge(withStateStore(index, cluster), cluster);
+            if (started.containsKey(cluster)) {
+                started.get(cluster).addRevealed(index, etcds);
+            } else {
+                start(index, cluster, etcds);
+            }
+            started.get(cluster).warnIfReused(index);
+        }
+    }
+
+    private void start(Clusters index, String cluster, List<EtcdCluster> etcds) {
+        ClusterSnapshots snapshots = new ClusterSnapshots(ops, request, writer, cluster, this::log);
+        snapshots.start(index, etcds);
+        started.put(cluster, snapshots);
+    }
+
+    private List<EtcdCluster> statuses(Clusters index, String cluster) {
+        return QuorumJudgement.judge(index, cluster, ops.scope().generation(), ops.scope().etcds());
+    }
+
+    /** Reads it only if it may show that volumes are not empty, or were removed on purpose. */
+    private Clusters withStateStore(Clusters index, String cluster) {
+        for (EtcdCluster etcd : statuses(index, cluster)) {
+            boolean mayBeRemoved =
+                    etcd.claims().isEmpty()
+                            && !QuorumJudgement.REQUIRED_ETCDS.contains(etcd.etcd());
+            if (etcd.anew() == EtcdCluster.Anew.UNTOLD || mayBeRemoved) {
+                return stores.told(
+                        index,
+                        ops.session().connection(),
+                        ops.console().env(),
+                        cluster,
+                        report::add);
+            }
+        }
+        return index;
+    }
+
+    private void log(SnapshotStep step) {
+        firstFailure = firstFailure.or(step::failure);
+        lastFailure = step.failure().or(() -> lastFailure);
+        hasChangedAws |= step.isDone();
+        report.changes().add(step.change());
+        step.problem().ifPresent(report::add);
+        step.line().ifPresent(ops::say);
+    }
+
+    /** Tags the new snapshots with the etcd and kops versions that the state store names. */
+    public void tagWithVersions() {
+        started.values().forEach(cluster -> cluster.tagWithVersions(stores));
+    }
+
+    public void reportProtection(KeepTime time) {
+        time.ambiguity("--keep-for", time.duration()).ifPresent(report::add);
+        String period = KeepTime.inWords(time.duration());
+        if (request.isDryRun()) {
+            ops.say("Would protect the snapshot set for " + period);
+        } else if (hasChangedAws && firstFailure.isEmpty()) {
+            ops.say("Protected the snapshot set for " + period);
+        }
+    }
+
+    public void awaitCompletion() {
+        SnapshotWatch watch = new SnapshotWatch(ops.session().queries());
+        new ProgressBar(ops.console(), "Completing")
+                .await(
+                        ops.stop(),
+                        report.startedAt(),
+                        request.timeout(),
+                        () -> watch.renewed(snapshots()));
+    }
+
+    /** After the first change, the error names the command that completes the set. */
+    public RuntimeException explain(AwsFailure failure) {
+        return hasChangedAws ? unfinished(failure, Outcome.UNKNOWN) : failure;
+    }
+
+    private Foreseen unfinished(AwsFailure failure, Outcome outcome) {
+        List<String> set = request.isSetNamed() ? List.of() : List.of("--set", request.set());
+        String work = "Snapshot set " + request.set();
+        return ops.awsErrors().unfinished(work, failure, outcome, ops.commands().same(set));
+    }
+
+    public void reportSets() {
+        List<SnapshotSet> sets = sets();
+        report.sets().replace(sets);
+        // This includes the snapshots of untagged volumes, which belong to no etcd cluster.
+        int count = snapshots().stream().mapToInt(Map::size).sum();
+        report.count("snapshots", request.isDryRun() ? 0 : count);
+        SnapshotSets.byVerdict(sets).forEach(report::count);
+        report.count(
+                "skew_ms", sets.stream().mapToLong(set -> set.skew().toMillis()).max().orElse(0));
+        findings(sets).forEach(report::add);
+    }
+
+    /**
+     * Reports the next commands too.
+     *
+     * @throws Foreseen if nothing was snapshotted, or the credentials have stopped working
+     */
+    public Outcome outcome() {
+        if (!hasChangedAws && firstFailure.isPresent()) {
+            throw ops.awsErrors().explain(firstFailure.get());
+        }
+        if (started.values().stream().allMatch(ClusterSnapshots::hasNothingToTake)) {
+            throw anyCluster(ClusterSnapshots::leavesOutVolumes)
+                    ? refuseOldSet()
+                    : ops.names().refuseForWantOfVolumes();
+        }
+        if (lastFailure.filter(AwsFailure::isOfCredentials).isPresent()) {
+            throw unfinished(lastFailure.get(), Outcome.PARTIAL);
+        }
+        List<SnapshotSet> sets = sets();
+        suggestNext(sets);
+        if (request.isDryRun()) {
+            return Outcome.DRY_RUN;
+        }
+        if (isPartial(sets)) {
+            return Outcome.PARTIAL;
+        }
+        if (anyCluster(cluster -> !cluster.isHealthy())
+                || has(sets, SnapshotSet.Verdict.INCOMPLETE)) {
+            return Outcome.DEGRADED;
+        }
+        return hasChangedAws ? Outcome.DONE : Outcome.UNCHANGED;
+    }
+
+    private Foreseen refuseOldSet() {
+        String set = request.set();
+        String why =
+                "snapshot set "
+                        + set
+                        + " is older than these volumes, so it cannot get their snapshots";
+        String withNewName = ops.commands().without("--set");
+        return ops.refuse(List.of(Problem.error(ProblemCode.SET_REUSED, set, why, withNewName)));
+    }
+
+    private void suggestNext(List<SnapshotSet> sets) {
+        ops.awsErrors().adviseOn(firstFailure);
+        CommandLines commands = ops.commands();
+        List<String> clusters = report.clusters();
+        List<String> cluster =
+                clusters.size() == 1 ? List.of("--cluster", clusters.get(0)) : List.of();
+        List<String> safety = ops.invocation().safetyOptions();
+        if (request.isDryRun()) {
+            report.next(commands.of(List.of("snapshot-all"), cluster, safety));
+        } else {
+            report.next(commands.of(List.of("verify-quorum-volumes"), cluster));
+        }
+        if (sets.stream().anyMatch(set -> set.verdict() != SnapshotSet.Verdict.RESTORABLE)) {
+            boolean needsNewSet = anyCluster(ClusterSnapshots::leavesOutVolumes);
+            List<String> set = needsNewSet ? List.of() : List.of("--set", request.set());
+            report.next(commands.of(List.of("snapshot-all"), cluster, set, stores.again(), safety));
+        }
+    }
+
+    /** Whether a snapshot or a tag is missing, or a set is not as it was requested. */
+    private boolean isPartial(List<SnapshotSet> sets) {
+        return firstFailure.isPresent()
+                || has(sets, SnapshotSet.Verdict.FAILED)
+                || anyCluster(ClusterSnapshots::hasImpossibleSnapshot)
+                || findings(sets).stream().anyMatch(it -> it.severity() == Problem.Severity.ERROR);
+    }
+
+    private static boolean has(List<SnapshotSet> sets, SnapshotSet.Verdict verdict) {
+        return sets.stream().anyMatch(set -> set.verdict() == verdict);
+    }
+
+    private boolean anyCluster(Predicate<ClusterSnapshots> claim) {
+        return started.values().stream().anyMatch(claim);
+    }
+
+    private List<Problem> findings(List<SnapshotSet> sets) {
+        return SetFindings.of(sets, request.waits(), request.maxSkew());
+    }
+
+    private List<Map<Source, Snapshot>> snapshots() {
+        return started.values().stream().map(ClusterSnapshots::snapshots).toList();
+    }
+
+    private List<SnapshotSet> sets() {
+        if (request.isDryRun()) {
+            return List.of();
+        }
+        return started.values().stream().flatMap(cluster -> cluster.sets().stream()).toList();
+    }
+}

@@ -1,0 +1,125 @@
+package scripts.tags;
+
+import change.PlanResult;
+
+import cluster.CommandWords;
+import cluster.Facts;
+import cluster.Instance;
+import cluster.PlannedChange;
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
+import command.Context;
+
+import report.Report;
+
+import restore.Proposal;
+import restore.Proposals;
+import restore.TagFixes;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Plans the repair of a cluster's discovery tags, and reports its evidence and how to undo it. */
+public final class TagRepair {
+    private final Context ops;
+    private final Report report;
+    private final String cluster;
+    private final Facts facts;
+    private final Optional<TagFixes.ByHand> byHand;
+    private final TagFixes fixes;
+
+    /**
+     * @param byHand the only volume to repair, with the member that the operator has named
+     */
+    public TagRepair(Context ops, Facts facts, Optional<TagFixes.ByHand> byHand) {
+        this.ops = ops;
+        this.facts = facts;
+        this.byHand = byHand;
+        report = ops.report();
+        cluster = ops.namedCluster();
+        fixes = fixes(facts);
+    }
+
+    /** Reports the counts too. */
+    public Proposal propose() {
+        report.count("volumes_read", facts.volumes().size());
+        report.count("volumes_to_mend", fixes.fixes().size());
+        report.count("volumes_to_fix", fixes.fixes().size());
+        report.count("refusals", fixes.refusals().size());
+        DuplicateChoices choices = new DuplicateChoices(ops, facts, cluster, fixes);
+        List<Problem> refusals = fixes.refusals().stream().map(choices::addTo).toList();
+        return new Proposal(
+                Proposal.Kind.FIX_TAGS,
+                facts,
+                cluster,
+                fixes.plan(),
+                refusals,
+                List.of(),
+                Optional.empty());
+    }
+
+    public Proposal proposeAgain(Facts now) {
+        return Proposals.ofTags(fixes(now));
+    }
+
+    private TagFixes fixes(Facts known) {
+        return TagFixes.of(known, cluster, ops.scope().generation(), ops.scope().etcds(), byHand);
+    }
+
+    public void reportEvidenceAndUndo(PlanResult result) {
+        if (!fixes.refusals().isEmpty()) {
+            return;
+        }
+        fixes.fixes().forEach(this::reportEvidence);
+        List<PlannedChange> done = result.done();
+        if (!done.isEmpty()) {
+            report.next(ops.commands().verify(cluster));
+        }
+        for (int n = done.size() - 1; n >= 0; n--) {
+            reportUndo(done.get(n));
+        }
+    }
+
+    private void reportEvidence(TagFixes.Fix fix) {
+        String id = fix.volume().id();
+        report.add(Problem.note(ProblemCode.EVIDENCE, id, fix.evidence(), ""));
+        Optional<String> node = facts.holderOf(fix.volume()).map(Instance::id);
+        if (node.isPresent()) {
+            String summary =
+                    "the volume is attached to %s, which reads the new tags when its etcd-manager next starts"
+                            .formatted(node.get());
+            report.add(Problem.note(ProblemCode.IN_USE_UNTIL_RESTART, id, summary, ""));
+        }
+    }
+
+    /** It uses the AWS CLI, because whoever needs it may no longer trust etcd-ops. */
+    private void reportUndo(PlannedChange change) {
+        Map<String, String> added = new TreeMap<>(change.after());
+        added.keySet().removeAll(change.before().keySet());
+        reportUndo("delete-tags", change.resource(), added);
+        reportUndo("create-tags", change.resource(), change.before());
+    }
+
+    /** The tags are JSON, because a comma would end a value in the AWS CLI's shorthand. */
+    private void reportUndo(String call, String volume, Map<String, String> tags) {
+        if (tags.isEmpty()) {
+            return;
+        }
+        ArrayNode json = JsonNodeFactory.instance.arrayNode();
+        new TreeMap<>(tags)
+                .forEach((key, value) -> json.addObject().put("Key", key).put("Value", value));
+        String command =
+                "aws ec2 %s --resources %s --tags %s"
+                        .formatted(
+                                call,
+                                CommandWords.quoted(volume),
+                                CommandWords.quoted(json.toString()));
+        report.undo(command + ops.commands().awsOptions());
+    }
+}

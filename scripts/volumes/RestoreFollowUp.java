@@ -1,0 +1,102 @@
+package scripts.volumes;
+
+import change.PlanResult;
+
+import cluster.CommandWords;
+import cluster.PlannedChange;
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import command.CommandLines;
+import command.Context;
+
+import report.Launcher;
+import report.Outcome;
+import report.Report;
+
+import restore.Restore;
+import restore.Rollback;
+
+import sets.RecoveryPoint;
+
+import store.StoreContents;
+
+import java.util.List;
+import java.util.Set;
+
+/** What the operator must do before and after a restore, and how to roll it back. */
+record RestoreFollowUp(Context ops, Restore restore, StoreContents stateStore, PlanResult result) {
+    /**
+     * @param encryptedByEc2 the new volumes that were requested unencrypted
+     */
+    void report(List<RecoveryPoint> points, int rate, Set<String> encryptedByEc2) {
+        Report report = ops.report();
+        List<PlannedChange> done = result.done();
+        if (hasNoUsableVolume() && done.isEmpty()) {
+            remind(ProblemCode.BACKUP_FIRST);
+        }
+        remind(ProblemCode.BACKUP_STORE, ProblemCode.NODES, ProblemCode.TERRAFORM);
+        if (result.outcome() != Outcome.REFUSED) {
+            restore.startOrder().forEach(report::add);
+        }
+        if (result.outcome() == Outcome.PLANNED) {
+            report.add(restore.expectedTime(rate));
+        }
+        if (!done.isEmpty()) {
+            restore.inTerraform(done, encryptedByEc2).forEach(report::add);
+            remind(ProblemCode.LEADER);
+            reportOlderData(points);
+            report.next(ops.commands().verify(ops.namedCluster()));
+            reportUndo();
+        }
+    }
+
+    private String firstEtcd() {
+        return restore.etcds().get(0);
+    }
+
+    private boolean hasNoUsableVolume() {
+        return result.statuses().stream()
+                .anyMatch(etcd -> etcd.etcd().equals(firstEtcd()) && etcd.counted() == 0);
+    }
+
+    /** EC2 does not show whether somebody has done these tasks, so every run names them. */
+    private void remind(ProblemCode... codes) {
+        String store = CommandWords.quoted(stateStore.address(firstEtcd()));
+        for (ProblemCode code : codes) {
+            ops.report().add(Problem.note(code, code.remedy().replace("STORE", store)));
+        }
+    }
+
+    private void reportOlderData(List<RecoveryPoint> points) {
+        if (points.stream().anyMatch(RecoveryPoint::revisionGoesBack)) {
+            remind(ProblemCode.REVISION);
+        }
+        if (points.stream().anyMatch(point -> point.source().isPresent())) {
+            remind(ProblemCode.LAZY_LOAD);
+            String runbook = Launcher.pathOf("runbooks/after-a-restore.md", ops.console().env());
+            ops.report().recovery().followUp("When etcd is up, follow " + runbook);
+        }
+    }
+
+    private void reportUndo() {
+        Report report = ops.report();
+        for (Problem problem : report.problems()) {
+            // A recovered volume has its old tags, and would now be a duplicate of the new one.
+            boolean isInRecycleBin = problem.code().equals(ProblemCode.IN_RECYCLE_BIN.word());
+            if (isInRecycleBin && report.next().contains(problem.hint())) {
+                report.undo(problem.hint());
+            }
+        }
+        // Without --etcd, the restore also has etcd clusters that were restored from the set
+        // earlier.
+        List<String> etcds =
+                ops.scope().etcds().isEmpty()
+                        ? result.done().stream().map(PlannedChange::etcd).toList()
+                        : restore.etcds();
+        CommandLines commands = ops.commands();
+        List<String> command = List.of("restore-volume", "--cluster", ops.namedCluster());
+        report.undo(
+                commands.of(command, Rollback.options(restore.id(), etcds), commands.stateStore()));
+    }
+}

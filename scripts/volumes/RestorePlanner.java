@@ -1,0 +1,134 @@
+package scripts.volumes;
+
+import cluster.Facts;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+
+import command.Context;
+
+import image.Inspection;
+
+import restore.Proposal;
+import restore.Proposals;
+import restore.RestoreRequest.GuardOverride;
+import restore.RestoreRequest.Stage;
+import restore.VolumeSpec;
+
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Resolves the typed names once, and then proposes the same restore for any facts. */
+public final class RestorePlanner {
+    /**
+     * What the operator has asked for. Without a set or a member, the latest restorable set is
+     * proposed. A member without a snapshot gets an empty volume.
+     */
+    public record Request(
+            Optional<String> set,
+            Optional<String> snapshot,
+            Optional<String> member,
+            Stage stage,
+            VolumeSpec.Wish wish) {
+        boolean isEmptyVolume() {
+            return member.isPresent() && snapshot.isEmpty();
+        }
+    }
+
+    private final Context ops;
+    private final String cluster;
+    private final Request request;
+    private final Proposals.Options options;
+    private final List<SnapshotSet> sets;
+    private final Optional<String> set;
+    private final Optional<String> member;
+    private final Optional<Snapshot> snapshot;
+
+    /**
+     * @throws report.Foreseen if the named set or snapshot does not exist
+     */
+    public RestorePlanner(Context ops, Facts facts, Request request, Inspection inspection) {
+        this.ops = ops;
+        this.request = request;
+        cluster = ops.namedCluster();
+        options =
+                new Proposals.Options(
+                        ops.scope().generation(),
+                        request.wish(),
+                        overrides(ops),
+                        inspection::proof);
+        sets = SnapshotSets.withOtherTools(cluster, facts, request.set());
+        set =
+                request.set()
+                        .map(
+                                typed ->
+                                        ops.names()
+                                                .set(
+                                                        typed,
+                                                        cluster,
+                                                        sets.stream().map(SnapshotSet::set)));
+        member = request.member().map(typed -> ops.names().member(typed, facts, cluster));
+        snapshot = request.snapshot().map(this::find);
+    }
+
+    private static Set<GuardOverride> overrides(Context ops) {
+        Set<GuardOverride> given = new TreeSet<>(List.of(GuardOverride.values()));
+        given.removeIf(override -> !ops.invocation().has(override.option()));
+        return given;
+    }
+
+    private Snapshot find(String id) {
+        List<Snapshot> found = ops.session().queries().snapshots(List.of(id));
+        if (found.isEmpty()) {
+            String why = "the snapshot was not found in this region";
+            throw VolumeChanges.refuse(
+                    ops,
+                    Problem.error(
+                            ProblemCode.NO_SNAPSHOT, id, why, "check the account and the region"));
+        }
+        return found.get(0);
+    }
+
+    Proposal propose(Facts facts) {
+        Proposals proposals = proposals(facts);
+        Set<String> etcds = ops.scope().etcds();
+        if (request.isEmptyVolume()) {
+            return proposals.ofNothing(etcds, member.orElseThrow());
+        }
+        if (snapshot.isPresent()) {
+            return proposals.ofSnapshot(
+                    snapshot.get(), etcds.iterator().next(), member.orElseThrow());
+        }
+        return set.isPresent()
+                ? proposals.ofSet(set.get(), etcds, request.stage())
+                : proposals.ofNewest(etcds, request.stage());
+    }
+
+    Proposals proposals(Facts facts) {
+        return new Proposals(facts, cluster, sets, options);
+    }
+
+    Request request() {
+        return request;
+    }
+
+    /** The safety checks that the operator has disabled. */
+    Set<GuardOverride> overrides() {
+        return options.overrides();
+    }
+
+    /** All snapshot sets of the cluster, latest first. */
+    List<SnapshotSet> sets() {
+        return sets;
+    }
+
+    /** The set from --set, spelled as in its tags. */
+    Optional<String> namedSet() {
+        return set;
+    }
+}
