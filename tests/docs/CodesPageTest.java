@@ -66,7 +66,9 @@ class CodesPageTest {
                     "(?:snapshot-all|prune-snapshots|verify-snapshots|recover(?= --))",
                     "aws s3api restore-object");
     private static final String ARGUMENT =
-            " (?:" + OPTION + "|[A-Z]{2,}|list-backups|configure-cluster)|; same_data|/control/";
+            " (?:"
+                    + OPTION
+                    + "|[A-Z]{2,}|list-backups|configure-cluster)|; (?:wait_until \\d+ )?same_data|/control/";
 
     /** Commands, options, IAM actions and tag formats, which the page shows as code. */
     private static final Pattern CODE =

@@ -26,7 +26,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Generates the option tables of docs/commands.md. {@code OPTIONS=write} updates them. */
+/**
+ * Generates the option tables of the manual and the simulator's page. {@code OPTIONS=write} updates
+ * them.
+ */
 class OptionTablesTest {
     private static final String END = "<!-- end of options -->";
 
@@ -35,7 +38,16 @@ class OptionTablesTest {
 
     /** Commands that take a group of options from another one, whose section describes them. */
     private static final Map<String, String> BORROWS_FROM =
-            Map.of("scheduled", "prune-snapshots", "practice-cloud", "game-day");
+            Map.of(
+                    "scheduled",
+                    "prune-snapshots",
+                    "inspect-snapshot",
+                    "verify-snapshots",
+                    "restore-volume",
+                    "fix-tags");
+
+    /** The simulator's page describes them. */
+    private static final List<String> REHEARSALS = List.of("game-day", "practice-cloud");
 
     private record Row(String name, String usage, String description) {
         boolean isRequired() {
@@ -62,9 +74,20 @@ class OptionTablesTest {
         }
         List<Row> shared = shared(byCommand);
         page = withSection(page, "shared", table(shared));
+        Path simulatorFile = Checkout.root().resolve("tests/rehearsal/README.md");
+        String simulatorPage = Files.readString(simulatorFile);
         for (String command : byCommand.keySet()) {
-            page = withSection(page, command, section(command, byCommand, shared));
+            if (REHEARSALS.contains(command)) {
+                simulatorPage = withSection(simulatorPage, command, table(byCommand.get(command)));
+            } else {
+                page = withSection(page, command, section(command, byCommand, shared));
+            }
         }
+        checkOrWrite(file, page);
+        checkOrWrite(simulatorFile, simulatorPage);
+    }
+
+    private static void checkOrWrite(Path file, String page) throws IOException {
         if ("write".equals(System.getenv("OPTIONS"))) {
             Files.writeString(file, page);
         }
@@ -102,7 +125,7 @@ class OptionTablesTest {
     private static String withSection(String page, String name, String text) {
         String marker = "<!-- options: " + name + " -->";
         int start = page.indexOf(marker);
-        assertTrue(start >= 0, "docs/commands.md lacks " + marker);
+        assertTrue(start >= 0, "The page lacks " + marker);
         String rest = page.substring(page.indexOf(END, start));
         return page.substring(0, start) + marker + "\n\n" + text + rest;
     }

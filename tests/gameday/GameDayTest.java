@@ -210,9 +210,9 @@ class GameDayTest {
     @Test
     void a_game_day_shows_what_its_page_shows() throws Exception {
         Held day = day("quorum-lost");
-        String readme = Files.readString(Checkout.root().resolve("docs/commands.md"));
+        String readme = Files.readString(Checkout.root().resolve("tests/rehearsal/README.md"));
         int at = readme.indexOf("```text\nPASSED  quorum-lost");
-        assertTrue(at > 0, "docs/commands.md shows the end of ./jbang game-day");
+        assertTrue(at > 0, "tests/rehearsal/README.md shows the end of ./jbang game-day");
         String shown = readme.substring(at + 8, readme.indexOf("```", at + 8));
         assertEquals("", OutputExcerpt.missingLine(shown.lines().toList(), day.table().lines().toList()).orElse(""), day.table());
         assertTrue(Files.size(Checkout.root().resolve("runbooks/game-day.png")) < 120_000);

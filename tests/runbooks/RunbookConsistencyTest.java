@@ -56,7 +56,7 @@ class RunbookConsistencyTest {
                 pages().flatMap(page -> matches("\\w+", page)).collect(Collectors.toSet());
         assertEquals(
                 List.of(),
-                matches("(?m)^\\w+_\\w+(?=\\(\\))", read("commands.sh"))
+                matches("(?m)^\\w+_\\w+(?=\\(\\))", read("commands.sh") + read("on-a-node.sh"))
                         .filter(name -> words.contains(name) && !index.contains("`" + name))
                         .toList());
     }

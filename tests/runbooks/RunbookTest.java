@@ -109,7 +109,7 @@ class RunbookTest {
     }
 
     static Stream<RunbookPage.Part> otherPages() {
-        return wantedParts().filter(part -> !isMain(part));
+        return wantedParts().filter(part -> !isMain(part) && !leadsToManualRestore(part));
     }
 
     /**
@@ -137,17 +137,40 @@ class RunbookTest {
         follow(site.edited(part), site, folder);
     }
 
-    /** The page shows volumes in the state error. The blocks from the stop on show the same. */
-    static Stream<RunbookPage.Part> ruinedVolumes() {
-        return wantedParts().filter(part -> part.incident().endsWith("volumes-in-error.sh"));
+    private static boolean leadsToManualRestore(RunbookPage.Part part) {
+        return part.incident().endsWith("volumes-in-error.sh");
+    }
+
+    static Stream<RunbookPage.Part> failedVolumes() {
+        return wantedParts().filter(RunbookTest::leadsToManualRestore);
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("ruinedVolumes")
+    @MethodSource("failedVolumes")
+    void the_manual_restore_replaces_volumes_in_the_state_error(RunbookPage.Part part)
+            throws Exception {
+        followIntoManualRestore(part, part.incident(), part.blocks());
+    }
+
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("failedVolumes")
     void the_same_blocks_replace_ruined_volumes(RunbookPage.Part part) throws Exception {
         List<RunbookPage.Block> blocks = new ArrayList<>(part.blocks());
         blocks.set(1, expecting(blocks.get(1), List.of(), "DONE  " + Worlds.CLUSTER + " ..."));
         blocks.set(2, expecting(blocks.get(2), List.of("[exit 20]"), "VOLUME_UNUSABLE DATA_UNFIT"));
+        followIntoManualRestore(part, part.incident().replace("in-error", "ruined"), blocks);
+    }
+
+    private void followIntoManualRestore(
+            RunbookPage.Part part, String incident, List<RunbookPage.Block> first)
+            throws Exception {
+        List<RunbookPage.Block> restore =
+                RunbookPage.read("runbooks/manual-restore.md").section("Procedure");
+        List<RunbookPage.Block> blocks = new ArrayList<>(first);
+        blocks.add(restore.get(0));
+        // Step 1 is skipped, and step 2 may choose another snapshot set than the page shows.
+        blocks.add(expecting(restore.get(2), List.of(), "Recovery point  Survivor a, ..."));
+        blocks.addAll(restore.subList(3, restore.size()));
         a_page_shows_what_it_says(
                 new RunbookPage.Part(
                         part.page(),
@@ -155,7 +178,7 @@ class RunbookTest {
                         part.world(),
                         part.runs(),
                         part.version(),
-                        part.incident().replace("in-error", "ruined"),
+                        incident,
                         blocks));
     }
 
