@@ -180,6 +180,7 @@ public final class RestoreVolume extends ReportingCommand {
                     "roll back this restore: remove the discovery tags from its new volumes, and restore all tags of the old ones")
     private String rollback;
 
+    // RestorePlanner finds the next four by their names.
     @Option(
             names = "--accept-skew",
             description =
@@ -238,6 +239,7 @@ public final class RestoreVolume extends ReportingCommand {
             // With --yes: untags the restored volumes, then gives the old ones their tags back.
             return new RollbackRun(ops, state, rollback).showOrApply(plan).outcomeOrThrow();
         }
+        // Looks up the named set, member and snapshot.
         RestoreRun run = new RestoreRun(ops, state, request(), inspection, plan);
         Restore restore = run.chooseSnapshots();
         run.checkVolumeSettings(restore);

@@ -123,12 +123,12 @@ public final class SnapshotAll extends ReportingCommand {
     protected Outcome run(Context ops) {
         SnapshotRun run = new SnapshotRun(ops, stores, request(ops));
         try {
-            // Reads the region's etcd volumes, their nodes, and earlier snapshots. Healthy clusters
-            // need not wait for that search in a large account.
+            // Reads the region's etcd volumes and nodes, and searches for earlier snapshots. If
+            // that will take long, it first starts the snapshots of healthy clusters.
             Facts found = ops.session().search().facts(run::startHealthyClusters);
 
-            // Both start methods snapshot all volumes of a cluster at once, and then tag and lock
-            // the snapshots. With --dry-run, they only list the volumes.
+            // Snapshots all volumes of each remaining cluster at once, and then tags and locks the
+            // snapshots. With --dry-run, it only lists the volumes.
             run.startOtherClusters(found);
             run.tagWithVersions(); // This comes last, because the state store may be slow.
             if (keepFor != null) {

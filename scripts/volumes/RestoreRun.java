@@ -166,7 +166,7 @@ public final class RestoreRun {
         return VolumeChanges.refuse(ops, missing.map(MissingMember::refusal).orElse(refusal));
     }
 
-    /** Refuses a type, size or rate that EC2 would reject halfway through the restore. */
+    /** Refuses a type, size, IOPS or throughput that EC2 would reject midway. */
     public void checkVolumeSettings(Restore restore) {
         Wish wish = planner.request().wish();
         for (Restore.NewVolume volume : restore.newVolumes().values()) {
