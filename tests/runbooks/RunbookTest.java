@@ -156,7 +156,9 @@ class RunbookTest {
     @MethodSource("failedVolumes")
     void the_same_blocks_replace_ruined_volumes(RunbookPage.Part part) throws Exception {
         List<RunbookPage.Block> blocks = new ArrayList<>(part.blocks());
-        blocks.set(1, expecting(blocks.get(1), List.of(), "DONE  " + Worlds.CLUSTER + " ..."));
+        blocks.set(
+                1,
+                expecting(blocks.get(1), List.of("[exit 1]"), "DONE  " + Worlds.CLUSTER + " ..."));
         blocks.set(2, expecting(blocks.get(2), List.of("[exit 20]"), "VOLUME_UNUSABLE DATA_UNFIT"));
         followIntoManualRestore(part, part.incident().replace("in-error", "ruined"), blocks);
     }
