@@ -86,7 +86,12 @@ class PendingSetTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"verify-quorum-volumes", "restore-volume", "restore-volume --set today"})
+            strings = {
+                "verify-quorum-volumes",
+                "restore-volume",
+                "restore-volume --set today",
+                "restore-volume --set TODAY"
+            })
     void every_command_waits_for_the_pending_set(String command) {
         loseMainAfterSnapshot(WITH_YESTERDAY);
 
