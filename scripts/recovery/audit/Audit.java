@@ -105,7 +105,17 @@ public final class Audit {
                         .mounted(inventory.etcd(), newer.name())
                         .filter(disk -> disk.is(MemberDisk.Kind.MEMBER))
                         .isPresent();
-        return newer.isInSeriesWith(older) || isIntactVolume && older.volume().equals(newer.name());
+        boolean isItsVolume = older.volume().equals(newer.name()) && !predatesReset(older);
+        return newer.isInSeriesWith(older) || isIntactVolume && isItsVolume;
+    }
+
+    /** After a reset, a volume's data does not continue that of its earlier snapshots. */
+    private boolean predatesReset(Item copy) {
+        return copy.is(Item.Type.SNAPSHOT)
+                && items.stream()
+                        .filter(item -> item.is(Item.Type.TRASHCAN))
+                        .filter(trashcan -> trashcan.volume().equals(copy.volume()))
+                        .anyMatch(trashcan -> trashcan.time().isAfter(copy.time()));
     }
 
     private List<ListedCopy> ofReadings(Item item) {
