@@ -59,7 +59,7 @@ final class GridOutage implements AutoCloseable {
     }
 
     /** What the first API server writes. */
-    private static List<String> newCluster(String uid, Instant at) {
+    static List<String> newCluster(String uid, Instant at) {
         return List.of(
                 EtcdData.kubeSystem(uid, at),
                 KeyCopy.KUBE_PUBLIC,
@@ -88,7 +88,7 @@ final class GridOutage implements AutoCloseable {
         return copies;
     }
 
-    private List<String> take(GridCell.LaterCopy kind) {
+    List<String> take(GridCell.LaterCopy kind) {
         if (kind == GridCell.LaterCopy.BACKUP) {
             backUp();
             return StoredBackups.in(cloud).stream()
@@ -118,7 +118,7 @@ final class GridOutage implements AutoCloseable {
         return copies;
     }
 
-    private void liveUntilFault() {
+    void liveUntilFault() {
         model.main().setKeys(ownKeys(2));
         backUp();
         livePast();
@@ -196,13 +196,13 @@ final class GridOutage implements AutoCloseable {
     }
 
     /** restore-backup copies the keys in alphabetical order. */
-    private void restore(String token, List<String> keys) {
+    void restore(String token, List<String> keys) {
         List<String> sorted = keys.stream().sorted(Comparator.comparing(EtcdData::nameOf)).toList();
         model.nodes.plane().replaceMain(token, sorted, cloud.clock().now(), names);
     }
 
     /** The emptied members have nothing to move to their trashcans. */
-    private void startEmpty(String token, List<String> keys, List<String> emptied) {
+    void startEmpty(String token, List<String> keys, List<String> emptied) {
         model.nodes.plane().replaceMain(token, keys, cloud.clock().now(), names);
         for (String name : emptied) {
             Disk disk = model.nodes.member("main", name).disk();
@@ -212,7 +212,7 @@ final class GridOutage implements AutoCloseable {
         }
     }
 
-    private void wipe() {
+    void wipe() {
         List<String> empty = newCluster("empty", nextHour().plusSeconds(60));
         startEmpty("empty", empty, hit);
         backUp();
@@ -298,12 +298,12 @@ final class GridOutage implements AutoCloseable {
                 .forEach(model.main()::put);
     }
 
-    private void backUp() {
+    void backUp() {
         nextHour();
         model.nodes.plane().backUp();
     }
 
-    private void takeSnapshots() {
+    void takeSnapshots() {
         earlierSet = nextSet();
         for (World.Snapshot ours : earlierSet) {
             switch (cell.earlier()) {
@@ -325,7 +325,7 @@ final class GridOutage implements AutoCloseable {
                 .tag("dlm:managed", "true");
     }
 
-    private Instant nextHour() {
+    Instant nextHour() {
         Instant next = START.plus(Duration.ofHours(++hours));
         cloud.clock().advanceTo(next);
         return next;

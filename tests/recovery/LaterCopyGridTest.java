@@ -36,6 +36,7 @@ class LaterCopyGridTest {
         "3 upgrade lost intact nothing five_minutes ours, DLM_SNAPSHOT",
         "1 none lost intact nothing five_minutes ours, UNTAGGED_SNAPSHOT",
         "3 none none intact wiped five_minutes none, UNTAGGED_SNAPSHOT",
+        "1 restore_backup none intact wiped five_minutes ours, SET_OF_DAMAGED_MEMBERS",
         "1 upgrade none intact wiped_and_restored five_minutes dlm, SET_OF_DAMAGED_MEMBERS",
         "1 none none intact deleted_data five_minutes none, SET_OF_DAMAGED_MEMBERS"
     })

@@ -99,23 +99,17 @@ public final class Audit {
 
     /** Naming a copy names its earlier states too. */
     private boolean standsFor(Item newer, Item older) {
+        if (kept.discards(newer)) {
+            // It may be from after a reset, and then has none of the earlier writes.
+            return kept.discards(older) && newer.isInSeriesWith(older);
+        }
         boolean isIntactVolume =
                 inventory
                         .now()
                         .mounted(inventory.etcd(), newer.name())
                         .filter(disk -> disk.is(MemberDisk.Kind.MEMBER))
                         .isPresent();
-        boolean isItsVolume = older.volume().equals(newer.name()) && !predatesReset(older);
-        return newer.isInSeriesWith(older) || isIntactVolume && isItsVolume;
-    }
-
-    /** After a reset, a volume's data does not continue that of its earlier snapshots. */
-    private boolean predatesReset(Item copy) {
-        return copy.is(Item.Type.SNAPSHOT)
-                && items.stream()
-                        .filter(item -> item.is(Item.Type.TRASHCAN))
-                        .filter(trashcan -> trashcan.volume().equals(copy.volume()))
-                        .anyMatch(trashcan -> trashcan.time().isAfter(copy.time()));
+        return newer.isInSeriesWith(older) || isIntactVolume && older.volume().equals(newer.name());
     }
 
     private List<ListedCopy> ofReadings(Item item) {

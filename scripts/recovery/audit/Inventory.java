@@ -130,7 +130,7 @@ public record Inventory(String etcd, Observation now) {
         return BackupStore.time(name).map(at -> new Rebuild.Data(name, at.toEpochMilli(), url));
     }
 
-    private List<Item> trashcans() {
+    List<Item> trashcans() {
         List<Item> items = new ArrayList<>();
         for (Trashed data : Trashed.of(etcd, now)) {
             for (MemberDisk disk : now.disks(etcd, data::isOn)) {

@@ -52,9 +52,10 @@ public record Kept(
         return List.of(wanted).contains(basis);
     }
 
-    /** The snapshots of one set start at slightly different times. */
     boolean discards(Item item) {
-        Duration skew = item.is(Item.Type.SNAPSHOT) ? Content.ONE_SET : Duration.ZERO;
+        // The snapshots of one set start at slightly different times.
+        boolean mayBeOfKeptSet = item.is(Item.Type.SNAPSHOT) && source.isEmpty();
+        Duration skew = mayBeOfKeptSet ? Content.ONE_SET : Duration.ZERO;
         return recoveryPoint.filter(at -> item.time().isAfter(at.plus(skew))).isPresent();
     }
 }

@@ -28,6 +28,7 @@ final class Proofs {
     private final Kept kept;
     private final Knowledge known;
     private final Histories histories;
+    private final List<Item> trashcans;
 
     Proofs(Inventory inventory, Kept kept, Knowledge known) {
         this.etcd = inventory.etcd();
@@ -35,6 +36,7 @@ final class Proofs {
         this.kept = kept;
         this.known = known;
         histories = new Histories(etcd, now.etcd(etcd).quorum(), known.readings());
+        trashcans = inventory.trashcans();
     }
 
     /** For a copy of which nothing is known but its listing. */
@@ -56,7 +58,7 @@ final class Proofs {
             return true;
         }
         if (!isOfKeptHistory(reading)) {
-            return histories.isReplaced(reading);
+            return histories.isReplaced(reading) && !isLaterThanKeptTrashcan(item);
         }
         if (isAhead(reading)) {
             return kept.is(Kept.Basis.MEMBERS) && isAbandoned(reading);
@@ -96,6 +98,13 @@ final class Proofs {
 
     boolean isAbandoned(DataCopy copy) {
         return copy.isRead() && histories.isAbandoned(copy);
+    }
+
+    /** A trashcan's history ranks first, but has not replaced one that came after the move. */
+    private boolean isLaterThanKeptTrashcan(Item item) {
+        return trashcans.stream()
+                .filter(trashcan -> !known.of(trashcan.name()).isEmpty())
+                .anyMatch(trashcan -> item.time().isAfter(trashcan.time()));
     }
 
     private Stream<DataCopy> keptMembers() {

@@ -28,15 +28,21 @@ import java.util.OptionalLong;
  * snapshots and S3 backups from before. Only the best trashcan is copied to this machine.
  *
  * @param successors the later copies that may be of the same Kubernetes cluster
+ * @param otherStarts the times by which other clusters are known to have served
  */
 record FormerCluster(
         RebuildSources sources,
         Observation now,
         String etcd,
         Trashed trashed,
-        List<DataCopy> successors) {
-    FormerCluster followedBy(List<DataCopy> copies) {
-        return new FormerCluster(sources, now, etcd, trashed, copies);
+        List<DataCopy> successors,
+        List<Instant> otherStarts) {
+    FormerCluster(RebuildSources sources, Observation now, String etcd, Trashed trashed) {
+        this(sources, now, etcd, trashed, List.of(), List.of());
+    }
+
+    FormerCluster followedBy(List<DataCopy> copies, List<Instant> starts) {
+        return new FormerCluster(sources, now, etcd, trashed, copies, starts);
     }
 
     /** The newest copies of other etcd clusters from between the move and this time. */
@@ -56,6 +62,16 @@ record FormerCluster(
                 .filter(DataCopy::isRead)
                 .map(DataCopy::seenAt)
                 .max(Comparator.naturalOrder());
+    }
+
+    /** It can have served after its last restorable copy, until another cluster took its place. */
+    private Instant latestEnd() {
+        Instant lastSeen = continuedUntil().orElse(trashed.movedAt());
+        return otherStarts.stream()
+                .filter(start -> !start.isBefore(lastSeen))
+                .min(Comparator.naturalOrder())
+                .map(start -> start.minusMillis(1))
+                .orElse(now.time());
     }
 
     Ranking ranking() throws Halt {
@@ -156,9 +172,8 @@ record FormerCluster(
             Rebuild restore = restoring(ranking.best().get());
             try {
                 new RebuildChecks(sources, now).checkBackup(restore);
-                Instant resetAt = continuedUntil().orElse(trashed.movedAt());
                 return Choice.of(restore)
-                        .after(new Selection(ranking, ranking.best(), Optional.of(resetAt)));
+                        .after(new Selection(ranking, ranking.best(), Optional.of(latestEnd())));
             } catch (UnusableCopy unusable) {
                 refused.put(ranking.best().get().name(), unusable.getMessage());
             }

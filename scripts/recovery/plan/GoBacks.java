@@ -140,7 +140,7 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
             throws Halt, UnusableCopy {
         for (Trashed trashed : Trashed.of(etcd, now)) {
             if (trashed.isOn(member) && trashed.nameOn(member).equals(name)) {
-                FormerCluster former = new FormerCluster(sources, now, etcd, trashed, List.of());
+                FormerCluster former = new FormerCluster(sources, now, etcd, trashed);
                 return Optional.of(former.restoring(former.salvage(member)));
             }
         }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * The ranking of an etcd cluster's copies, and the one that the plan uses.
  *
  * @param used empty if the plan uses none
- * @param resetAt set if the plan returns to the data from before a reset
+ * @param resetAt set if the plan undoes a reset. All later copies are of another cluster
  */
 public record Selection(Ranking ranking, Optional<DataCopy> used, Optional<Instant> resetAt) {
     Selection(Ranking ranking, Optional<DataCopy> used) {

@@ -34,7 +34,7 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
     static Trashcans of(RebuildSources sources, Observation now) throws Halt {
         Trashcans found = NONE;
         for (Trashed data : Trashed.of(Reset.ETCD, now)) {
-            found = found.followedBy(new FormerCluster(sources, now, Reset.ETCD, data, List.of()));
+            found = found.followedBy(new FormerCluster(sources, now, Reset.ETCD, data));
         }
         return found;
     }
@@ -61,6 +61,8 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
         }
         FormerCluster former = own.get();
         Set<DataCopy> found = new LinkedHashSet<>();
+        List<Instant> otherStarts = new ArrayList<>();
+        later.forEach(other -> otherStarts.add(other.trashed().movedAt()));
         List<DataCopy> copies = former.storedSinceMove(Instant.MAX);
         while (!copies.isEmpty()) {
             DataCopy newest = Collections.max(copies, Comparator.comparing(DataCopy::seenAt));
@@ -76,15 +78,25 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
                         .forEach(found::add);
                 break;
             }
-            // All copies since the creation of another cluster's namespace are that cluster's.
             Instant since =
-                    identity.namespace()
-                            .flatMap(KubeSystem::createdAt)
-                            .filter(newest.seenAt()::isAfter)
-                            .orElse(newest.seenAt());
+                    startOf(identity).filter(newest.seenAt()::isAfter).orElse(newest.seenAt());
+            if (identity.isKnown()) {
+                otherStarts.add(since);
+            }
             copies = former.storedSinceMove(since.minusMillis(1));
         }
-        return new Trashcans(Optional.of(former.followedBy(List.copyOf(found))), later);
+        return new Trashcans(
+                Optional.of(former.followedBy(List.copyOf(found), otherStarts)), later);
+    }
+
+    /** All copies since then are that cluster's, so they need not be read. */
+    private Optional<Instant> startOf(ClusterIdentity other) {
+        FormerCluster former = own.orElseThrow();
+        Instant movedAt = former.trashed().movedAt();
+        // An unfinished restore has copied the old namespace into a new data directory.
+        return other.predates(movedAt)
+                ? former.now().oldestDataDirectory(Reset.ETCD).filter(at -> !at.isBefore(movedAt))
+                : other.namespace().flatMap(KubeSystem::createdAt);
     }
 
     private boolean isPartial(DataCopy stored) throws Halt {
