@@ -1,6 +1,7 @@
 package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import nodes.Disk;
@@ -12,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import recovery.GridCell.LaterCopy;
 
@@ -135,10 +138,28 @@ class CopiesBeforeResetTest {
     }
 
     @Test
-    void a_go_back_names_the_snapshot_of_a_volume_that_was_reset() {
+    void a_damaged_snapshot_of_the_new_cluster_does_not_change_the_plan() {
+        outage.restore("reset", GridOutage.newCluster("reset", outage.nextHour().plusSeconds(60)));
+        saveLastWrite(LaterCopy.SET_OF_DAMAGED_MEMBERS);
+
+        Harness.Ran plan = model.recover();
+        outage.backUp();
+
+        assertFalse(plan.warnings().contains("WRITES_NOT_SAVED"), plan.summary());
+        assertEquals(plan.planId(), model.recover().planId());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_go_back_names_the_last_snapshot_from_before_a_reset(boolean isWiped) {
         String backup = StoredBackups.in(model.account.cloud()).get(0).id();
         String snapshot = saveLastWrite(LaterCopy.OUR_SET);
-        resetWithTrashcan();
+        if (isWiped) {
+            outage.wipe();
+        } else {
+            resetWithTrashcan();
+        }
+        outage.takeSnapshots();
         model.nodes.member("main", "a").disk().trashcan.replaceAll(CopiesBeforeResetTest::damaged);
 
         Harness.Ran plan = model.recover("--to", backup);

@@ -100,8 +100,10 @@ public final class Audit {
     /** Naming a copy names its earlier states too. */
     private boolean standsFor(Item newer, Item older) {
         if (kept.discards(newer)) {
-            // It may be from after a reset, and then has none of the earlier writes.
-            return kept.discards(older) && newer.isInSeriesWith(older);
+            // A copy from after a reset has none of the earlier writes.
+            return kept.discards(older)
+                    && newer.isInSeriesWith(older)
+                    && !inventory.mayHaveResetBetween(older, newer);
         }
         boolean isIntactVolume =
                 inventory

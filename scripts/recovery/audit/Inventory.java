@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Every copy of one etcd cluster's data that the listings show. Nothing is read for it, and nothing
@@ -144,6 +145,14 @@ public record Inventory(String etcd, Observation now) {
             }
         }
         return items;
+    }
+
+    /** A reset leaves a trashcan, or only a new data directory if the old one was deleted. */
+    boolean mayHaveResetBetween(Item older, Item newer) {
+        return Stream.concat(
+                        trashcans().stream().map(Item::time),
+                        now.oldestDataDirectory(etcd).stream())
+                .anyMatch(time -> time.isAfter(older.time()) && !time.isAfter(newer.time()));
     }
 
     /** The bin shows no tags, so only a snapshot can assign an entry to another etcd cluster. */

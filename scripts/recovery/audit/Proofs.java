@@ -58,7 +58,7 @@ final class Proofs {
             return true;
         }
         if (!isOfKeptHistory(reading)) {
-            return histories.isReplaced(reading) && !isLaterThanKeptTrashcan(item);
+            return histories.isReplaced(reading) && !isLaterThanReadTrashcan(item);
         }
         if (isAhead(reading)) {
             return kept.is(Kept.Basis.MEMBERS) && isAbandoned(reading);
@@ -100,8 +100,8 @@ final class Proofs {
         return copy.isRead() && histories.isAbandoned(copy);
     }
 
-    /** A trashcan's history ranks first, but has not replaced one that came after the move. */
-    private boolean isLaterThanKeptTrashcan(Item item) {
+    /** A trashcan cannot have replaced a history that began after its move. */
+    private boolean isLaterThanReadTrashcan(Item item) {
         return trashcans.stream()
                 .filter(trashcan -> !known.of(trashcan.name()).isEmpty())
                 .anyMatch(trashcan -> item.time().isAfter(trashcan.time()));

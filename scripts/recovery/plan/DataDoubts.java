@@ -50,7 +50,7 @@ record DataDoubts(RebuildSources sources, Observation now) {
     Optional<Choice> lastResort(String etcd) throws Halt {
         Optional<FormerCluster> own =
                 etcd.equals(Reset.ETCD)
-                        ? Trashcans.of(sources, now).withSuccessors().own()
+                        ? Trashcans.of(sources, now).withSuccessors(Optional.empty()).own()
                         : Optional.empty();
         if (own.isEmpty()) {
             return Optional.empty();

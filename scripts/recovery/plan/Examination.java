@@ -102,7 +102,7 @@ record Examination(RebuildSources sources, Observation now, Strategy usual, Choi
         }
         return Kept.of(onlyStarts() ? Kept.Basis.MEMBERS : Kept.Basis.COPY, names)
                 .from(used)
-                .until(selection.resetAt());
+                .until(selection.latestEnd());
     }
 
     private boolean onlyStarts() {

@@ -28,7 +28,7 @@ import java.util.OptionalLong;
  * snapshots and S3 backups from before. Only the best trashcan is copied to this machine.
  *
  * @param successors the later copies that may be of the same Kubernetes cluster
- * @param otherStarts the times by which other clusters are known to have served
+ * @param othersSeenAt the times by which other clusters are known to have served
  */
 record FormerCluster(
         RebuildSources sources,
@@ -36,13 +36,13 @@ record FormerCluster(
         String etcd,
         Trashed trashed,
         List<DataCopy> successors,
-        List<Instant> otherStarts) {
+        List<Instant> othersSeenAt) {
     FormerCluster(RebuildSources sources, Observation now, String etcd, Trashed trashed) {
         this(sources, now, etcd, trashed, List.of(), List.of());
     }
 
-    FormerCluster followedBy(List<DataCopy> copies, List<Instant> starts) {
-        return new FormerCluster(sources, now, etcd, trashed, copies, starts);
+    FormerCluster followedBy(List<DataCopy> copies, List<Instant> others) {
+        return new FormerCluster(sources, now, etcd, trashed, copies, others);
     }
 
     /** The newest copies of other etcd clusters from between the move and this time. */
@@ -64,13 +64,13 @@ record FormerCluster(
                 .max(Comparator.naturalOrder());
     }
 
-    /** It can have served after its last restorable copy, until another cluster took its place. */
+    /** This cluster can have served after its last restorable copy, until another one was seen. */
     private Instant latestEnd() {
         Instant lastSeen = continuedUntil().orElse(trashed.movedAt());
-        return otherStarts.stream()
-                .filter(start -> !start.isBefore(lastSeen))
+        return othersSeenAt.stream()
+                .filter(seen -> !seen.isBefore(lastSeen))
                 .min(Comparator.naturalOrder())
-                .map(start -> start.minusMillis(1))
+                .map(seen -> seen.minusMillis(1))
                 .orElse(now.time());
     }
 

@@ -130,10 +130,12 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
         }
         Trashcans trashcans = Trashcans.of(sources, now);
         if (restored.isPresent() && trashcans.isPartial(restored.get())) {
-            return Optional.of(new Reset(trashcans.withSuccessors(), restored, List.of()));
+            Trashcans found = trashcans.withSuccessorsUntil(ClusterIdentity.UNKNOWN);
+            return Optional.of(new Reset(found, restored, List.of()));
         }
         if (replacing.isPresent() && !trashcans.areContinuedBy(replacing.get(), now.time())) {
-            return Optional.of(new Reset(trashcans.withSuccessors(), Optional.empty(), List.of()));
+            Trashcans found = trashcans.withSuccessorsUntil(replacing.get());
+            return Optional.of(new Reset(found, Optional.empty(), List.of()));
         }
         return Optional.empty();
     }

@@ -17,9 +17,9 @@ import java.util.TreeMap;
  * The ranking of an etcd cluster's copies, and the one that the plan uses.
  *
  * @param used empty if the plan uses none
- * @param resetAt set if the plan undoes a reset. All later copies are of another cluster
+ * @param latestEnd set if the plan returns to a former cluster, which has no later copies
  */
-public record Selection(Ranking ranking, Optional<DataCopy> used, Optional<Instant> resetAt) {
+public record Selection(Ranking ranking, Optional<DataCopy> used, Optional<Instant> latestEnd) {
     Selection(Ranking ranking, Optional<DataCopy> used) {
         this(ranking, used, Optional.empty());
     }

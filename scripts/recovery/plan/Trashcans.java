@@ -54,15 +54,27 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
         return new Trashcans(own, all);
     }
 
+    /**
+     * The same as {@link #withSuccessors}, if the present data is known to be another cluster's.
+     */
+    Trashcans withSuccessorsUntil(ClusterIdentity present) throws Halt {
+        Optional<Instant> start =
+                own.flatMap(
+                        former ->
+                                startOf(present)
+                                        .or(() -> former.now().oldestDataDirectory(Reset.ETCD)));
+        return withSuccessors(start);
+    }
+
     /** The cluster can have gone on after its last trashcan, in data that was then deleted. */
-    Trashcans withSuccessors() throws Halt {
+    Trashcans withSuccessors(Optional<Instant> resetAt) throws Halt {
         if (own.isEmpty()) {
             return this;
         }
         FormerCluster former = own.get();
         Set<DataCopy> found = new LinkedHashSet<>();
-        List<Instant> otherStarts = new ArrayList<>();
-        later.forEach(other -> otherStarts.add(other.trashed().movedAt()));
+        List<Instant> othersSeenAt = new ArrayList<>(resetAt.stream().toList());
+        later.forEach(other -> othersSeenAt.add(other.trashed().movedAt()));
         List<DataCopy> copies = former.storedSinceMove(Instant.MAX);
         while (!copies.isEmpty()) {
             DataCopy newest = Collections.max(copies, Comparator.comparing(DataCopy::seenAt));
@@ -81,15 +93,15 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
             Instant since =
                     startOf(identity).filter(newest.seenAt()::isAfter).orElse(newest.seenAt());
             if (identity.isKnown()) {
-                otherStarts.add(since);
+                othersSeenAt.add(since);
             }
             copies = former.storedSinceMove(since.minusMillis(1));
         }
         return new Trashcans(
-                Optional.of(former.followedBy(List.copyOf(found), otherStarts)), later);
+                Optional.of(former.followedBy(List.copyOf(found), othersSeenAt)), later);
     }
 
-    /** All copies since then are that cluster's, so they need not be read. */
+    /** When another cluster began to serve. The copies since then need not be read. */
     private Optional<Instant> startOf(ClusterIdentity other) {
         FormerCluster former = own.orElseThrow();
         Instant movedAt = former.trashed().movedAt();
