@@ -32,6 +32,7 @@ class LaterCopyGridTest {
     @ParameterizedTest
     @CsvSource({
         "1 none ruined intact created_spare five_minutes ours, BACKUP",
+        "1 none error intact created_spare five_minutes ours, OUR_SET",
         "1 none read_only intact nothing five_minutes none, OUR_SET",
         "3 upgrade lost intact nothing five_minutes ours, DLM_SNAPSHOT",
         "1 none lost intact nothing five_minutes ours, UNTAGGED_SNAPSHOT",
