@@ -48,6 +48,12 @@ final class Account {
     /** Whether IAM denies reading the blocks of snapshots. */
     boolean isReadDenied;
 
+    /** Whether the commands are given the state store, which has the cluster spec. */
+    boolean hasStateStore;
+
+    /** Whether a command plans again before each change, as StepGuard does. That is slow. */
+    boolean isRechecked;
+
     /** EC2 promises no order in which it describes volumes. */
     boolean isReversed;
 
@@ -72,6 +78,7 @@ final class Account {
         other.etcds.forEach((name, etcd) -> etcds.put(name, etcd.copy()));
         terraform.putAll(other.terraform);
         now = other.now;
+        hasStateStore = other.hasStateStore;
         isReversed = other.isReversed;
         made = other.made;
         numbers = other.numbers;

@@ -6,6 +6,7 @@ import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Findings;
 import cluster.Instance;
+import cluster.MemberSpec;
 import cluster.Membership;
 import cluster.PlannedChange;
 import cluster.Problem;
@@ -16,6 +17,7 @@ import cluster.ReportCode;
 import cluster.Restores;
 import cluster.SnapshotRecord;
 import cluster.Unread;
+import cluster.VolumeSettings;
 
 import restore.Proposal;
 import restore.Proposals;
@@ -52,6 +54,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -74,8 +77,10 @@ final class Commands {
     private int left;
     private boolean isAnyRefuted;
 
-    /** The refusals if the second stage plans again midway, as StepGuard does. */
-    private Supplier<List<Problem>> replan = List::of;
+    private boolean isSecondStage;
+
+    /** What the command proposes if it plans again midway, as StepGuard does. */
+    private Supplier<Proposal> replan;
 
     /**
      * @param changes after how many changes the command is killed
@@ -106,7 +111,20 @@ final class Commands {
 
     // ---- what EC2 says
 
+    /** The commands read the snapshots before the state store. */
     private Facts facts() {
+        Facts facts = withContents(ofEc2());
+        if (!account.hasStateStore) {
+            return facts;
+        }
+        List<MemberSpec> members =
+                account.members().stream()
+                        .map(name -> new MemberSpec(name, Kops.groupOf(name), VolumeSettings.UNKNOWN))
+                        .toList();
+        return facts.withSpecified(Map.of("main", members, "events", members));
+    }
+
+    private Facts ofEc2() {
         List<cluster.Volume> volumes = new ArrayList<>();
         for (Volume v : account.volumes.values()) {
             List<cluster.Volume.Attachment> attached =
@@ -169,7 +187,10 @@ final class Commands {
                             "1",
                             s.tags()));
         }
-        Facts facts = new Facts(volumes, instances, snapshots);
+        return new Facts(volumes, instances, snapshots);
+    }
+
+    private Facts withContents(Facts facts) {
         if (!options.containsKey("--inspect")) {
             return facts;
         }
@@ -213,6 +234,7 @@ final class Commands {
                         Data data = snapshot.data();
                         boolean isSound =
                                 data != null
+                                        && data.etcd().equals(etcd.etcd())
                                         && data.name().equals(members.get(volume))
                                         && data.token().equals(most)
                                         && newest.getOrDefault(data.name(), data.id()) == data.id();
@@ -245,8 +267,7 @@ final class Commands {
         if (data == null) {
             return new Content(kind, "");
         }
-        String etcd = data.token().replaceAll("-\\d+$", "");
-        Membership member = new Membership(etcd, data.name());
+        Membership member = new Membership(data.etcd(), data.name());
         List<String> members = List.copyOf(new TreeMap<>(data.members()).keySet());
         List<String> ids = data.members().values().stream().map(String::valueOf).toList();
         return new Content(
@@ -318,7 +339,7 @@ final class Commands {
             }
             able.add(snapshot);
             tokens.add(snapshot.data().token());
-            isMixed |= !ids.add(snapshot.data().id());
+            isMixed |= !ids.add(snapshot.data().id()) || !snapshot.data().etcd().equals(set.etcd());
             isMixed |= !part.member().equals(snapshot.data().name()) || tokens.size() > 1;
         }
         if (isMixed) {
@@ -383,7 +404,7 @@ final class Commands {
     }
 
     private Answer snapshotAll() {
-        Facts facts = facts();
+        Facts facts = ofEc2();
         List<EtcdCluster> judged = QuorumJudgement.judge(facts, C, Optional.empty(), Set.of());
         String set = options.getOrDefault("--set", "run-" + account.newId("set"));
         SnapshotPlan plan = SnapshotPlan.of(new Clusters(facts), judged, List.of());
@@ -401,61 +422,59 @@ final class Commands {
     }
 
     private Answer fixTags() {
-        if (options.containsKey("--retire")) {
-            Facts facts = facts();
-            return carryOut(new Proposals(facts, C, sets(facts)).ofSpare(options.get("--volume")));
-        }
-        Optional<TagFixes.ByHand> byHand = Optional.empty();
-        if (options.containsKey("--volume")) {
-            String volume = options.get("--volume");
-            String member = options.get("--member");
-            byHand = Optional.of(new TagFixes.ByHand(volume, options.get("--etcd"), member));
-        }
         Facts facts = facts();
-        return carryOut(new Proposals(facts, C, sets(facts)).ofTags(etcds, byHand));
+        List<SnapshotSet> sets = sets(facts);
+        String volume = options.get("--volume");
+        if (options.containsKey("--retire")) {
+            return carryOut(facts, now -> new Proposals(now, C, sets).ofSpare(volume));
+        }
+        Optional<TagFixes.ByHand> byHand =
+                Optional.ofNullable(options.get("--member"))
+                        .map(member -> new TagFixes.ByHand(volume, options.get("--etcd"), member));
+        return carryOut(facts, now -> new Proposals(now, C, sets).ofTags(etcds, byHand));
     }
 
     private Answer restoreVolume() {
         Facts facts = facts();
         List<SnapshotSet> sets = sets(facts);
-        Set<GuardOverride> overrides = overrides();
         Proposals.Options given =
                 new Proposals.Options(
-                        Optional.empty(), VolumeSpec.Wish.NONE, overrides, this::proof);
-        Proposals proposals = new Proposals(facts, C, sets, given);
+                        Optional.empty(), VolumeSpec.Wish.NONE, overrides(), this::proof);
+        Function<Facts, Proposals> proposals = now -> new Proposals(now, C, sets, given);
         String etcd = options.get("--etcd");
         String member = options.get("--member");
         if (options.containsKey("--rollback")) {
-            return carryOut(proposals.ofRollback(options.get("--rollback"), etcds));
+            String restore = options.get("--rollback");
+            return carryOut(
+                    proposals.apply(facts).ofRollback(restore, etcds),
+                    now -> proposals.apply(now).ofBegunRollback(restore, etcds));
         }
         if (options.containsKey("--empty")) {
-            return carryOut(proposals.ofNothing(etcds, member));
+            return carryOut(facts, now -> proposals.apply(now).ofNothing(etcds, member));
         }
         if (options.containsKey("--snapshot")) {
             cluster.Snapshot one = facts.snapshots().get(options.get("--snapshot"));
-            return carryOut(proposals.ofSnapshot(one, etcd, member));
+            return carryOut(facts, now -> proposals.apply(now).ofSnapshot(one, etcd, member));
         }
         String stageWord = options.getOrDefault("--stage", "quorum");
         Stage stage = Stage.valueOf(stageWord.toUpperCase(Locale.ROOT));
-        if (!options.containsKey("--set")) {
-            Proposal newest = proposals.ofNewest(etcds, stage);
-            newest.restore()
-                    .map(restore -> proposals.givenUp(Restores.source(restore.id())))
-                    .ifPresent(problems::addAll);
-            return carryOut(newest);
+        Proposals first = proposals.apply(facts);
+        Proposal proposal =
+                options.containsKey("--set")
+                        ? first.ofSet(options.get("--set"), etcds, stage)
+                        : first.ofNewest(etcds, stage);
+        Optional<String> proposed = proposal.restore().map(it -> Restores.source(it.id()));
+        String set = options.getOrDefault("--set", proposed.orElse(""));
+        problems.addAll(first.givenUp(set));
+        Set<String> named = new TreeSet<>();
+        List<String> words = proposal.words();
+        for (int n = 1; n < words.size(); n++) {
+            if (words.get(n - 1).equals("--etcd")) {
+                named.add(words.get(n));
+            }
         }
-        String set = options.get("--set");
-        problems.addAll(proposals.givenUp(set));
-        if (stage == Stage.REST) {
-            replan =
-                    () -> {
-                        Facts now = facts().withContents(facts.contents());
-                        return new Proposals(now, C, sets, given)
-                                .ofSet(set, etcds, stage)
-                                .refusals();
-                    };
-        }
-        return carryOut(proposals.ofSet(set, etcds, stage));
+        isSecondStage = stage == Stage.REST;
+        return carryOut(proposal, now -> proposals.apply(now).ofSet(set, named, stage));
     }
 
     private Set<GuardOverride> overrides() {
@@ -471,7 +490,21 @@ final class Commands {
 
     // ---- the end of a command
 
-    private Answer carryOut(Proposal proposal) {
+    private Answer carryOut(Facts facts, Function<Facts, Proposal> planner) {
+        return carryOut(planner.apply(facts), planner);
+    }
+
+    /**
+     * @param planner what the same command proposes at a later look
+     */
+    private Answer carryOut(Proposal proposal, Function<Facts, Proposal> planner) {
+        Facts first = proposal.facts();
+        replan =
+                () ->
+                        planner.apply(
+                                ofEc2().withContents(first.contents())
+                                        .withUnread(first.unread())
+                                        .withSpecified(first.specified()));
         if (!proposal.refusals().isEmpty()) {
             return refused(proposal);
         }
@@ -503,7 +536,7 @@ final class Commands {
                 Volume volume =
                         account.make(wanted.spec().zone(), wanted.spec().snapshot(), wanted.tags());
                 made.put(change.target(), volume.id);
-                if (made.size() == news.size()) {
+                if (account.isRechecked || isSecondStage && made.size() == news.size()) {
                     mustNotRefuseItself();
                 }
                 continue;
@@ -517,15 +550,18 @@ final class Commands {
             if (!now.isEmpty()) {
                 throw new Wrong("a command makes two volumes match one member");
             }
+            if (account.isRechecked) {
+                mustNotRefuseItself();
+            }
         }
         List<String> way = wayHome(facts(), changes);
         return way.isEmpty() ? done() : new Answer(Map.of(), way, said(), "");
     }
 
     private void mustNotRefuseItself() {
-        List<Problem> refusals = replan.get();
+        List<Problem> refusals = replan.get().refusals();
         if (!refusals.isEmpty()) {
-            throw new Wrong("refused: after creating its volumes, " + refusals.get(0).code());
+            throw new Wrong("refused: after its first changes, " + refusals.get(0).code());
         }
     }
 

@@ -24,6 +24,11 @@ record Data(
     static final Comparator<Data> NEWEST_FIRST =
             Comparator.comparingInt(Data::term).thenComparing(d -> d.log().size()).reversed();
 
+    /** The etcd cluster, such as main. */
+    String etcd() {
+        return token.replaceAll("-\\d+$", "");
+    }
+
     int term() {
         return log.isEmpty() ? 0 : log.get(log.size() - 1).term();
     }

@@ -182,6 +182,7 @@ final class Follower {
             told += " (reading is denied)";
         }
         life.story.add("> " + line.replace(" --cluster " + Account.CLUSTER, "") + " " + told);
+        life.afterCommand.accept(line, answer);
         return answer;
     }
 

@@ -37,7 +37,7 @@ final class Kops {
      * of a group is that of the zone in which it was made.
      */
     static Map<String, String> ofNode(String member) {
-        String group = "control-plane-" + Account.REGION + member.replace("etcd-", "a-");
+        String group = groupOf(member);
         Map<String, String> tags = new TreeMap<>();
         tags.put("Name", group + ".masters." + Account.CLUSTER);
         tags.put("KubernetesCluster", Account.CLUSTER);
@@ -46,6 +46,10 @@ final class Kops {
         tags.put("k8s.io/role/control-plane", "1");
         tags.put("kops.k8s.io/instancegroup", group);
         return tags;
+    }
+
+    static String groupOf(String member) {
+        return "control-plane-" + Account.REGION + member.replace("etcd-", "a-");
     }
 
     /**

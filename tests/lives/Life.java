@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A cluster from its first start to the last line that somebody pastes. */
@@ -25,6 +26,9 @@ final class Life {
 
     /** Gets the account before each look that reads no data. */
     final Consumer<Account> beforeLook;
+
+    /** Gets each command of ours that was pasted, with its answer. */
+    BiConsumer<String, Answer> afterCommand = (line, answer) -> {};
 
     final Reads reads;
     final Duration pause;

@@ -116,7 +116,7 @@ public record Replay(List<String> story, List<Disk> disks, List<Restarted> resta
         if (data == null) {
             return new Disk(volume.id, volume.zone, Map.copyOf(volume.tags), "", "", 0);
         }
-        String etcd = data.token().replaceAll("-.*", "");
+        String etcd = data.etcd();
         int moment = moment(logs.get(etcd), data.log());
         return new Disk(volume.id, volume.zone, Map.copyOf(volume.tags), etcd, data.name(), moment);
     }

@@ -147,6 +147,9 @@ final class Restart {
                 return false; // kops removed the member and added it again, and the data alone
                 // tells.
             }
+            if (Mounter.finds(volume, etcd) && Evidence.hidesWrongData(account, volume, etcd)) {
+                return false;
+            }
             boolean isMistaken =
                     volume.data != null
                             && volume.tags.containsKey(key)

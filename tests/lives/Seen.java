@@ -37,7 +37,7 @@ public record Seen(World world, Instant now, Map<String, String> verdicts, List<
         return new Seen(world(account), account.now, verdicts, answer.next());
     }
 
-    private static World world(Account account) {
+    static World world(Account account) {
         List<World.Volume> volumes = new ArrayList<>();
         for (Volume v : account.volumes.values()) {
             volumes.add(

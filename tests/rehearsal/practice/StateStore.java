@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 import practice.World.StoredObject;
 
@@ -43,13 +44,19 @@ public final class StateStore {
 
     /** The store of a cluster whose etcd clusters were formed when the cluster was built, and had a backup then. */
     static List<StoredObject> of(String cluster, Collection<String> etcds, Collection<String> members, Instant built) {
+        return of(cluster, etcds, members, member -> "control-plane-" + member, built);
+    }
+
+    /** @param groups gives the instance group of a member */
+    public static List<StoredObject> of(String cluster, Collection<String> etcds, Collection<String> members,
+            UnaryOperator<String> groups, Instant built) {
         List<StoredObject> all = new ArrayList<>();
         StringBuilder spec = new StringBuilder("apiVersion: kops.k8s.io/v1alpha2\nkind: Cluster\nmetadata:\n  name: ")
                 .append(cluster).append("\nspec:\n  configBase: ").append(URL).append('/').append(cluster)
                 .append("\n  etcdClusters:\n");
         for (String etcd : etcds) {
             spec.append("  - backups:\n      backupStore: ").append(backups(cluster, etcd)).append("\n    etcdMembers:\n");
-            members.forEach(member -> spec.append("    - instanceGroup: control-plane-").append(member).append("\n      name: ")
+            members.forEach(member -> spec.append("    - instanceGroup: ").append(groups.apply(member)).append("\n      name: ")
                     .append(member).append('\n'));
             spec.append("    name: ").append(etcd).append("\n    version: ").append(ETCD_VERSION).append('\n');
             String base = cluster + "/backups/etcd/" + etcd + "/";
