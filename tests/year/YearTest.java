@@ -3,13 +3,13 @@ package year;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.StateStore;
 import practice.Worlds;
@@ -83,10 +83,11 @@ class YearTest {
     }
 
     /** Only the zip was upgraded, so the jobs have their old options and IAM policies. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"547283c", "af995b8"})
     @Tag("slow")
-    void a_stack_of_release_0_6_0_survives() throws IOException {
-        String template = Files.readString(Path.of("tests/released/547283c-stack.json"));
+    void a_released_stack_survives(String commit) throws IOException {
+        String template = Files.readString(Path.of("tests/released", commit + "-stack.json"));
         List<Event> events = List.of(Event.BLANK_VOLUMES, Event.ETCD_REMOVED);
         assertEquals(Map.of(), Year.run(new Year.Setup(template, "", true), events));
     }
