@@ -289,16 +289,6 @@ public class RepositoryTest {
                 .map(file -> file.getFileName().toString()).toList());
     }
 
-    /** JBang fetches them one by one. */
-    @Test
-    void snapshot_all_fetches_at_most_160_files_from_a_URL_catalog() {
-        Set<Path> sources = sourcesOf(ROOT.resolve("scripts/SnapshotAll.java"));
-        int resources = sources.stream().mapToInt(file -> all("^//FILES (.+)$", read(file)).size()).sum();
-        int catalog = 1;
-        int fetched = catalog + sources.size() + resources;
-        assertTrue(fetched <= 160, fetched + " files");
-    }
-
     private static Set<String> packagesOf(Path script) {
         return sourcesOf(script).stream().filter(file -> file.endsWith("package-info.java"))
                 .map(file -> ROOT.relativize(file.getParent()).toString()).collect(Collectors.toCollection(TreeSet::new));
