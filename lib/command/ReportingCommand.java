@@ -254,7 +254,7 @@ public abstract class ReportingCommand {
     }
 
     private Outcome fail(Foreseen foreseen) {
-        report.add(foreseen.problem());
+        report.fail(foreseen.problem());
         if (foreseen.leavesDecision()) {
             report.leaveDecision(foreseen.problem());
         } else if (report.next().isEmpty()) {

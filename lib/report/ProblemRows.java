@@ -3,6 +3,7 @@ package report;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
+import cluster.ReportCode;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,14 +37,34 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
         ProblemCode.MARKER_MISSING, ProblemCode.MARKER_EMPTY, ProblemCode.COMMAND_WAITING
     };
 
-    /** These say where the latest data is, or how it can still be lost. */
-    private static final ProblemCode[] OF_LATEST_DATA = {
+    /** These say which data a volume has, where the latest is, or how it can still be lost. */
+    private static final ReportCode[] OF_DATA = {
+        Reason.Code.BEHIND_QUORUM,
+        Reason.Code.BLANK_SUSPECT,
+        Reason.Code.RECORD_MISMATCH,
+        Reason.Code.UNTAGGED,
+        ProblemCode.START_ORDER,
         ProblemCode.IN_RECYCLE_BIN,
         ProblemCode.KEY_UNUSABLE,
         ProblemCode.MADE_ANEW,
         ProblemCode.NEWEST_SET,
         ProblemCode.NEWEST_WAY_BACK
     };
+
+    private static final List<Reason.Code> OF_WRONG_TAGS =
+            List.of(
+                    Reason.Code.TAG_MISSING,
+                    Reason.Code.TAG_WRONG_VALUE,
+                    Reason.Code.MEMBER_NOT_IN_LIST,
+                    Reason.Code.ETCD_TAG_MALFORMED);
+
+    /** The order of findings on a shortened screen. Only the last kind may be omitted. */
+    private enum Urgency {
+        REFUSAL,
+        DATA,
+        FIRST_ERROR,
+        OTHER
+    }
 
     /** The line of {@code next} for a refusal that no command resolves. */
     static String decision(Problem refusal) {
@@ -65,18 +86,19 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
         return block(findings(problems), problems);
     }
 
-    /** The essential findings, and one finding each for this many other codes, errors first. */
+    /** The essential findings, and one finding each for this many other codes. */
     List<Rows> shortened(int otherCodes) {
         List<Problem> problems = problems();
         List<List<Problem>> findings = new ArrayList<>(findings(problems));
-        findings.sort(Comparator.comparing(finding -> finding.get(0).severity()));
+        Comparator<List<Problem>> byUrgency = Comparator.comparing(this::urgency);
+        findings.sort(byUrgency.thenComparing(finding -> finding.get(0).severity()));
         Set<String> codes = new HashSet<>();
         List<List<Problem>> shown = new ArrayList<>();
         int room = otherCodes;
         for (List<Problem> finding : findings) {
             Problem first = finding.get(0);
             boolean isNew = codes.add(first.code()) || first.is(OF_EACH_STORE);
-            if (isNew && isEssential(first)) {
+            if (isNew && urgency(finding) != Urgency.OTHER) {
                 shown.add(finding);
             } else if (isNew && room > 0) {
                 shown.add(finding);
@@ -86,9 +108,17 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
         return block(shown, problems);
     }
 
-    private boolean isEssential(Problem problem) {
-        boolean isFirstError = report.failure().filter(problem::equals).isPresent();
-        return isFirstError || problem.is(OF_EACH_STORE) || problem.is(OF_LATEST_DATA);
+    private Urgency urgency(List<Problem> finding) {
+        Problem first = finding.get(0);
+        // The first error of a check is often only a missing tag.
+        boolean isCause = report.cause().filter(finding::contains).isPresent();
+        if (isCause && report.outcome() == Outcome.REFUSED) {
+            return Urgency.REFUSAL;
+        }
+        if (first.is(OF_EACH_STORE) || first.is(OF_DATA)) {
+            return Urgency.DATA;
+        }
+        return isCause ? Urgency.FIRST_ERROR : Urgency.OTHER;
     }
 
     private List<Rows> block(List<List<Problem>> findings, List<Problem> problems) {
@@ -121,8 +151,23 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
             // The row "Data loss" names each member whose volume is discarded.
             return isShort && !report.recovery().points().isEmpty();
         }
+        if (isOfWrongTag(problem) && report.command().equals("fix-tags")) {
+            return report.outcome() != Outcome.REFUSED && isRepaired(problem.resource());
+        }
         // The member's own line says that it has no volume.
         return problem.is(Reason.Code.NO_VOLUME);
+    }
+
+    private static boolean isOfWrongTag(Problem problem) {
+        return OF_WRONG_TAGS.stream().anyMatch(code -> code.name().equals(problem.id()));
+    }
+
+    /** Whether the changes show the volume's tags, or a warning says that they come later. */
+    private boolean isRepaired(String volume) {
+        return report.changes().all().stream().anyMatch(change -> change.resource().equals(volume))
+                || report.problems().stream()
+                        .filter(other -> other.is(ProblemCode.START_ORDER))
+                        .anyMatch(other -> other.resource().equals(volume));
     }
 
     /** Whether it is only named: it is said each time, or of changes that were refused. */

@@ -50,6 +50,7 @@ public final class Report {
     private String restore = "";
     private Duration took = Duration.ZERO;
     private String qualifier = "";
+    private Optional<Problem> cause = Optional.empty();
     private Optional<Problem> undecided = Optional.empty();
     private final Map<String, Object> summary = new LinkedHashMap<>();
     private final List<Problem> problems = new ArrayList<>();
@@ -104,6 +105,17 @@ public final class Report {
     /** What must not be done while a quorum is lost or in doubt. */
     synchronized Optional<Problem> danger() {
         return problems.stream().filter(problem -> problem.code().equals(Danger.CODE)).findFirst();
+    }
+
+    /** Adds the problem with which the command ends. */
+    public synchronized void fail(Problem problem) {
+        add(problem);
+        cause = Optional.of(problem);
+    }
+
+    /** The problem with which the command ended, or else the first error. */
+    synchronized Optional<Problem> cause() {
+        return cause.or(this::failure);
     }
 
     /** The first error. */
