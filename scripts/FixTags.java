@@ -67,7 +67,7 @@ import java.util.Set;
             "kops and etcd-manager use these discovery tags to find the volumes. Nothing is changed without --yes."
         },
         exitCodeList = {
-            "0:the plan was shown, all tags were repaired, or there is nothing that tags can fix",
+            "0:the plan was shown or applied, or there is nothing that tags can fix",
             "1:internal error, or JBang could not build the script",
             "2:usage error",
             "20:refused: a fix would be a guess or make things worse, or the plan differs from --plan; nothing was changed",

@@ -10,7 +10,14 @@ import java.util.regex.Pattern;
 public final class Characters {
     private static final Pattern LATIN_LETTER = Pattern.compile("[A-Za-z]");
 
+    private static final Pattern BLANKS = Pattern.compile("[\\s\\p{Z}\\p{Cf}]");
+
     private Characters() {}
+
+    /** The value without white space and other characters that cannot be seen. */
+    static String withoutBlanks(String value) {
+        return BLANKS.matcher(value).replaceAll("");
+    }
 
     /** The value in quotes, with what cannot be seen as an escape, and the first such character. */
     public static String shown(String value) {

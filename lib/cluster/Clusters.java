@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * To which kops cluster each etcd volume belongs. Three tags name the cluster and may disagree: KubernetesCluster,
  * kubernetes.io/cluster/CLUSTER and the end of Name. The cluster that most of the three name is taken. On a tie the cluster
- * that most volumes of the region name is taken. So one mistyped tag neither hides a volume nor makes up a cluster.
+ * that has nodes is taken, then the one that most volumes name. So one mistyped tag neither hides a volume nor makes up a cluster.
  *
  * <p>This is also the index by cluster: made once for a look at EC2, so that many clusters cost no more than their volumes.
  */
@@ -28,6 +28,7 @@ public final class Clusters {
     private final Facts facts;
     private final Map<String, String> home;
     private final SortedSet<String> names;
+    private final Set<String> withNodes;
     private final Map<String, List<Volume>> volumes;
     private final List<Volume> nobodys;
     private final Map<String, List<Snapshot>> records;
@@ -41,6 +42,7 @@ public final class Clusters {
         this.facts = facts;
         home = new HashMap<>();
         names = new TreeSet<>();
+        withNodes = new HashSet<>();
         volumes = new HashMap<>();
         nobodys = new ArrayList<>();
         records = new HashMap<>();
@@ -85,11 +87,15 @@ public final class Clusters {
                 evidence(volume).forEach(cluster -> weight.merge(cluster, 1, Integer::sum));
             }
         }
+        for (Instance node : facts.instances().values()) {
+            withNodes.add(node.tags().getOrDefault(LiveTags.KUBERNETES_CLUSTER, ""));
+        }
         etcd.forEach(volume -> index(volume, weight));
     }
 
     private Clusters(Clusters index, Facts facts) {
         this.facts = facts;
+        withNodes = index.withNodes;
         home = index.home;
         names = index.names;
         volumes = index.volumes;
@@ -258,7 +264,14 @@ public final class Clusters {
 
     /** Whether the volume's tags name another cluster that exists. */
     public boolean namesAnother(Volume volume, String cluster) {
-        return evidence(volume).stream().anyMatch(named -> !named.equals(cluster) && names.contains(named));
+        return evidence(volume).stream()
+                .anyMatch(named -> !named.equals(cluster) && names.contains(named) && !isMisspelling(named, cluster));
+    }
+
+    /** Whether no node has that name, and all volumes that do were restored from the cluster's snapshots. */
+    private boolean isMisspelling(String name, String cluster) {
+        return !withNodes.contains(name) && volumes.get(name).stream()
+                .allMatch(volume -> facts.recordOf(volume).flatMap(SnapshotRecord::cluster).equals(Optional.of(cluster)));
     }
 
     /**
@@ -394,21 +407,23 @@ public final class Clusters {
     public static List<String> evidence(Volume v) {
         List<String> named = new ArrayList<>();
         v.tag(LiveTags.KUBERNETES_CLUSTER).ifPresent(named::add);
-        v.tag(OwnTags.parked(LiveTags.KUBERNETES_CLUSTER)).ifPresent(named::add);
+        // While the volume is being retired, it has the tag twice.
+        v.tag(OwnTags.parked(LiveTags.KUBERNETES_CLUSTER)).filter(stashed -> !named.contains(stashed)).ifPresent(named::add);
         for (String key : new TreeSet<>(v.tags().keySet())) {
             if (LiveTags.isClusterKey(key)) {
                 named.add(LiveTags.clusterOfKey(key));
             }
         }
-        VolumeName.of(v).map(VolumeName::cluster).ifPresent(named::add);
+        VolumeName.currentOrStashed(v).map(VolumeName::cluster).ifPresent(named::add);
+        named.replaceAll(Characters::withoutBlanks); // No cluster name has any, but a pasted value may.
         return named;
     }
 
-    private static Optional<String> plurality(List<String> named, Map<String, Integer> weight) {
+    private Optional<String> plurality(List<String> named, Map<String, Integer> weight) {
         Comparator<String> byVotes = Comparator.comparing(c -> named.stream().filter(c::equals).count());
         Comparator<String> byVolumes = Comparator.comparing(weight::get);
         return named.stream().distinct()
-                .max(byVotes.thenComparing(byVolumes).thenComparing(Comparator.reverseOrder()));
+                .max(byVotes.thenComparing(withNodes::contains).thenComparing(byVolumes).thenComparing(Comparator.reverseOrder()));
     }
 
     private static Optional<String> ofHolder(Facts facts, Volume volume) {

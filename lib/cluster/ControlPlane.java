@@ -63,6 +63,24 @@ final class ControlPlane {
         return running.size();
     }
 
+    /**
+     * How many instance groups have a running node. A group may briefly have two while its node is
+     * replaced. kops also puts the group into the node's Name.
+     */
+    int runningGroups() {
+        Set<String> groups = new HashSet<>();
+        for (Instance node : running) {
+            String name = node.tags().getOrDefault(LiveTags.NAME, node.zone());
+            groups.add(node.tags().getOrDefault(GROUP, name));
+        }
+        return groups.size();
+    }
+
+    /** The generation that the nodes' own tags show. */
+    Generation generation() {
+        return Generation.detect(cluster, all.stream().map(Instance::tags).toList());
+    }
+
     /** How many nodes run in another zone than the one that their group is named after. */
     int moved() {
         int moved = 0;

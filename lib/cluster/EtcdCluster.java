@@ -86,6 +86,11 @@ public record EtcdCluster(
             return isWhole && !member.isEmpty();
         }
 
+        /** Whether its etcd tag has a value that kops would not have written. */
+        public boolean isMisnamed() {
+            return has(Code.MEMBER_NOT_IN_LIST, Code.ETCD_TAG_MALFORMED);
+        }
+
         /** Whether no tag of etcd names it, so that its data tells best whose it is. */
         public boolean isUntold() {
             boolean isNamed = !member.isEmpty() && !EtcdTag.isOn(volume);
@@ -179,10 +184,11 @@ public record EtcdCluster(
         return etcd + "/" + member + " of " + cluster;
     }
 
-    /** Whether every member counts and runs, and no node could take what a removed one has left. */
+    /** Whether every member counts and runs, and no further volume misleads a node or kops. */
     public boolean isAtHome(Facts facts) {
         return verdict == Verdict.HEALTHY
                 && nearMisses.stream().noneMatch(claim -> claim.has(Reason.Code.LEFT_OVER))
+                && members.stream().noneMatch(member -> member.has(Code.DUPLICATE_NAME))
                 && running(facts).size() == members.size();
     }
 
@@ -228,6 +234,19 @@ public record EtcdCluster(
                 .filter(snapshot -> Clusters.holdsAll(facts, cluster, snapshot, stranded.get()))
                 .sorted(Comparator.comparing(Snapshot::startAt).reversed())
                 .toList();
+    }
+
+    /**
+     * Whether a volume's etcd tag names nobody who is known to be or to have been a member. A
+     * restored volume that lacks a tag was tagged by hand, so its name proves nothing.
+     */
+    public boolean hasUnexplainedVolume() {
+        boolean isAnyByHand =
+                claims().stream()
+                        .anyMatch(c -> c.has(Code.TAG_MISSING) && !c.volume().snapshot().isEmpty());
+        return isAnyByHand
+                || known.known() == Members.Known.TOO_FEW
+                || nearMisses.stream().anyMatch(Claim::isMisnamed);
     }
 
     /** Whether more volumes than this one claim its member. */
@@ -321,7 +340,8 @@ public record EtcdCluster(
     public List<Volume> strays() {
         List<Volume> strays = new ArrayList<>();
         for (Claim claim : nearMisses) {
-            if (claim.isUntold() || claim.has(Reason.Code.LEFT_OVER)) {
+            boolean lacksEtcdTag = !claim.volume().isTaggedFor(etcd) && !claim.has(Code.RETIRED);
+            if (lacksEtcdTag || claim.has(Code.LEFT_OVER)) {
                 strays.add(claim.volume());
             }
         }

@@ -3,7 +3,6 @@ package cluster;
 import cluster.EtcdCluster.Anew;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
-import cluster.Members.Known;
 import cluster.Reason.Code;
 
 import java.time.Instant;
@@ -87,6 +86,9 @@ final class EtcdJudgement {
         if (restartMayLoseQuorum && verdict != Verdict.AMBIGUOUS) {
             verdict = Verdict.AT_RISK;
         }
+        if (verdict == Verdict.HEALTHY && isAnyUnexplainedRival(members, nearMisses)) {
+            verdict = Verdict.AMBIGUOUS;
+        }
         Anew anew = Anew.NO;
         if (without(running, suspects).size() < quorum) {
             anew = recreatedState(haveServed, verdict, running, origins.suspectByAge());
@@ -134,7 +136,11 @@ final class EtcdJudgement {
         boolean isOfNoOther =
                 EtcdTag.etcdsOn(volume).stream()
                         .allMatch(other -> QuorumJudgement.isMistyped(volume, other));
-        return isStashed || isOfNoOther && ledger.isNamed(volume, etcd);
+        // The cluster in the Name may be mistyped too.
+        boolean namesEtcd = VolumeName.of(volume).filter(n -> n.etcd().equals(etcd)).isPresent();
+        boolean isHome = ledger.clusters().isHome(volume, ledger.cluster());
+        boolean isNamed = ledger.isNamed(volume, etcd) || namesEtcd && isHome;
+        return isStashed || isOfNoOther && isNamed;
     }
 
     /**
@@ -190,6 +196,7 @@ final class EtcdJudgement {
         claims.values().forEach(held::addAll);
         held.removeIf(claim -> !ledger.isHeldByNode(claim.volume()));
         held.removeIf(claim -> isNeverUsable(claim) || hasFailed(claim));
+        held.removeIf(claim -> ledger.cannotStart(claim.volume()));
         held.sort(
                 Comparator.comparing(EtcdJudgement::problemCount)
                         .thenComparing(claim -> claim.volume().id()));
@@ -296,16 +303,9 @@ final class EtcdJudgement {
     private int displaced(List<Member> members, List<Claim> nearMisses) {
         Map<String, Integer> left = new HashMap<>();
         for (Claim claim : nearMisses) {
-            boolean isOfRemoved = claim.has(Code.LEFT_OVER, Code.MEMBER_NOT_IN_LIST);
-            Volume volume = claim.volume();
-            boolean isOnOtherMachine =
-                    facts.holderOf(volume).isPresent() && !ledger.nodes().holds(volume);
-            boolean mayAttach =
-                    ledger.nodes().holds(volume)
-                            || Reader.NODE_IAM.finds(volume, ledger.cluster(), etcd);
-            boolean mayBeTaken = !volume.isInError() && !isOnOtherMachine && mayAttach;
-            if (isOfRemoved && mayBeTaken && ledger.isFoundByNodes(volume, etcd)) {
-                left.merge(volume.zone(), 1, Integer::sum);
+            boolean isOfNoMember = claim.has(Code.LEFT_OVER) || claim.isMisnamed();
+            if (isOfNoMember && mayBeMounted(claim.volume())) {
+                left.merge(claim.volume().zone(), 1, Integer::sum);
             }
         }
         int displaced = 0;
@@ -318,6 +318,32 @@ final class EtcdJudgement {
             }
         }
         return displaced;
+    }
+
+    private boolean mayBeMounted(Volume volume) {
+        boolean isOnOtherMachine =
+                facts.holderOf(volume).isPresent() && !ledger.nodes().holds(volume);
+        boolean mayAttach =
+                ledger.nodes().holds(volume)
+                        || Reader.NODE_IAM.finds(volume, ledger.cluster(), etcd);
+        return !volume.isInError()
+                && !isOnOtherMachine
+                && mayAttach
+                && ledger.isFoundByNodes(volume, etcd);
+    }
+
+    /** Whether a member's node finds a second volume, which no removal of a member explains. */
+    private boolean isAnyUnexplainedRival(List<Member> members, List<Claim> nearMisses) {
+        for (Claim claim : nearMisses) {
+            Volume volume = claim.volume();
+            boolean isUnexplained =
+                    claim.isMisnamed() && !new Removals(ledger, etcd).explain(volume);
+            boolean isInZone = members.stream().anyMatch(m -> m.zone().equals(volume.zone()));
+            if (isUnexplained && isInZone && mayBeMounted(volume)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -347,7 +373,7 @@ final class EtcdJudgement {
 
     /** Whether the member list is unconfirmed, or untagged volumes could complete a quorum. */
     private boolean areMembersInDoubt(int certain) {
-        if (known.known() == Known.DISPUTED || known.known() == Known.UNDECIDED) {
+        if (known.areInDoubt()) {
             return true;
         }
         return certain < quorum && certain + ledger.untagged(etcd).size() >= quorum;

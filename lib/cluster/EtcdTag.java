@@ -60,7 +60,7 @@ public record EtcdTag(String etcd, String member, List<String> members) {
     public static Optional<EtcdTag> parse(String etcd, String value) {
         int slash = value.indexOf('/');
         boolean oneSlash = slash > 0 && slash == value.lastIndexOf('/');
-        if (!oneSlash || value.chars().anyMatch(Character::isWhitespace)) {
+        if (!oneSlash || !Characters.withoutBlanks(value).equals(value)) {
             return Optional.empty();
         }
         List<String> members = new ArrayList<>(List.of(value.substring(slash + 1).split(",", -1)));
@@ -78,6 +78,11 @@ public record EtcdTag(String etcd, String member, List<String> members) {
     /** The same, if the volume's member stands in the list. */
     public static Optional<EtcdTag> listed(Volume volume, String etcd) {
         return of(volume, etcd).filter(EtcdTag::isListed);
+    }
+
+    /** All such tags of the volume, whatever their etcd cluster. */
+    static List<EtcdTag> listedOn(Volume volume) {
+        return etcdsOn(volume).stream().flatMap(etcd -> listed(volume, etcd).stream()).toList();
     }
 
     /** What etcd-manager takes for the member: all before the first slash, however malformed the rest is (volumes.go). */

@@ -1,10 +1,10 @@
 package cluster;
 
+import java.util.Optional;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 import cluster.EtcdCluster.Anew;
 import cluster.EtcdCluster.Claim;
@@ -14,8 +14,6 @@ import cluster.Problem.Severity;
 
 /** Turns a judgement into problems: each reason once, with the tag that its readers look for and with what to do. */
 public final class Findings {
-    private static final Pattern BLANKS = Pattern.compile("[\\s\\p{Z}\\p{Cf}]");
-
     private final List<Problem> problems = new ArrayList<>();
     private final Facts facts;
 
@@ -39,6 +37,7 @@ public final class Findings {
             etcd.members().forEach(m -> member(etcd, m));
             etcd.nearMisses().forEach(c -> nearMiss(etcd, c));
             undecided(etcd);
+            tooFewMembers(etcd);
             startOrder(etcd);
             madeAnew(etcd);
             problems.addAll(NewerData.of(etcd, judged, facts));
@@ -82,6 +81,13 @@ public final class Findings {
             problems.add(new Problem(reason.toString(), severity, volume.id(), who + ": " + reason.sentence(), "see VOLUME_UNUSABLE"));
             return;
         }
+        if (reason.code() == Code.TAG_MISSING || reason.code() == Code.TAG_WRONG_VALUE) {
+            Optional<String> instead = insteadOfTagging(claim);
+            if (instead.isPresent()) {
+                problems.add(new Problem(reason.toString(), severity, volume.id(), who + ": " + reason.sentence() + value, instead.get()));
+                return;
+            }
+        }
         if (reason.code() == Code.VOLUME_UNUSABLE) {
             value = ". " + facts.health(volume).sentence();
         } else if (reason.code() == Code.DUPLICATE_NAME) {
@@ -90,6 +96,15 @@ public final class Findings {
             value += ". Its snapshots identify it as member " + claim.member();
         }
         add(reason, severity, volume.id(), who, value, wanted);
+    }
+
+    /** A waiting node attaches a volume as soon as it has its tags. */
+    private static Optional<String> insteadOfTagging(Claim claim) {
+        if (claim.has(Code.BLANK_SUSPECT, Code.RECORD_MISMATCH, Code.BEHIND_QUORUM)) {
+            return Optional.of("do not set it by hand, because the volume may not have the member's current data");
+        }
+        boolean isRestored = !claim.volume().snapshot().isEmpty() && claim.volume().isFree();
+        return isRestored ? Optional.of("use fix-tags, which tags restored volumes in a safe order") : Optional.empty();
     }
 
     /** Which of the volumes is a copy of which. Who takes the tags off the wrong one loses what was written since. */
@@ -107,7 +122,7 @@ public final class Findings {
     /** A key that people take for the missing one. */
     private static String almost(Set<String> keys, String missing) {
         for (String key : keys) {
-            if (!missing.isEmpty() && BLANKS.matcher(key).replaceAll("").equalsIgnoreCase(missing)) {
+            if (!missing.isEmpty() && Characters.withoutBlanks(key).equalsIgnoreCase(missing)) {
                 return ". The volume has " + Characters.shown(key) + " instead";
             }
         }
@@ -136,6 +151,14 @@ public final class Findings {
                     + ". If members were removed, their volumes hold outdated data",
                     "do not start any node until you have checked etcdClusters in the spec: kops get cluster " + CommandWords.quoted(etcd.cluster())
                             + " -o yaml"));
+        }
+    }
+
+    private void tooFewMembers(EtcdCluster etcd) {
+        if (etcd.known().known() == Members.Known.TOO_FEW) {
+            String nodes = facts.runningNodes(etcd.cluster()).size() + " control-plane nodes are running";
+            problems.add(Problem.error(ProblemCode.MEMBERS_UNPROVEN, etcd.etcd(),
+                    etcd.etcd() + " of " + etcd.cluster() + ": " + nodes + ", but the volumes list fewer members"));
         }
     }
 

@@ -97,7 +97,8 @@ public final class Holdings {
         if (Trace.of(copy).discardsSurvivors() && !setOf(copy).equals(setOf(former))) {
             return isTwin || isShorter;
         }
-        return isTwin && isShorter && facts.wasOnNode(copy) && !ledger.isHeldByNode(former);
+        boolean mayHaveRun = facts.wasOnNode(copy) && !ledger.cannotStart(copy);
+        return isTwin && isShorter && mayHaveRun && !ledger.isHeldByNode(former);
     }
 
     private Optional<String> setOf(Volume volume) {
@@ -109,13 +110,29 @@ public final class Holdings {
         return facts.isStaleClone(clone) && facts.isGone(facts.sourceOf(clone).orElseThrow());
     }
 
-    /** Of two volumes with equal data: the recreated member, else the attached, else the older. */
+    /**
+     * Of two volumes with equal data: the recreated member, else the attached, else the one that
+     * was meant for that data, else the older.
+     */
     private boolean isPreferred(Volume volume, Volume other) {
         Comparator<Volume> byAge = Comparator.comparing(Volume::createdAt);
-        Comparator<Volume> byUse = Comparator.comparing(ledger::isHeldByNode);
+        Comparator<Volume> byUse =
+                Comparator.comparing(ledger::isHeldByNode).thenComparing(this::isInPlace);
         boolean isRecreated = !data(volume).id().equals(data(other).id());
         Comparator<Volume> order = isRecreated ? byAge : byUse.thenComparing(byAge.reversed());
         return order.compare(volume, other) > 0;
+    }
+
+    /** A volume from the wrong snapshot is in the wrong zone or etcd cluster for its data. */
+    private boolean isInPlace(Volume volume) {
+        Optional<Membership> member = facts.memberByData(volume);
+        if (member.isEmpty()) {
+            return true;
+        }
+        String etcd = member.get().etcd();
+        Set<String> zones = ledger.zonesOfNode(etcd, member.get().member());
+        boolean isOfOtherEtcd = EtcdTag.isOn(volume) && !Trace.of(volume).of().etcd().equals(etcd);
+        return !isOfOtherEtcd && (zones.isEmpty() || zones.contains(volume.zone()));
     }
 
     /** Whether the data shows that no member needs the volume. */
@@ -127,6 +144,9 @@ public final class Holdings {
             return false; // A quorum is about to fill it.
         }
         Membership member = Trace.of(volume).of();
+        if (ledger.exampleValues().isExample(member.member()) && !volume.isInError()) {
+            return true; // No member can start under that name.
+        }
         for (Volume other : ledger.volumes().stream().filter(Holdings::isInUse).toList()) {
             boolean hasData = facts.memberByData(other).equals(Optional.of(member));
             boolean isTwin = EtcdTag.isOn(other) && Trace.of(other).of().equals(member);
@@ -272,7 +292,8 @@ public final class Holdings {
         Set<String> ids = new HashSet<>();
         for (Volume volume : read(content.member().orElseThrow().etcd())) {
             boolean isOfCluster = data(volume).isOfSameCluster(content);
-            if (isOfCluster && ledger.isHeldByNode(volume) && which.test(volume)) {
+            boolean runs = ledger.isHeldByNode(volume) && !ledger.cannotStart(volume);
+            if (isOfCluster && runs && which.test(volume)) {
                 ids.add(data(volume).id());
             }
         }

@@ -38,6 +38,7 @@ public final class Ledger {
     private final Optional<Generation> generation;
     private final Map<String, Members> members = new HashMap<>();
     private final Map<String, List<Volume>> tagged = new HashMap<>();
+    private final ExampleValues exampleValues;
     private Optional<Restores> restores = Optional.empty();
     private Optional<Holdings> holdings = Optional.empty();
     private Optional<MemberGroups> groups = Optional.empty();
@@ -52,6 +53,7 @@ public final class Ledger {
         this.volumes = clusters.volumes(cluster);
         this.nodes = new ControlPlane(facts, cluster);
         this.generation = requested.or(this::generationOfVolumesAndNodes);
+        this.exampleValues = new ExampleValues(this);
     }
 
     public static Ledger of(Facts facts, String cluster) {
@@ -74,7 +76,25 @@ public final class Ledger {
         return nodes;
     }
 
-    Generation generation() {
+    ExampleValues exampleValues() {
+        return exampleValues;
+    }
+
+    /**
+     * Whether the volume has none of the tags that kops has added since 1.9, although the nodes
+     * have them. Its tags were then typed by hand, or kops no longer manages it.
+     */
+    boolean lacksLaterTags(Volume volume) {
+        return Generation.detect(cluster, List.of(volume.tags())) == Generation.PROTOKUBE
+                && nodes.generation() != Generation.PROTOKUBE;
+    }
+
+    /** Whether it looks as kops creates it: empty, and with the tags that the nodes need. */
+    boolean isByKops(Volume volume) {
+        return volume.snapshot().isEmpty() && !lacksLaterTags(volume);
+    }
+
+    public Generation generation() {
         return generation.orElseGet(
                 () -> volumes.isEmpty() ? generationOfSnapshots() : Generation.PROTOKUBE);
     }
@@ -170,7 +190,8 @@ public final class Ledger {
 
     /**
      * The member whose data the volume holds, if known. The data itself and the records on the
-     * volume's snapshots take precedence over its tags.
+     * volume's snapshots take precedence over its tags. If those name no member, its source
+     * snapshot or the cluster spec may.
      */
     Optional<String> memberOf(Volume volume, String etcd) {
         List<String> names = members(etcd).names();
@@ -180,7 +201,25 @@ public final class Ledger {
         }
         return recorded.map(Membership::member)
                 .filter(member -> names.isEmpty() || names.contains(member))
-                .or(() -> Membership.among(names, volume, etcd));
+                .or(() -> Membership.among(names, volume, etcd))
+                .or(() -> memberOfOrigin(volume, etcd).filter(names::contains))
+                .or(() -> memberMeantByZone(volume, etcd).filter(names::contains));
+    }
+
+    private Optional<String> memberOfOrigin(Volume volume, String etcd) {
+        if (!volume.isTaggedFor(etcd) && !isNamed(volume, etcd)) {
+            return Optional.empty();
+        }
+        return facts.recordOf(volume)
+                .filter(record -> record.cluster().equals(Optional.of(cluster)))
+                .flatMap(SnapshotRecord::membership)
+                .filter(of -> of.etcd().equals(etcd))
+                .map(Membership::member);
+    }
+
+    /** The spec's member in the zone that the volume's tags have in place of a member's name. */
+    public Optional<String> memberMeantByZone(Volume volume, String etcd) {
+        return exampleValues.memberMeant(volume, etcd);
     }
 
     /**
@@ -208,11 +247,24 @@ public final class Ledger {
                             && (isHeldByNode(source)
                                     || holdings().isOlderCopy(volume, source)
                                     || holdings().of(source) == Holdings.Standing.RIVAL);
-            if (source != null && !isCopy && !mayBeBlank(volume, source)) {
+            if (source != null
+                    && !isCopy
+                    && !mayBeBlank(volume, source)
+                    && mayHaveRun(volume, etcd)) {
                 unclaimed.remove(member.get());
             }
         }
         return unclaimed;
+    }
+
+    /** A volume that was created by hand may be hidden from the nodes, or have the wrong data. */
+    private boolean mayHaveRun(Volume volume, String etcd) {
+        String member = memberOf(volume, etcd).orElse("");
+        boolean isMismatch =
+                facts.recordOf(volume)
+                        .filter(of -> of.contradicts(cluster, etcd, member))
+                        .isPresent();
+        return !isMismatch && !hasNeverRun(volume);
     }
 
     /**
@@ -284,7 +336,9 @@ public final class Ledger {
             return false;
         }
         boolean namesAnother = EtcdTag.listed(volume, etcd).isPresent() || isNamed(volume, etcd);
-        return namesAnother && clusters.isHome(volume, cluster);
+        return namesAnother
+                && clusters.isHome(volume, cluster)
+                && new Removals(this, etcd).explain(volume);
     }
 
     /** The volumes with a tag of this etcd cluster, whatever its value. */
@@ -310,7 +364,7 @@ public final class Ledger {
 
     /** Whether etcd-manager or protokube finds the volume by its tags, regardless of kops. */
     boolean isFoundByNodes(Volume volume, String etcd) {
-        return Reader.finders(generation()).get(0).finds(volume, cluster, etcd);
+        return Reader.ofNodes(generation()).finds(volume, cluster, etcd);
     }
 
     /**
@@ -321,7 +375,8 @@ public final class Ledger {
         List<Instant> created = new ArrayList<>(List.of(Instant.MAX));
         for (String etcd : List.of("main", "events")) {
             // Older volumes of the same member may be left-over copies.
-            Times.latest(claiming(etcd, member), Volume::createdAt).ifPresent(created::add);
+            Times.latest(claiming(etcd, member), v -> facts.beganWith(v).orElse(v.createdAt()))
+                    .ifPresent(created::add);
         }
         return Collections.min(created);
     }
@@ -333,9 +388,9 @@ public final class Ledger {
 
     /** Whether the volume has the Name of a volume of this etcd cluster. */
     boolean isNamed(Volume volume, String etcd) {
-        Optional<VolumeName> name = VolumeName.of(volume);
-        // A pasted Name may have a trailing space.
-        return name.filter(n -> n.etcd().equals(etcd) && n.cluster().strip().equals(cluster))
+        return VolumeName.of(volume)
+                .filter(name -> name.etcd().equals(etcd))
+                .filter(name -> Characters.withoutBlanks(name.cluster()).equals(cluster))
                 .isPresent();
     }
 
@@ -345,6 +400,23 @@ public final class Ledger {
      */
     public boolean isHeldByNode(Volume volume) {
         return nodes.runsOn(volume);
+    }
+
+    /**
+     * Whether it was restored with a zone in place of its member. A node may have mounted it, but
+     * etcd-manager starts no member that the data does not list.
+     */
+    boolean cannotStart(Volume volume) {
+        return !volume.snapshot().isEmpty()
+                && EtcdTag.etcdsOn(volume).stream()
+                        .filter(etcd -> !QuorumJudgement.isMistyped(volume, etcd))
+                        .anyMatch(etcd -> exampleValues.isExample(claimedMember(volume, etcd)));
+    }
+
+    /** Whether it was created by hand, with tags under which no node can have run a member. */
+    public boolean hasNeverRun(Volume volume) {
+        boolean isHidden = lacksLaterTags(volume) && volume.isFree() && !facts.wasOnNode(volume);
+        return Trace.of(volume).createdBy().isEmpty() && (isHidden || cannotStart(volume));
     }
 
     /**
@@ -383,7 +455,8 @@ public final class Ledger {
     private boolean mayHaveData(Volume volume) {
         return !volume.isInError()
                 && !facts.isBlank(volume.id())
-                && holdings().of(volume) != Holdings.Standing.OUTDATED;
+                && holdings().of(volume) != Holdings.Standing.OUTDATED
+                && !new StrippedVolumes(this).isLeftBehind(volume);
     }
 
     /**
@@ -468,6 +541,11 @@ public final class Ledger {
     /** The zone after which the member's instance group in the cluster spec is named. */
     public Optional<String> specifiedZone(String etcd, String member) {
         return groups().specifiedZone(etcd, member);
+    }
+
+    /** The zone of the member's instance group, by its node or else by its name. */
+    Optional<String> zoneOfGroup(String etcd, String member) {
+        return groups().zoneOfNode(etcd, member).or(() -> specifiedZone(etcd, member));
     }
 
     private MemberGroups groups() {

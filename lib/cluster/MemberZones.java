@@ -66,7 +66,10 @@ final class MemberZones {
         if (isNodeForEachIn(volume, etcd)) {
             return false;
         }
-        String member = Ledger.claimedMember(volume, etcd);
+        String claimed = Ledger.claimedMember(volume, etcd);
+        boolean namesMember = ledger.members(etcd).names().contains(claimed);
+        boolean isMisnamed = volume.isTaggedFor(etcd) && !namesMember;
+        String member = isMisnamed ? ledger.memberOf(volume, etcd).orElse(claimed) : claimed;
         Set<String> ofNode = ledger.zonesOfNode(etcd, member);
         if (!ofNode.isEmpty()) {
             return !ofNode.contains(volume.zone()); // the node's group may have moved

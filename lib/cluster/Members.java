@@ -20,7 +20,14 @@ public record Members(Known known, List<String> names, String by, List<List<Stri
         /**
          * Nobody holds a volume, and members may have been removed before the last one was lost.
          */
-        UNDECIDED
+        UNDECIDED,
+        /** The only lists leave running control-plane nodes without a member. */
+        TOO_FEW
+    }
+
+    /** Whether the evidence conflicts, as opposed to there being none. */
+    boolean areInDoubt() {
+        return known != Known.PROVEN && known != Known.UNNAMED;
     }
 
     public boolean areProven() {

@@ -44,7 +44,7 @@ public record Membership(String etcd, String member) {
 
     /** By what a restore recorded on the volume, else as claimed, else as parked. A part that nothing tells is empty. */
     public static Membership recorded(Volume volume) {
-        Optional<String> key = etcdKeys(volume).sorted().findFirst();
+        Optional<String> key = etcdKeys(volume).filter(each -> !QuorumJudgement.isMistyped(volume, etcdOf(each))).sorted().findFirst();
         Optional<String> tagged = volume.tag(OwnTags.ETCD).or(() -> key.map(Membership::etcdOf));
         String etcd = tagged.or(() -> parkedName(volume).map(VolumeName::etcd)).orElse("");
         String member = volume.tag(OwnTags.MEMBER).or(() -> claimed(volume, etcd)).or(() -> parked(volume, etcd)).orElse("");

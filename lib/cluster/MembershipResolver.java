@@ -81,15 +81,12 @@ final class MembershipResolver {
     }
 
     private Members fromTagsAndData() {
-        List<String> specified =
-                facts.specified().getOrDefault(etcd, List.of()).stream()
-                        .map(MemberSpec::name)
-                        .sorted()
-                        .toList();
+        List<String> specified = facts.specifiedMembers(etcd);
         if (listed.isEmpty()) {
+            boolean areAllTooShort = !wellFormed(etcd).isEmpty();
             Members otherwise =
                     specified.isEmpty()
-                            ? unresolved(Known.UNNAMED, List.of())
+                            ? unresolved(areAllTooShort ? Known.TOO_FEW : Known.UNNAMED, List.of())
                             : resolved(specified, "the cluster spec");
             return fromData().orElse(otherwise);
         }
@@ -206,8 +203,16 @@ final class MembershipResolver {
         return new Members(Known.PROVEN, names, evidence, List.of());
     }
 
-    /** The volumes of the cluster with a well-formed list. */
+    /** The volumes whose list may be that of the members. */
     private List<ListedVolume> listed(String ofEtcd) {
+        Removals removals = new Removals(ledger, ofEtcd);
+        List<ListedVolume> found = wellFormed(ofEtcd);
+        found.removeIf(each -> removals.isTooShort(each.volume, each.members()));
+        return found;
+    }
+
+    /** The volumes of the cluster with a well-formed list. */
+    private List<ListedVolume> wellFormed(String ofEtcd) {
         List<ListedVolume> found = new ArrayList<>();
         for (Volume volume : ledger.ownVolumes()) {
             Optional<EtcdTag> tag = EtcdTag.listed(volume, ofEtcd);
@@ -219,10 +224,18 @@ final class MembershipResolver {
         return found;
     }
 
-    /** If the Name has a member that the list lacks, one of the two is mistyped. */
+    /**
+     * Whether the list has a zone in place of a member, or lacks the member in the Name. In that
+     * case, one of the two is mistyped.
+     */
     private boolean isMistyped(Volume volume, EtcdTag tag) {
-        Optional<VolumeName> name = VolumeName.of(volume).filter(n -> n.isOf(tag.etcd(), cluster));
-        return name.filter(n -> !tag.members().contains(n.member())).isPresent();
+        Optional<VolumeName> name = nameOf(volume).filter(n -> n.isOf(tag.etcd(), cluster));
+        return tag.members().stream().anyMatch(ledger.exampleValues()::isExample)
+                || name.filter(n -> !tag.members().contains(n.member())).isPresent();
+    }
+
+    private Optional<VolumeName> nameOf(Volume volume) {
+        return VolumeName.of(volume).filter(n -> !ledger.exampleValues().isExample(n.member()));
     }
 
     private List<ListedVolume> listedInAllEtcds() {
@@ -342,6 +355,7 @@ final class MembershipResolver {
      */
     private Optional<List<String>> latest(Set<List<String>> possible) {
         List<ListedVolume> everywhere = listedInAllEtcds();
+        List<List<String>> written = new ArrayList<>();
         for (List<String> list : possible) {
             Set<String> etcds = new HashSet<>();
             for (ListedVolume each : everywhere) {
@@ -350,10 +364,10 @@ final class MembershipResolver {
                 }
             }
             if (etcds.size() > 1 && mayBeLatest(list, everywhere)) {
-                return Optional.of(list);
+                written.add(list);
             }
         }
-        return newestRecord(possible);
+        return written.size() == 1 ? Optional.of(written.get(0)) : newestRecord(possible);
     }
 
     /**
@@ -456,11 +470,25 @@ final class MembershipResolver {
                 named.addAll(tag.get().members());
             }
             if (ledger.isNamed(volume, etcd)) {
-                named.add(VolumeName.of(volume).orElseThrow().member());
+                nameOf(volume).ifPresent(name -> named.add(name.member()));
+            }
+            if (volume.isTaggedFor(etcd) && clusters.isHome(volume, cluster)) {
+                named.addAll(membersOfOrigin(volume));
             }
         }
         named.addAll(recorded());
         return List.copyOf(named.isEmpty() ? namedAnywhere() : named);
+    }
+
+    /** The members at the time of the volume's source snapshot, if its own list is of no use. */
+    private List<String> membersOfOrigin(Volume volume) {
+        if (listed.stream().anyMatch(each -> each.volume.id().equals(volume.id()))) {
+            return List.of();
+        }
+        return facts.recordOf(volume)
+                .filter(record -> record.cluster().equals(Optional.of(cluster)))
+                .flatMap(SnapshotRecord::members)
+                .orElse(List.of());
     }
 
     /** The members recorded on snapshots of volumes that have since lost their tags. */
@@ -478,10 +506,9 @@ final class MembershipResolver {
     private SortedSet<String> namedAnywhere() {
         SortedSet<String> named = new TreeSet<>();
         for (Volume volume : ledger.volumes()) {
-            for (String each : EtcdTag.etcdsOn(volume)) {
-                EtcdTag.listed(volume, each).ifPresent(tag -> named.addAll(tag.members()));
-            }
+            EtcdTag.listedOn(volume).forEach(tag -> named.addAll(tag.members()));
         }
+        named.removeIf(ledger.exampleValues()::isExample);
         return named;
     }
 }

@@ -2,9 +2,11 @@ package cluster;
 
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
+import cluster.Reason.Code;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +38,8 @@ final class NewerData {
             etcd.claimsNotRetired().forEach(found::checkSnapshotsOfSuccessor);
             etcd.claimsNotRetired().forEach(found::checkLaterCopies);
             etcd.claimsNotRetired().forEach(found::checkOutvotedMembers);
+            etcd.claimsNotRetired().forEach(found::checkStrippedSource);
+            found.checkUnusedSnapshots();
             found.checkVolumesWithNodeTags(checked);
         }
         boolean isHealthyAndRunning = etcd.isAtHome(facts);
@@ -96,6 +100,68 @@ final class NewerData {
 
     private boolean isUnusedClone(Volume volume) {
         return facts.isStaleClone(volume) && !facts.wasOnNode(volume);
+    }
+
+    /** A restore by hand leaves the old volume, on which the member went on after the snapshot. */
+    private void checkStrippedSource(Claim copy) {
+        Optional<Volume> old =
+                facts.sourceOf(copy.volume())
+                        .filter(source -> !source.equals(copy.volume().id()))
+                        .flatMap(facts::volume)
+                        .filter(volume -> volume.isReadable() && !EtcdTag.isOn(volume))
+                        .filter(volume -> !Trace.of(volume).isOfRestore());
+        if (old.isPresent() && !Trace.of(copy.volume()).isOfRestore()) {
+            warnings.add(
+                    Problem.warning(
+                            ProblemCode.NEWEST_SET,
+                            old.get().id(),
+                            etcd.describe(copy.member())
+                                    + ": this old volume may have later writes than the one that"
+                                    + " was restored from its snapshot",
+                            "to keep those writes, run snapshot-all and then fix-tags --inspect"));
+        }
+    }
+
+    /** If all members were restored by hand, the one with the newest snapshot may be missing. */
+    private void checkUnusedSnapshots() {
+        List<Claim> usable = new ArrayList<>(etcd.claimsNotRetired());
+        usable.removeIf(claim -> !mayStartWithData(claim));
+        if (usable.isEmpty() || !usable.stream().map(Claim::volume).allMatch(this::isByHand)) {
+            return;
+        }
+        Claim newest = Collections.max(usable, Comparator.comparing(this::dataTime));
+        facts.snapshots().values().stream()
+                .filter(snapshot -> snapshot.startAt().isAfter(dataTime(newest)))
+                .filter(snapshot -> facts.isGone(SnapshotRecord.sourceVolume(snapshot)))
+                .filter(this::isOfAnyMember)
+                .max(Comparator.comparing(Snapshot::startAt))
+                .ifPresent(later -> warn(later.id(), "the snapshot is from a lost volume", newest));
+    }
+
+    private boolean mayStartWithData(Claim claim) {
+        Volume volume = claim.volume();
+        Membership member = new Membership(etcd.etcd(), claim.member());
+        boolean isOfOther =
+                facts.recordOf(volume)
+                        .flatMap(SnapshotRecord::membership)
+                        .filter(recorded -> !recorded.equals(member))
+                        .isPresent();
+        boolean isBlank =
+                claim.has(Code.BLANK_SUSPECT) || claim.isMisnamed() && volume.snapshot().isEmpty();
+        return !isOfOther && !isBlank && !claim.has(Code.WRONG_ZONE);
+    }
+
+    private boolean isByHand(Volume volume) {
+        return facts.originOf(volume).isPresent() && !Trace.of(volume).isOfRestore();
+    }
+
+    private Instant dataTime(Claim restored) {
+        return facts.beganWith(restored.volume()).orElseThrow();
+    }
+
+    private boolean isOfAnyMember(Snapshot snapshot) {
+        return etcd.membersExpected().stream()
+                .anyMatch(name -> isOfMember(snapshot, new Membership(etcd.etcd(), name)));
     }
 
     /** A lost volume may have several copies, and the tagged one need not be the latest. */

@@ -165,7 +165,7 @@ final class Origins {
      * wrote down is no mismatch.
      */
     private boolean isRecordedForSomethingElse(Origin o) {
-        Optional<SnapshotRecord> record = o.snapshot.map(SnapshotRecord::of);
+        Optional<SnapshotRecord> record = facts.recordOf(o.volume);
         return record.isPresent() && record.get().contradicts(cluster, etcd, o.member);
     }
 
@@ -179,7 +179,7 @@ final class Origins {
             boolean isOther = !other.member.equals(o.member);
             isShared |= isOther && other.volume.snapshot().equals(o.volume.snapshot());
         }
-        Optional<String> recorded = o.snapshot.flatMap(s -> SnapshotRecord.of(s).member());
+        Optional<String> recorded = facts.recordOf(o.volume).flatMap(SnapshotRecord::member);
         boolean isNamed = recorded.equals(Optional.of(o.member));
         return isShared && !o.wasMadeEmpty() && !isNamed;
     }

@@ -158,10 +158,9 @@ public final class QuorumJudgement {
             Optional<String> named = VolumeName.of(volume).map(VolumeName::etcd);
             named.filter(KNOWN_ETCDS::contains).ifPresent(etcds::add);
             for (String key : volume.tags().keySet()) {
-                if (EtcdTag.isKey(key) && !isMistyped(volume, EtcdTag.etcdOfKey(key))) {
-                    etcds.add(EtcdTag.etcdOfKey(key));
-                } else if (OwnTags.isParkedEtcdKey(key)) {
-                    etcds.add(EtcdTag.etcdOfKey(OwnTags.unpark(key)));
+                String live = OwnTags.isParkedEtcdKey(key) ? OwnTags.unpark(key) : key;
+                if (EtcdTag.isKey(live) && !isMistyped(volume, EtcdTag.etcdOfKey(live))) {
+                    etcds.add(EtcdTag.etcdOfKey(live));
                 }
             }
         }
@@ -175,8 +174,8 @@ public final class QuorumJudgement {
     /**
      * `k8s.io/etcd/mian` on the volume named a.etcd-main.CLUSTER is a slip, no fifth etcd cluster.
      */
-    static boolean isMistyped(Volume volume, String etcd) {
-        Optional<String> named = VolumeName.of(volume).map(VolumeName::etcd);
+    public static boolean isMistyped(Volume volume, String etcd) {
+        Optional<String> named = VolumeName.currentOrStashed(volume).map(VolumeName::etcd);
         return !KNOWN_ETCDS.contains(etcd) && named.isPresent() && !named.get().equals(etcd);
     }
 }

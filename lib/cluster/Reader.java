@@ -63,6 +63,16 @@ public enum Reader {
         return finders(generation).stream().anyMatch(reader -> reader.finds(volume, cluster, etcd));
     }
 
+    /** The reader by which a generation's nodes find a volume. */
+    public static Reader ofNodes(Generation generation) {
+        return finders(generation).get(0);
+    }
+
+    /** Whether a node finds the volume and may attach it. */
+    public static boolean isMountable(Volume volume, Generation generation, String cluster, String etcd) {
+        return ofNodes(generation).finds(volume, cluster, etcd) && NODE_IAM.finds(volume, cluster, etcd);
+    }
+
     /** The readers by which a generation's nodes and its kops find a volume. NODE_IAM only permits, so it is none of them. */
     public static List<Reader> finders(Generation generation) {
         return switch (generation) {

@@ -67,7 +67,7 @@ public record Reason(Code code, String key) implements ReportCode, Comparable<Re
                 Data.UNCLEAR,
                 Tags.MEND,
                 "tag %s names an unknown member, so etcd cannot start",
-                "use the member name from the Name tag or snapshot, not the zone"),
+                "use the member's name from the cluster spec, such as a, not its zone"),
         MEMBER_LIST_DISAGREES(
                 Counts.WITH_ETCD_MANAGER,
                 Data.SOUND,

@@ -114,6 +114,7 @@ public record RunningQuorum(Facts facts, EtcdCluster etcd) {
                             Code.VOLUME_UNUSABLE,
                             Code.DATA_UNFIT,
                             Code.BEHIND_QUORUM,
+                            Code.MEMBER_NOT_IN_LIST,
                             Code.FOREIGN_ATTACHMENT);
             if (claim.member().equals(member) && isAttached && canJoin && !claim.isUntold()) {
                 return isQuorumWithout(member);

@@ -44,7 +44,12 @@ record StartFirst(Facts facts, EtcdCluster etcd) {
         if (starts.size() < etcd.quorum()) {
             return List.of();
         }
-        starts.sort(NEWEST_DATA_FIRST);
+        // A member that is running already votes, however old its data is.
+        Comparator<Start> runningFirst = Comparator.comparing(s -> !running.contains(s.member()));
+        starts.sort(
+                running.size() < etcd.quorum()
+                        ? runningFirst.thenComparing(NEWEST_DATA_FIRST)
+                        : NEWEST_DATA_FIRST);
         return starts.subList(0, etcd.quorum()).stream().map(Start::member).sorted().toList();
     }
 

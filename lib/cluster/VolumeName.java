@@ -27,6 +27,11 @@ public record VolumeName(String member, String etcd, String cluster) {
         return volume.tag(LiveTags.NAME).flatMap(VolumeName::parse);
     }
 
+    /** The same, or the Name that a retired volume had. */
+    public static Optional<VolumeName> currentOrStashed(Volume volume) {
+        return of(volume).or(() -> volume.tag(OwnTags.parked(LiveTags.NAME)).flatMap(VolumeName::parse));
+    }
+
     public boolean isOf(String ofEtcd, String ofCluster) {
         return etcd.equals(ofEtcd) && cluster.equals(ofCluster);
     }

@@ -197,7 +197,7 @@ public final class Ec2Queries implements ClusterSearch {
         etcd.forEach(volume -> volume.attachedTo().ifPresent(seen::add));
         Map<String, Instance> instances = instances(seen);
         // The node of a volume that nobody holds may have moved to another zone. A node may also wait for a volume that is gone.
-        if (etcd.stream().anyMatch(Ec2Queries::waitsForNode) || isAnyGone(etcd)) {
+        if (etcd.stream().anyMatch(Ec2Queries::waitsForNode) || isAnyGone(etcd) || etcd.stream().anyMatch(Ec2Queries::mayListTooFew)) {
             nodes().forEach(node -> instances.putIfAbsent(node.id(), node));
         }
         Map<String, Snapshot> snapshots = new HashMap<>(known);
@@ -425,6 +425,12 @@ public final class Ec2Queries implements ClusterSearch {
             }
         }
         return etcd.isEmpty() || !claimed.containsAll(listed);
+    }
+
+    /** Its tags may have been typed by hand. Only the nodes without a volume would show that its list is too short. */
+    private static boolean mayListTooFew(Volume volume) {
+        return !volume.snapshot().isEmpty() || volume.tags().entrySet().stream()
+                .anyMatch(tag -> EtcdTag.isKey(tag.getKey()) && !tag.getValue().contains(","));
     }
 
     private static boolean waitsForNode(Volume volume) {

@@ -11,13 +11,13 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Restores;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Times;
 import cluster.Trace;
 import cluster.Volume;
 
 import sets.SetProof;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -196,12 +196,15 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
                 .anyMatch(old -> survivors.withWrites().contains(old.volume().id()));
     }
 
+    /** The snapshots of this etcd cluster that the restore chose from. */
     private Set<String> snapshotsOf(String restore) {
-        Optional<String> set = Optional.of(Restores.source(restore));
+        String source = Restores.source(restore);
         Set<String> ids = new HashSet<>();
-        for (Snapshot snapshot : ledger.facts().snapshots().values()) {
-            if (SnapshotRecord.of(snapshot).set().equals(set)) {
-                ids.add(snapshot.id());
+        for (SnapshotSet set :
+                SnapshotSets.withOtherTools(
+                        ledger.cluster(), ledger.facts(), Optional.of(source))) {
+            if (set.set().equals(source) && set.etcd().equals(status.etcd())) {
+                set.snapshots().forEach(snapshot -> ids.add(snapshot.id()));
             }
         }
         return ids;

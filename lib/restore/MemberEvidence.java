@@ -5,6 +5,7 @@ import cluster.EtcdTag;
 import cluster.Ledger;
 import cluster.Membership;
 import cluster.ProblemCode;
+import cluster.QuorumJudgement;
 import cluster.Reason.Code;
 import cluster.ReportCode;
 import cluster.SnapshotRecord;
@@ -18,15 +19,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Identifies a volume's member from its etcd tags, its Name and its source snapshot's tags. The
- * zone is not evidence. A tag or Name that matches no member is ignored as a typo. The source
+ * Identifies a volume's member from its etcd tags, its Name and its source snapshot. The zone that
+ * it is in is not evidence. A tag or Name that matches no member is ignored as a typo. The source
  * snapshot always counts, because it was tagged at the time.
  */
 final class MemberEvidence {
     enum Source {
         TAG("its etcd tag"),
         NAME("its Name tag"),
-        RECORD("its source snapshot's tags"),
+        ZONE_IN_TAG("the zone in its tags and the cluster spec"),
+        RECORD("its source snapshot"),
         /** The tags of snapshots of the volume itself. */
         OWN_RECORD("the tags of its own snapshots"),
         /** The contents of those snapshots, if they were inspected. */
@@ -80,6 +82,12 @@ final class MemberEvidence {
         if (name.isPresent() && name.get().cluster().equals(cluster)) {
             addClue(Source.NAME, name.get().membership());
         }
+        Set<String> etcds = new LinkedHashSet<>(EtcdTag.etcdsOn(volume));
+        name.map(VolumeName::etcd).ifPresent(etcds::add);
+        for (String etcd : etcds) {
+            ledger.memberMeantByZone(volume, etcd)
+                    .ifPresent(meant -> addClue(Source.ZONE_IN_TAG, new Membership(etcd, meant)));
+        }
         Content content = ledger.facts().contents().get(volume.id());
         this.own = content == null ? Source.OWN_RECORD : Source.DATA;
         Optional<Membership> identified =
@@ -114,7 +122,7 @@ final class MemberEvidence {
         if (recorded.isPresent() && named.size() > 1 && count(recorded.get()) == 1) {
             return Finding.unidentified(Code.RECORD_MISMATCH, "the sources conflict: " + clues);
         }
-        if (EtcdTag.etcdsOn(volume).size() > 1) {
+        if (hasTwoTags()) {
             return resolveTwoTags(recorded);
         }
         Optional<Membership> known = recorded.or(() -> of(own));
@@ -125,8 +133,24 @@ final class MemberEvidence {
         return identified(known.orElse(named.iterator().next()));
     }
 
-    /** The Name decides between two etcd tags, unless the source snapshot contradicts it. */
+    /** Without a Name to decide, a mistyped key is still no rival for the right one. */
+    private boolean hasTwoTags() {
+        List<String> etcds = new ArrayList<>(EtcdTag.etcdsOn(volume));
+        if (of(Source.NAME).isEmpty()) {
+            etcds.removeIf(etcd -> QuorumJudgement.isMistyped(volume, etcd));
+        }
+        return etcds.size() > 1;
+    }
+
+    /**
+     * The data decides between two etcd tags. Otherwise the Name does, unless the source snapshot
+     * contradicts it.
+     */
     private Finding resolveTwoTags(Optional<Membership> recorded) {
+        Optional<Membership> data = of(Source.DATA).filter(member -> member.isClaimedBy(volume));
+        if (data.isPresent()) {
+            return identified(data.get());
+        }
         Optional<Membership> name = of(Source.NAME);
         boolean isContradicted = recorded.isPresent() && !recorded.equals(name);
         if (name.isEmpty() || isContradicted) {

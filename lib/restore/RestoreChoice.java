@@ -310,7 +310,10 @@ final class RestoreChoice {
     /** The creation time of the first discoverable volume from this snapshot. */
     private Optional<Instant> restoredAt(SnapshotSet set, Part part) {
         List<Trace> tagged =
-                createdFrom(part).filter(t -> t.volume().isTaggedFor(set.etcd())).toList();
+                createdFrom(part)
+                        .filter(t -> t.volume().isTaggedFor(set.etcd()))
+                        .filter(t -> !ledger.hasNeverRun(t.volume()))
+                        .toList();
         return Times.earliest(tagged, Trace::createdAt);
     }
 
@@ -535,7 +538,9 @@ final class RestoreChoice {
             boolean hasNode =
                     survivors.members().contains(part.member())
                             || nodes.remove(zones.size() == 1 ? zones.first() : part.zone());
-            boolean isCreated = createdFrom(part).anyMatch(trace -> !trace.isRolledBack());
+            boolean isCreated =
+                    createdFrom(part)
+                            .anyMatch(t -> !t.isRolledBack() && !ledger.hasNeverRun(t.volume()));
             boolean isNewest = proof.place(part.snapshot()) == Collections.min(ranks);
             if (hasNode || isCreated || isNewest) {
                 first.add(part);

@@ -208,8 +208,8 @@ final class RestoreGuards {
                 "the remaining volumes may belong to removed members",
                 "check the members in the cluster spec: kops get cluster "
                         + CommandWords.quoted(request.cluster())
-                        + " -o yaml. Delete the volumes of members that it does not list. To"
-                        + " discard the surviving data, add --discard-survivors");
+                        + " -o yaml. Add --state-store to use that list. To discard the surviving"
+                        + " data, add --discard-survivors");
     }
 
     /**

@@ -58,7 +58,7 @@ final class RestorePlan {
         this.newVolumes = new NewVolumes(ledger, zones, status, request, created);
         for (Claim claim : status.claimsNotRetired()) {
             Volume volume = claim.volume();
-            String member = request.memberOf(volume);
+            String member = memberOf(claim);
             boolean isNew = created.containsValue(Optional.of(volume));
             boolean isKept = request.isFromSet() && request.survivors().isKept(volume);
             boolean stays = claim.has(Code.UNTAGGED) || isNew || isKept;
@@ -67,6 +67,21 @@ final class RestorePlan {
             }
         }
         oldVolumes.sort(Comparator.comparing(old -> old.volume.id()));
+    }
+
+    /**
+     * If its tags name no member, its source snapshot or its data may. Otherwise it is in the way
+     * of the only member in its zone, whose node could mount it.
+     */
+    private String memberOf(Claim claim) {
+        String named = request.memberOf(claim.volume());
+        if (!claim.isMisnamed() || request.members().contains(named)) {
+            return named;
+        }
+        List<String> inZone = new ArrayList<>(request.members());
+        inZone.removeIf(member -> !zones.candidates(member).contains(claim.volume().zone()));
+        boolean isUnknown = !request.members().contains(claim.member());
+        return isUnknown && inZone.size() == 1 ? inZone.get(0) : claim.member();
     }
 
     /**
@@ -140,7 +155,20 @@ final class RestorePlan {
                 && isDiscoverable(volume)
                 && !trace.isRetired()
                 && !ledger.facts().health(volume).isLost()
-                && request.memberOf(volume).equals(source.member());
+                && request.memberOf(volume).equals(source.member())
+                && !isUnusable(trace);
+    }
+
+    /**
+     * Whether somebody else created the volume, and new tags would not be enough: it is in another
+     * zone than its node, or the node has mounted it under a wrong name.
+     */
+    private boolean isUnusable(Trace trace) {
+        boolean isMounted = ledger.isHeldByNode(trace.volume());
+        return trace.createdBy().isEmpty()
+                && status.claims().stream()
+                        .filter(claim -> claim.volume().id().equals(trace.volume().id()))
+                        .anyMatch(c -> c.has(Code.WRONG_ZONE) || isMounted && c.isMisnamed());
     }
 
     /** When the restore created its first volume. */

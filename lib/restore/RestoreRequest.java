@@ -152,7 +152,8 @@ public record RestoreRequest(
      */
     String memberOf(Volume volume) {
         Optional<String> claimed = Membership.claimed(volume, etcd).filter(members::contains);
-        return claimed.or(() -> VolumeName.of(volume).map(VolumeName::member)).orElse("");
+        return claimed.or(() -> VolumeName.currentOrStashed(volume).map(VolumeName::member))
+                .orElse("");
     }
 
     /** A refusal whose summary names the etcd cluster. */

@@ -14,6 +14,7 @@ import cluster.Reason;
 import cluster.Reason.Data;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Trace;
 import cluster.Volume;
 import cluster.VolumeHealth;
 
@@ -91,10 +92,9 @@ final class Survivors {
                 if (isFromSource && isTaggedAsAnother(claim)) {
                     Reason mismatch = Reason.of(Reason.Code.RECORD_MISMATCH);
                     addUnclear(status, member, volume, List.of(mismatch));
-                } else if (isFromSource) {
+                } else if (isFromSource && !mayHaveRunInOtherZone(ledger, claim)) {
                     restoredBefore.add(volume);
-                } else if (sources.stream()
-                        .noneMatch(id -> isSaved(ledger, status, claim, id, inspected))) {
+                } else if (!isSaved(ledger, status, claim, sources, inspected)) {
                     add(status, member, claim);
                 }
             }
@@ -106,7 +106,8 @@ final class Survivors {
             if (vacant.containsKey(claim.member())
                     && !isNew
                     && isNamed
-                    && !claim.has(Reason.Code.RETIRED)) {
+                    && !claim.has(Reason.Code.RETIRED)
+                    && !isSaved(ledger, status, claim, sources, inspected)) {
                 add(status, vacant.get(claim.member()), claim);
             }
         }
@@ -128,6 +129,28 @@ final class Survivors {
     }
 
     /**
+     * A restore replaces a volume that somebody else has created in the wrong zone. The member may
+     * have written to it before its node moved, unless it was in the wrong zone from the start.
+     */
+    private boolean mayHaveRunInOtherZone(Ledger ledger, Claim claim) {
+        Volume volume = claim.volume();
+        boolean wasAlwaysWrong = facts.hasLeftZone(volume) && !facts.wasOnNode(volume);
+        return claim.has(Reason.Code.WRONG_ZONE)
+                && Trace.of(volume).createdBy().isEmpty()
+                && !wasAlwaysWrong
+                && !ledger.hasNeverRun(volume);
+    }
+
+    private boolean isSaved(
+            Ledger ledger,
+            EtcdCluster status,
+            Claim claim,
+            Set<String> sources,
+            SetProof inspected) {
+        return sources.stream().anyMatch(id -> isSaved(ledger, status, claim, id, inspected));
+    }
+
+    /**
      * Whether the volume has nothing that the snapshot lacks. Its member may have continued on
      * another volume, of which the snapshot was taken.
      */
@@ -138,16 +161,19 @@ final class Survivors {
             return false;
         }
         Content saved = inspected.contents().get(id);
-        return coversStrandedVolume(snapshot, claim, status)
+        return isStranded(ledger, status, claim) && covers(snapshot, claim.volume(), status)
                 || saved != null && ledger.holdings().isBehind(claim.volume(), snapshot, saved);
     }
 
-    /** Whether the volume is in the wrong zone, and the snapshot has all its data. */
-    private boolean coversStrandedVolume(Snapshot snapshot, Claim claim, EtcdCluster status) {
+    /** Whether it is in the wrong zone, or has never had the etcd tag that would show that. */
+    private static boolean isStranded(Ledger ledger, EtcdCluster status, Claim claim) {
         Volume volume = claim.volume();
-        if (!claim.has(Reason.Code.WRONG_ZONE)) {
-            return false;
-        }
+        return claim.has(Reason.Code.WRONG_ZONE)
+                || !volume.isTaggedFor(status.etcd()) && ledger.hasNeverRun(volume);
+    }
+
+    /** Whether the snapshot has all the data of the stranded volume. */
+    private boolean covers(Snapshot snapshot, Volume volume, EtcdCluster status) {
         // A stale clone's own snapshot is the newest, but has less data than one of its source.
         if (facts.originOf(volume).isPresent() && facts.isStaleClone(volume)) {
             return isNewerThanOrigin(snapshot, volume);

@@ -17,9 +17,11 @@ import cluster.PlannedChange.Action;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
+import cluster.Reader;
 import cluster.Reason;
 import cluster.Reason.Code;
 import cluster.ReportCode;
+import cluster.StrippedVolumes;
 import cluster.Trace;
 import cluster.Volume;
 import cluster.VolumeName;
@@ -41,7 +43,8 @@ import java.util.TreeMap;
  * Plans the repair of one cluster's discovery tags, or refuses it. All repairs are made or none,
  * because tags are only correct together. The changes are simulated first, and refused if they
  * would create a duplicate, expose a misplaced volume or rely on a guess. A problem that tags
- * cannot fix, such as a missing volume, is not a reason to refuse.
+ * cannot fix, such as a missing volume, is not a reason to refuse. A {@link LateStarter} is left
+ * for a second run.
  */
 public final class TagFixes {
     /** The member that the operator named for one volume. */
@@ -53,7 +56,11 @@ public final class TagFixes {
             String etcd,
             String member,
             List<PlannedChange> changes,
-            String evidence) {}
+            String evidence) {
+        Fix with(List<PlannedChange> others) {
+            return new Fix(volume, etcd, member, others, evidence);
+        }
+    }
 
     private final Facts facts;
     private final String cluster;
@@ -73,10 +80,23 @@ public final class TagFixes {
     /** The volumes among which the operator must choose, with the member that they compete for. */
     private final Map<String, Membership> contested = new LinkedHashMap<>();
 
+    /** By volume. */
+    private final Map<String, LateStarter> late;
+
+    private final QuorumJudgement judgement;
     private final List<EtcdCluster> after;
 
     /** Reuses the results of an existing check. */
     TagFixes(QuorumJudgement judgement, Set<String> selected, Optional<ByHand> byHand) {
+        this(judgement, selected, byHand, Optional.empty());
+    }
+
+    private TagFixes(
+            QuorumJudgement judgement,
+            Set<String> selected,
+            Optional<ByHand> byHand,
+            Optional<TagFixes> begun) {
+        this.judgement = judgement;
         this.clusters = judgement.clusters();
         this.facts = clusters.facts();
         this.ledger = judgement.ledger();
@@ -89,13 +109,25 @@ public final class TagFixes {
             fixNamed(byHand.get());
         } else {
             volumes().forEach(this::fix);
-            skipUnneededCopies(judgement);
+            skipUnneededCopies();
         }
         untagBeforeSwapping();
         refuseDuringInterruptedRestore();
         this.after = judgement.at(PlannedChange.applied(changes(), facts)).judge(Set.of());
         after.forEach(this::check);
         after.forEach(this::refuseDuplicates);
+        this.late = begun.map(first -> first.late).orElseGet(this::lateStarters);
+        for (String id : late.keySet()) {
+            fixes.computeIfPresent(id, (same, fix) -> LateStarter.firstPart(fix).orElse(null));
+        }
+    }
+
+    /**
+     * The same repair at a later look. It leaves the same volumes for a second run, although nodes
+     * may have attached the first ones by now.
+     */
+    public TagFixes at(Facts now) {
+        return new TagFixes(judgement.at(now), selected, byHand, Optional.of(this));
     }
 
     /**
@@ -146,6 +178,11 @@ public final class TagFixes {
     /** The repairs that are not refused. Each can be applied on its own. */
     public List<Fix> sound() {
         return fixes().stream().filter(fix -> !refusals.containsKey(fix.volume.id())).toList();
+    }
+
+    /** One warning for each volume whose repair is left for a second run. */
+    public List<Problem> deferred() {
+        return late.values().stream().map(LateStarter::warning).toList();
     }
 
     /** The member for which the repairs would tag both this volume and another. */
@@ -220,6 +257,9 @@ public final class TagFixes {
         if (byHand.isEmpty() && trace.hasStashedTags() && !EtcdTag.isOn(volume)) {
             return; // It is retired, and needs no tags.
         }
+        if (byHand.isEmpty() && isReplacedByHand(volume)) {
+            return;
+        }
         Finding finding = evidence(volume);
         boolean isReplaced = finding.membership().filter(this::isReplaced).isPresent();
         boolean isCandidate = byHand.isPresent() || Clusters.isUntagged(volume) && !isReplaced;
@@ -231,17 +271,26 @@ public final class TagFixes {
         }
         checkCluster(volume);
         if (finding.code().isPresent()) {
+            // Naming the member would be refused too, as long as there is no member list.
+            boolean lacksList =
+                    EtcdTag.isOn(volume) && lists.of(trace.of().etcd()).failure().isPresent();
             refuse(
                     finding.code().get(),
                     volume.id(),
                     "cannot identify the volume's member: " + finding.explanation(),
-                    nameMemberHint(volume));
+                    lacksList ? ProblemCode.MEMBERS_UNPROVEN.remedy() : nameMemberHint(volume));
         }
         Optional<Membership> member = finding.membership();
         if (!refusals.containsKey(volume.id())
                 && member.filter(of -> isSelected(of.etcd())).isPresent()) {
             fix(volume, member.get(), finding.explanation());
         }
+    }
+
+    /** The operator has chosen the copy. Only once both were inspected does their data decide. */
+    private boolean isReplacedByHand(Volume volume) {
+        return facts.memberByData(volume).isEmpty()
+                && new StrippedVolumes(ledger).isReplaced(volume);
     }
 
     private Finding evidence(Volume volume) {
@@ -257,7 +306,7 @@ public final class TagFixes {
      * A copy may lack writes that its member has acknowledged since. If the others form a quorum
      * without it, the member rejoins on an empty volume instead.
      */
-    private void skipUnneededCopies(QuorumJudgement judgement) {
+    private void skipUnneededCopies() {
         for (Fix fix : fixes()) {
             boolean isUsed = EtcdTag.isOn(fix.volume) || fix.volume.attachedTo().isPresent();
             if (isUsed || !fix.volume.snapshot().startsWith("vol-")) {
@@ -271,6 +320,11 @@ public final class TagFixes {
                 }
             }
         }
+    }
+
+    /** An operator who names a volume has chosen the order, and is only warned. */
+    private Map<String, LateStarter> lateStarters() {
+        return byHand.isPresent() ? Map.of() : LateStarter.among(sound(), judgement);
     }
 
     /** A restore or its rollback tags its own volumes. */
@@ -312,6 +366,9 @@ public final class TagFixes {
                     of.isPresent()
                             ? of.get().etcd().equals(etcd.etcd())
                             : contains(etcd.nearMisses(), volume);
+            if (isSameEtcd && etcd.members().isEmpty()) {
+                return false;
+            }
             for (Member member : etcd.members()) {
                 boolean isSameMember = of.isEmpty() || of.get().member().equals(member.name());
                 boolean isMissing = isSameEtcd && isSameMember && !member.counted();
@@ -459,10 +516,7 @@ public final class TagFixes {
             String now = Membership.claimed(fix.volume, fix.etcd).orElse("");
             boolean leaves = lists.isMember(fix.etcd, now) && !now.equals(fix.member);
             if (leaves && isTaken(fix, now)) {
-                List<PlannedChange> changes = withUntagFirst(fix, EtcdTag.key(fix.etcd));
-                fixes.put(
-                        fix.volume.id(),
-                        new Fix(fix.volume, fix.etcd, fix.member, changes, fix.evidence));
+                fixes.put(fix.volume.id(), fix.with(withUntagFirst(fix, EtcdTag.key(fix.etcd))));
             }
         }
     }
@@ -600,7 +654,8 @@ public final class TagFixes {
         for (EtcdCluster previous : before) {
             for (Claim claim : previous.claims()) {
                 boolean isSame = claim.volume().id().equals(volume);
-                if (isSame && !claim.satisfied().isEmpty() && claim.reasons().contains(reason)) {
+                boolean isFound = claim.satisfied().contains(Reader.ofNodes(previous.generation()));
+                if (isSame && isFound && claim.reasons().contains(reason)) {
                     return true;
                 }
             }

@@ -11,6 +11,7 @@ import cluster.Reason;
 import cluster.ReportCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.SnapshotSource;
 import cluster.Volume;
 import cluster.VolumeHealth;
 

@@ -1,6 +1,7 @@
 //SOURCES CurrentSettings.java
 //SOURCES InheritedTags.java
 //SOURCES InterruptedDiscard.java
+//SOURCES LateStarter.java
 //SOURCES MemberEvidence.java
 //SOURCES MemberLists.java
 //SOURCES MissingMember.java
@@ -20,7 +21,6 @@
 //SOURCES Rollback.java
 //SOURCES RollbackGuards.java
 //SOURCES RolledBackData.java
-//SOURCES SnapshotSource.java
 //SOURCES SpareVolume.java
 //SOURCES Survivors.java
 //SOURCES TagFixes.java

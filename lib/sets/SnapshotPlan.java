@@ -144,7 +144,8 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
                 if (isLeftOver && !mayHaveServed(volume, etcd, index.facts())) {
                     continue;
                 }
-                if (isLeftOver || claim.has(Reason.Code.UNTAGGED)) {
+                boolean isUnexplained = claim.isMisnamed() && !etcd.membersExpected().contains(claim.member());
+                if (isLeftOver || isUnexplained || claim.has(Reason.Code.UNTAGGED)) {
                     sources.putIfAbsent(volume.id(), new Source(volume, "", "", List.of(), false));
                 } else if (index.isHome(volume, etcd.cluster())) {
                     sources.putIfAbsent(volume.id(), new Source(volume, etcd.etcd(), claim.member(), etcd.membersExpected(),

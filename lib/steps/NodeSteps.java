@@ -91,9 +91,18 @@ record NodeSteps(PlanBuilder plan) {
     }
 
     private boolean addIfSafe(Optional<SafeStarts.Start> start) {
-        Optional<SafeStarts.Start> safe = start.filter(found -> !plan.losesWrites(found.after()));
+        Optional<SafeStarts.Start> safe = start.filter(found -> !losesWrites(found));
         safe.ifPresent(found -> plan.add(found.step(), found.after()));
         return safe.isPresent();
+    }
+
+    /** start_quorum waits for a leader, and the other members start only in a later step. */
+    private boolean losesWrites(SafeStarts.Start start) {
+        boolean startsOnlyQuorum =
+                start.step() instanceof NodeStep step && step.operation() == Operation.START_QUORUM;
+        return startsOnlyQuorum
+                ? plan.losesWrites(start.after(), List.of())
+                : plan.losesWrites(start.after());
     }
 
     /**

@@ -101,8 +101,7 @@ record Nodes(Facts facts, String cluster, Generation generation) {
 
     /** Whether a node would recognise the volume as one of this etcd cluster. */
     boolean discovers(Volume volume, String etcd) {
-        return !volume.isInError()
-                && Reader.finders(generation).get(0).finds(volume, cluster, etcd);
+        return !volume.isInError() && Reader.ofNodes(generation).finds(volume, cluster, etcd);
     }
 
     /**

@@ -186,6 +186,13 @@ final class PlanBuilder {
 
     /** Whether these facts would let a quorum form that lacks acknowledged writes. */
     boolean losesWrites(Facts after) {
+        return losesWrites(after, nodes(after).running());
+    }
+
+    /**
+     * @param starting the nodes that may attach further volumes before there is a leader
+     */
+    boolean losesWrites(Facts after, List<Instance> starting) {
         if (after.contents().isEmpty()) {
             return false;
         }
@@ -193,8 +200,7 @@ final class PlanBuilder {
         List<EtcdCluster> down = new ArrayList<>(all());
         down.removeIf(etcd -> holdings().hasFormed(etcd.etcd()));
         List<String> etcds = down.stream().map(EtcdCluster::etcd).toList();
-        Nodes nodes = nodes(after);
-        Facts started = nodes.afterStart(etcds, nodes.running(), state.now());
+        Facts started = nodes(after).afterStart(etcds, starting, state.now());
         return etcds.stream().anyMatch(Ledger.of(started, state.cluster()).holdings()::mayForget);
     }
 
@@ -234,7 +240,7 @@ final class PlanBuilder {
         boolean inspects = proposal.kind() == Kind.RESTORE || dependsOnData;
         Step step = new CommandStep.Change(proposal, inspects, does, seconds);
         add(step, after, judgement);
-        steps.addAll(RestartAfterRetag.steps(proposal.plan().changes(), ledger()));
+        steps.addAll(RestartAfterRetag.steps(proposal.plan().changes(), ledger(), state.now()));
         return true;
     }
 

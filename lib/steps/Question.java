@@ -29,6 +29,7 @@ public enum Question {
     FOREIGN_ATTACHMENT("volumes-not-mounted.md", "A volume on another machine"),
     STUCK_ATTACHMENT("volumes-not-mounted.md", "A volume is stuck attaching"),
     WHICH_ZONE("volumes-not-mounted.md", "No node in the zone of a volume"),
+    WHICH_SOURCE("volumes-not-mounted.md", "After a restore by hand"),
     WHICH_TAGS("volumes-not-mounted.md", "Procedure"),
     WHAT_DATA("restore-troubleshooting.md", "Snapshots cannot be read"),
     EXPORT_SURVIVOR("export-a-survivor.md", "Procedure"),
@@ -165,6 +166,12 @@ public enum Question {
         }
         List<String> snapshots =
                 remaining.snapshotsOfOtherTools().stream().map(Snapshot::id).toList();
+        List<Claim> misrestored = remaining.fromWrongSnapshots();
+        if (snapshots.isEmpty() && !misrestored.isEmpty()) {
+            return WHICH_SOURCE.ask(
+                    "which snapshot to use instead for %s, whose data belongs to another member or zone. Otherwise only an S3 backup can restore %s"
+                            .formatted(ids(misrestored), etcd));
+        }
         if (snapshots.isEmpty()) {
             return WHICH_BACKUP.ask(
                     "no snapshot set can restore " + etcd + ", only an S3 backup can");
@@ -238,6 +245,6 @@ public enum Question {
 
     /** Whether it arises because no snapshot set can be restored. recover answers it by itself. */
     public boolean asksForBackup() {
-        return this == EXPORT_SURVIVOR || this == WHICH_BACKUP || this == WHICH_SNAPSHOTS;
+        return List.of(EXPORT_SURVIVOR, WHICH_BACKUP, WHICH_SNAPSHOTS, WHICH_SOURCE).contains(this);
     }
 }

@@ -48,9 +48,12 @@ public final class RecoveryPlanner {
         if (state.nodeReports().isEmpty()) {
             assumeNewNodesAttach(plan);
         }
-        plan.steps().addAll(RestartAfterRetag.steps(done, plan.ledger()));
+        // EC2 does not show that a restart is due, so no wait may come before it.
+        boolean restarts =
+                plan.steps().addAll(RestartAfterRetag.steps(done, plan.ledger(), state.now()));
         Question.ofStuckAttachments(plan.selected()).ifPresent(plan::endWith);
-        Optional<Step> wait = new InspectionSteps(plan).waitForAttachments(done);
+        Optional<Step> wait =
+                restarts ? Optional.empty() : new InspectionSteps(plan).waitForAttachments(done);
         while (!plan.isHealthy() && !plan.hasEnded() && plan.steps().size() < maxSteps) {
             if (!addNextStep(plan)) {
                 boolean isTooNarrow = new NodeSteps(plan).waitsForUnselectedEtcd();

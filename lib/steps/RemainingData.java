@@ -8,6 +8,8 @@ import cluster.MemberSnapshot;
 import cluster.Reason;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Trace;
+import cluster.Volume;
 
 import java.util.Comparator;
 import java.util.List;
@@ -38,6 +40,19 @@ record RemainingData(Facts facts, EtcdCluster etcd) {
             }
         }
         return claim.volume().isReadable() && !facts.isBlank(claim.volume().id());
+    }
+
+    /** The volumes that were restored by hand, and do not have the data that their node needs. */
+    List<Claim> fromWrongSnapshots() {
+        return etcd.claimsNotRetired().stream().filter(this::isFromWrongSnapshot).toList();
+    }
+
+    private boolean isFromWrongSnapshot(Claim claim) {
+        Volume volume = claim.volume();
+        boolean isByHand = !volume.snapshot().isEmpty() && !Trace.of(volume).isOfRestore();
+        boolean hasOtherData =
+                facts.memberByData(volume).filter(of -> !of.isClaimedBy(volume)).isPresent();
+        return isByHand && (hasOtherData || claim.has(Reason.Code.RECORD_MISMATCH));
     }
 
     /** The newest snapshot of each member that another tool took, in the order of the members. */

@@ -4,11 +4,14 @@ import cluster.Clusters;
 import cluster.EtcdTag;
 import cluster.Ledger;
 import cluster.PlannedChange;
+import cluster.Reader;
 import cluster.Trace;
 import cluster.Volume;
 
 import steps.NodeStep.Operation;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,9 @@ import java.util.TreeSet;
  * tags etcd-manager has read, or whether it has been stopped.
  */
 final class RestartAfterRetag {
+    /** No run of fix-tags takes longer from its first change to its last. */
+    private static final Duration ONE_RUN = Duration.ofMinutes(1);
+
     private final Ledger ledger;
 
     /** The previous member, by volume and tag key. A tag may be removed first and set later. */
@@ -30,6 +36,8 @@ final class RestartAfterRetag {
     private final SortedSet<String> stopped = new TreeSet<>();
     private final SortedSet<String> etcds = new TreeSet<>();
 
+    private boolean needsStartOrder;
+
     private RestartAfterRetag(Ledger ledger) {
         this.ledger = ledger;
     }
@@ -38,10 +46,38 @@ final class RestartAfterRetag {
      * @param done the changes that a command has just made
      * @param ledger the state after those changes
      */
-    static List<Step> steps(List<PlannedChange> done, Ledger ledger) {
+    static List<Step> steps(List<PlannedChange> done, Ledger ledger, Instant now) {
         RestartAfterRetag tags = new RestartAfterRetag(ledger);
-        done.forEach(tags::track);
+        for (PlannedChange change : done) {
+            if (!tags.isAttachedSinceRetag(change, done, now)) {
+                tags.track(change);
+            }
+        }
         return tags.steps();
+    }
+
+    /**
+     * A waiting node may attach a volume as soon as it is tagged, and has then read the new tags.
+     */
+    private boolean isAttachedSinceRetag(
+            PlannedChange change, List<PlannedChange> done, Instant now) {
+        Optional<Volume> volume = ledger.facts().volume(change.resource());
+        if (volume.flatMap(Volume::attachedAt).filter(now.minus(ONE_RUN)::isBefore).isEmpty()) {
+            return false;
+        }
+        Volume before = withoutChanges(volume.get(), done);
+        return !Reader.isMountable(before, ledger.generation(), ledger.cluster(), change.etcd());
+    }
+
+    private static Volume withoutChanges(Volume volume, List<PlannedChange> done) {
+        Map<String, String> tags = new HashMap<>(volume.tags());
+        for (int n = done.size() - 1; n >= 0; n--) {
+            if (done.get(n).resource().equals(volume.id())) {
+                tags.keySet().removeAll(done.get(n).after().keySet());
+                tags.putAll(done.get(n).before());
+            }
+        }
+        return volume.withTags(tags);
     }
 
     private void track(PlannedChange change) {
@@ -60,10 +96,19 @@ final class RestartAfterRetag {
         if (isRenamed) {
             renamed.add(node.get());
             etcds.add(change.etcd());
+            needsStartOrder |= isFirstStart(volume.get(), change.etcd(), previous.get(tag));
         } else if (wasSpareRetired(change.etcd()) || hasAttachedAnother(volume.get())) {
             stopped.add(node.get());
             etcds.add(change.etcd());
         }
+    }
+
+    /** Restored data has never run under a name that no member has, so it must start in order. */
+    private boolean isFirstStart(Volume volume, String etcd, String previousName) {
+        List<String> members = ledger.members(etcd).names();
+        return !volume.snapshot().isEmpty()
+                && members.size() > 1
+                && !members.contains(previousName);
     }
 
     /**
@@ -96,7 +141,7 @@ final class RestartAfterRetag {
      */
     private List<Step> steps() {
         String rereads = "make etcd-manager read the corrected tags";
-        if (!renamed.isEmpty() && stopped.isEmpty()) {
+        if (!renamed.isEmpty() && stopped.isEmpty() && !needsStartOrder) {
             String saves = "take a snapshot set, as older ones may have wrong member names";
             return List.of(
                     step(Operation.RESTART_ETCD, renamed, rereads),

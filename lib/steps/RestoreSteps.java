@@ -26,6 +26,7 @@ import sets.SnapshotSets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -275,13 +276,14 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
 
     private boolean restoreRest(EtcdCluster etcd) {
         Map<String, Proposal> bySet = new LinkedHashMap<>();
-        boolean isSetTooOld = mayHaveRunSinceRestore(etcd) || hasRejoined(etcd);
+        boolean cannotJoin = mayHaveRunSinceRestore(etcd) || hasRejoined(etcd);
         for (String set : sourceSets(etcd)) {
             Proposal proposal = plan.proposals().ofSet(set, Set.of(etcd.etcd()), Stage.REST);
-            isSetTooOld |= proposal.isRefusedFor(ProblemCode.MEMBER_REPLACED);
+            cannotJoin |= proposal.isRefusedFor(ProblemCode.MEMBER_REPLACED);
+            cannotJoin |= hasStartedWithoutNewest(etcd, set);
             bySet.put(set, proposal);
         }
-        if (isSetTooOld && restoreEmpty(etcd)) {
+        if (cannotJoin && restoreEmpty(etcd)) {
             return true;
         }
         for (Map.Entry<String, Proposal> each : bySet.entrySet()) {
@@ -295,6 +297,25 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
             }
         }
         return false;
+    }
+
+    /**
+     * Whether the members were restored by hand, and a missing one has a later snapshot than all of
+     * them. It may have entries that they have since replaced with others, and could never join.
+     */
+    private boolean hasStartedWithoutNewest(EtcdCluster etcd, String name) {
+        List<Volume> running =
+                plan.state().running(etcd).stream().flatMap(m -> m.volume().stream()).toList();
+        if (running.stream().anyMatch(v -> v.snapshot().isEmpty() || Trace.of(v).isOfRestore())) {
+            return false;
+        }
+        List<String> origins = running.stream().map(Volume::snapshot).toList();
+        return plan.sets().stream()
+                .filter(set -> set.set().equals(name) && set.etcd().equals(etcd.etcd()))
+                .flatMap(set -> set.snapshots().stream())
+                .max(Comparator.comparing(Snapshot::startAt))
+                .filter(newest -> !origins.contains(newest.id()))
+                .isPresent();
     }
 
     /** Whether a missing member once rejoined on an empty volume, which changed its member id. */

@@ -144,13 +144,18 @@ public final class SnapshotRun {
         return QuorumJudgement.judge(index, cluster, ops.scope().generation(), ops.scope().etcds());
     }
 
-    /** Reads it only if it may show that volumes are not empty, or were removed on purpose. */
+    /**
+     * Reads it only if it may show whose volumes these are, that they are not empty, or that they
+     * were removed on purpose.
+     */
     private Clusters withStateStore(Clusters index, String cluster) {
         for (EtcdCluster etcd : statuses(index, cluster)) {
             boolean mayBeRemoved =
                     etcd.claims().isEmpty()
                             && !QuorumJudgement.REQUIRED_ETCDS.contains(etcd.etcd());
-            if (etcd.anew() == EtcdCluster.Anew.UNTOLD || mayBeRemoved) {
+            if (etcd.anew() == EtcdCluster.Anew.UNTOLD
+                    || mayBeRemoved
+                    || etcd.hasUnexplainedVolume()) {
                 return stores.told(
                         index,
                         ops.session().connection(),

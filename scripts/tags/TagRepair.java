@@ -31,7 +31,6 @@ public final class TagRepair {
     private final Report report;
     private final String cluster;
     private final Facts facts;
-    private final Optional<TagFixes.ByHand> byHand;
     private final TagFixes fixes;
 
     /**
@@ -40,10 +39,9 @@ public final class TagRepair {
     public TagRepair(Context ops, Facts facts, Optional<TagFixes.ByHand> byHand) {
         this.ops = ops;
         this.facts = facts;
-        this.byHand = byHand;
         report = ops.report();
         cluster = ops.namedCluster();
-        fixes = fixes(facts);
+        fixes = TagFixes.of(facts, cluster, ops.scope().generation(), ops.scope().etcds(), byHand);
     }
 
     /** Reports the counts too. */
@@ -65,17 +63,14 @@ public final class TagRepair {
     }
 
     public Proposal proposeAgain(Facts now) {
-        return Proposals.ofTags(fixes(now));
-    }
-
-    private TagFixes fixes(Facts known) {
-        return TagFixes.of(known, cluster, ops.scope().generation(), ops.scope().etcds(), byHand);
+        return Proposals.ofTags(fixes.at(now));
     }
 
     public void reportEvidenceAndUndo(PlanResult result) {
         if (!fixes.refusals().isEmpty()) {
             return;
         }
+        fixes.deferred().forEach(report::add);
         fixes.fixes().forEach(this::reportEvidence);
         List<PlannedChange> done = result.done();
         if (!done.isEmpty()) {

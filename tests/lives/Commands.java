@@ -8,6 +8,7 @@ import cluster.Findings;
 import cluster.Instance;
 import cluster.MemberSpec;
 import cluster.Membership;
+import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -119,7 +120,10 @@ final class Commands {
         }
         List<MemberSpec> members =
                 account.members().stream()
-                        .map(name -> new MemberSpec(name, Kops.groupOf(name), VolumeSettings.UNKNOWN))
+                        .map(
+                                name ->
+                                        new MemberSpec(
+                                                name, Kops.groupOf(name), VolumeSettings.UNKNOWN))
                         .toList();
         return facts.withSpecified(Map.of("main", members, "events", members));
     }
@@ -406,6 +410,9 @@ final class Commands {
     private Answer snapshotAll() {
         Facts facts = ofEc2();
         List<EtcdCluster> judged = QuorumJudgement.judge(facts, C, Optional.empty(), Set.of());
+        if (judged.stream().anyMatch(EtcdCluster::hasUnexplainedVolume)) {
+            judged = QuorumJudgement.judge(facts(), C, Optional.empty(), Set.of());
+        }
         String set = options.getOrDefault("--set", "run-" + account.newId("set"));
         SnapshotPlan plan = SnapshotPlan.of(new Clusters(facts), judged, List.of());
         for (SnapshotPlan.SnapshotCall call : plan.calls()) {
@@ -431,7 +438,8 @@ final class Commands {
         Optional<TagFixes.ByHand> byHand =
                 Optional.ofNullable(options.get("--member"))
                         .map(member -> new TagFixes.ByHand(volume, options.get("--etcd"), member));
-        return carryOut(facts, now -> new Proposals(now, C, sets).ofTags(etcds, byHand));
+        TagFixes fixes = new Proposals(facts, C, sets).fixes(etcds, byHand);
+        return carryOut(Proposals.ofTags(fixes), now -> Proposals.ofTags(fixes.at(now)));
     }
 
     private Answer restoreVolume() {
@@ -508,6 +516,10 @@ final class Commands {
         if (!proposal.refusals().isEmpty()) {
             return refused(proposal);
         }
+        // The operator sees these with the plan.
+        problems.addAll(
+                Findings.of(
+                        QuorumJudgement.judge(first, C, Optional.empty(), etcds), etcds, first));
         Map<String, NewVolume> news = Map.of();
         if (proposal.restore().isPresent()) {
             Restore restore = proposal.restore().get();
@@ -520,28 +532,30 @@ final class Commands {
     }
 
     private Answer make(List<PlannedChange> changes, Map<String, NewVolume> news) {
-        Map<String, String> made = new HashMap<>();
+        int made = 0;
         Set<String> twice = account.claimedTwice();
         int looksAt = account.pick(changes.size());
-        for (PlannedChange change : changes) {
+        List<PlannedChange> rest = new ArrayList<>(changes);
+        while (!rest.isEmpty()) {
+            PlannedChange change = rest.remove(0);
             if (left-- <= 0) {
                 return killed();
             }
             if (looksAt-- == 0) {
                 account.pass(Duration.ofSeconds(1)); // Nodes look for volumes each minute.
             }
-            String id = made.getOrDefault(change.target(), change.resource());
             if (change.action() == PlannedChange.Action.CREATE_VOLUME) {
                 NewVolume wanted = news.get(change.target());
                 Volume volume =
                         account.make(wanted.spec().zone(), wanted.spec().snapshot(), wanted.tags());
-                made.put(change.target(), volume.id);
-                if (account.isRechecked || isSecondStage && made.size() == news.size()) {
-                    mustNotRefuseItself();
+                rest.replaceAll(it -> it.target().equals(change.target()) ? it.on(volume.id) : it);
+                made++;
+                if (account.isRechecked || isSecondStage && made == news.size()) {
+                    mustNotRefuseItself(rest);
                 }
                 continue;
             }
-            Volume volume = account.volumes.get(id);
+            Volume volume = account.volumes.get(change.resource());
             Map<String, String> tags = change.appliedTo(volume.tags);
             volume.tags.clear();
             volume.tags.putAll(tags);
@@ -551,17 +565,24 @@ final class Commands {
                 throw new Wrong("a command makes two volumes match one member");
             }
             if (account.isRechecked) {
-                mustNotRefuseItself();
+                mustNotRefuseItself(rest);
             }
         }
         List<String> way = wayHome(facts(), changes);
         return way.isEmpty() ? done() : new Answer(Map.of(), way, said(), "");
     }
 
-    private void mustNotRefuseItself() {
-        List<Problem> refusals = replan.get().refusals();
-        if (!refusals.isEmpty()) {
-            throw new Wrong("refused: after its first changes, " + refusals.get(0).code());
+    /**
+     * @param rest the changes that the command has yet to make
+     */
+    private void mustNotRefuseItself(List<PlannedChange> rest) {
+        Proposal again = replan.get();
+        if (!again.refusals().isEmpty()) {
+            throw new Wrong("refused: after its first changes, " + again.refusals().get(0).code());
+        }
+        Facts now = again.facts();
+        if (account.isRechecked && !new Plan(rest).end(now).equals(again.plan().end(now))) {
+            throw new Wrong("refused: after its first changes, the plan is another one");
         }
     }
 

@@ -112,7 +112,8 @@ final class Etcd {
             String called = mount(account, volume).member();
             // etcd-manager finds itself by the name of the tag (pkg/etcd/etcdserver.go
             // findSelfNode).
-            boolean isItself = data != null && data.etcd().equals(name) && data.members().containsKey(called);
+            boolean isItself =
+                    data != null && data.etcd().equals(name) && data.members().containsKey(called);
             // A name leads to one address, so that of two copies one is never heard.
             if (isItself && names.add(data.token() + called)) {
                 running.put(volume.id, volume);

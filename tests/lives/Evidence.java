@@ -12,6 +12,11 @@ final class Evidence {
                 && volume.data.name().equals(Mounter.member(volume, etcd));
     }
 
+    /** If both tags with the cluster's name are mistyped, the volume may be another cluster's. */
+    static boolean namesCluster(Volume volume) {
+        return volume.tags.values().stream().anyMatch(it -> it.strip().endsWith(Account.CLUSTER));
+    }
+
     /** Whether it came from the wrong snapshot, and only its data shows that. */
     static boolean hidesWrongData(Account account, Volume volume, String etcd) {
         Snapshot origin = account.snapshots.get(volume.snapshot);

@@ -21,7 +21,7 @@ final class Follower {
     private static final Set<String> GIVEN_UP = Set.of("OVERRIDDEN", "GIVEN_UP");
 
     private static final Set<String> OF_DATA =
-            Set.of("NO_FILE_SYSTEM", "MEMBERS_MIXED", "MEMBER_REPLACED");
+            Set.of("NO_FILE_SYSTEM", "MEMBERS_MIXED", "MEMBER_REPLACED", "DUPLICATE_MEMBER");
 
     private final Life life;
     private final Account account;
@@ -172,6 +172,9 @@ final class Follower {
         }
         life.signIn();
         boolean isVerify = line.startsWith(Commands.VERIFY);
+        String shown = "> " + line.replace(" --cluster " + Account.CLUSTER, "");
+        int inStory = life.story.size();
+        life.story.add(shown); // The command may end the life.
         Answer answer = Commands.run(account, line, isVerify ? Commands.ALL : changes);
         if (!isVerify) {
             changes = Commands.ALL;
@@ -181,7 +184,7 @@ final class Follower {
         if (account.isReadDenied && line.contains("--inspect")) {
             told += " (reading is denied)";
         }
-        life.story.add("> " + line.replace(" --cluster " + Account.CLUSTER, "") + " " + told);
+        life.story.set(inStory, shown + " " + told);
         life.afterCommand.accept(line, answer);
         return answer;
     }

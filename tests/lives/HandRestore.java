@@ -77,6 +77,7 @@ record HandRestore(
         SNAPSHOT_OF_OTHER_ETCD,
         ALL_TAGS_COPIED,
         NO_SNAPSHOT,
+        ALL_TAGS_REMOVED,
         NO_RESTART
     }
 
@@ -142,6 +143,7 @@ record HandRestore(
         return switch (mistake) {
             case SNAPSHOT_OF_ANOTHER_MEMBER -> extent.members().size() > 1;
             case NO_RESTART -> oldVolumes != OldVolumes.DELETED; // An attached volume stays.
+            case ALL_TAGS_REMOVED -> oldVolumes == OldVolumes.STRIPPED;
             default -> true;
         };
     }

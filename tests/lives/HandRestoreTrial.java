@@ -9,7 +9,12 @@ import support.RestoreFixture;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -38,18 +43,28 @@ final class HandRestoreTrial {
         this.reads = reads;
     }
 
+    /** One life for each first command. Screens that lead to the same command share the rest. */
     List<Life> run() {
         Account account = restored().account;
         PracticeClock clock = PracticeClock.manual(account.now);
-        List<Life> lives = new ArrayList<>();
+        Map<String, Life> byCommand = new LinkedHashMap<>();
         try (Cloud cloud = Cloud.start(world(account), RestoreFixture.quick().clock(clock))) {
             for (String command : FIRST_COMMANDS) {
-                String line = "./jbang " + command + " --cluster " + Account.CLUSTER;
+                String typed = "./jbang " + command + " --cluster " + Account.CLUSTER;
                 String store = account.hasStateStore ? " --state-store " + StateStore.URL : "";
-                lives.add(follow(line, Screen.of(cloud, line + store)));
+                Screen screen = Screen.of(cloud, typed + store);
+                Optional<String> printed = screen.firstCommand();
+                Life life =
+                        byCommand.computeIfAbsent(
+                                printed.orElse(typed), line -> follow(line, printed.isPresent()));
+                List<String> faults = faultsOf(screen, account);
+                life.wrong.addAll(faults);
+                if (!faults.isEmpty() || !life.wrong.isEmpty()) {
+                    life.story.add("$ " + typed + "\n" + screen.error() + screen.text());
+                }
             }
         }
-        return lives;
+        return List.copyOf(byCommand.values());
     }
 
     /** The model is deterministic, so each call gives the same account. */
@@ -73,20 +88,32 @@ final class HandRestoreTrial {
         return Seen.world(account).plus(store.toArray(World.StoredObject[]::new));
     }
 
-    private Life follow(String typed, Screen screen) {
-        Life life = restored();
-        life.story.add("$ " + typed + "\n" + screen.error() + screen.text());
-        if (screen.advisesDeletion()) {
-            life.wrong.add("2: the screen advises deleting a volume");
-        }
-        screen.omissions().forEach(what -> life.wrong.add("5: the screen omits " + what));
+    private static List<String> faultsOf(Screen screen, Account account) {
+        List<String> faults = new ArrayList<>();
         if (screen.report().get("outcome").asText().equals("healthy")) {
-            life.account.etcds.keySet().forEach(etcd -> checkData(life, etcd, "HEALTHY"));
+            account.etcds.keySet().forEach(etcd -> faults.addAll(againstHealthy(account, etcd)));
         }
-        String first = screen.firstCommand().orElse(typed);
-        boolean isPrinted = screen.firstCommand().isPresent();
+        if (screen.advisesDeletion()) {
+            faults.add("2: the screen advises deleting a volume");
+        }
+        boolean isCheck = screen.report().get("command").asText().startsWith("verify");
+        if (isCheck && !listsNewVolumes(screen, account)) {
+            faults.add("3: the check does not list a restored volume");
+        }
+        screen.omissions().forEach(what -> faults.add("5: the screen omits " + what));
+        return faults;
+    }
+
+    /**
+     * @param isPrinted whether a screen has printed the first command, as opposed to none
+     */
+    private Life follow(String first, boolean isPrinted) {
+        Life life = restored();
+        boolean hasStarted = isAnyRestoredServing(life.account);
+        Set<String> said = new HashSet<>();
         life.afterCommand =
                 (line, answer) -> {
+                    said.addAll(answer.said());
                     if (isPrinted && line.equals(first) && !answer.refusal().isEmpty()) {
                         life.wrong.add("3: the first command is refused, " + answer.refusal());
                     }
@@ -99,8 +126,31 @@ final class HandRestoreTrial {
         }
         List<String> ofFollower = life.wrong.stream().filter(it -> !it.matches("\\d: .*")).toList();
         ofFollower.forEach(life.wrong::remove);
-        ofFollower.forEach(fault -> life.wrong.add(propertyOf(fault) + ": " + fault));
+        for (String fault : ofFollower) {
+            boolean isOnlyCautious = fault.matches("verdict: (at_risk|lost), .*");
+            // If the nodes have started in the wrong order by themselves, only etcd shows that.
+            boolean isHidden = hasStarted && fault.endsWith("a member is missing after a restart");
+            boolean isWarnedOf =
+                    fault.endsWith("a restart loses writes")
+                            && !Collections.disjoint(said, Set.of("NEWEST_SET", "START_ORDER"));
+            if (!isOnlyCautious && !isHidden && !isWarnedOf) {
+                life.wrong.add(propertyOf(fault) + ": " + fault);
+            }
+        }
         return life;
+    }
+
+    private static boolean isAnyRestoredServing(Account account) {
+        return account.volumes.values().stream()
+                .filter(volume -> !volume.snapshot.isEmpty() && !volume.node.isEmpty())
+                .anyMatch(volume -> account.etcds.get(volume.data.etcd()).serves());
+    }
+
+    private static boolean listsNewVolumes(Screen screen, Account account) {
+        String listed = screen.report().get("etcd_clusters").toString();
+        return account.volumes.values().stream()
+                .filter(Evidence::namesCluster)
+                .allMatch(volume -> listed.contains(volume.id));
     }
 
     private static int propertyOf(String fault) {
@@ -116,7 +166,7 @@ final class HandRestoreTrial {
         }
         for (String etcd : life.account.etcds.keySet()) {
             if ("healthy".equals(answer.verdicts().get(etcd))) {
-                checkData(life, etcd, "HEALTHY");
+                life.wrong.addAll(againstHealthy(life.account, etcd));
             }
         }
         if (line.contains("restore-volume") && answer.refusal().isEmpty()) {
@@ -125,16 +175,17 @@ final class HandRestoreTrial {
     }
 
     /** Every node must find exactly one volume, with the data of its member. */
-    private static void checkData(Life life, String etcd, String claim) {
-        Account account = life.account;
+    private static List<String> againstHealthy(Account account, String etcd) {
+        List<String> faults = new ArrayList<>();
         for (Group group : account.groups.values()) {
             List<Volume> found = foundIn(account, group.zone, etcd);
             if (found.size() != 1) {
-                life.wrong.add("1: " + claim + ", but a node finds " + found.size() + " volumes");
+                faults.add("1: HEALTHY, but a node finds " + found.size() + " volumes");
             } else if (isVisiblyWrong(account, found.get(0), etcd)) {
-                life.wrong.add("1: " + claim + ", but a node mounts the wrong data");
+                faults.add("1: HEALTHY, but a node mounts the wrong data");
             }
         }
+        return faults;
     }
 
     private static boolean isVisiblyWrong(Account account, Volume volume, String etcd) {

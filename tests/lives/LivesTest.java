@@ -195,7 +195,7 @@ class LivesTest {
                     5028069 | decision | blank volumes on nodes have lost their etcd tags
                     3008454 | home     | the etcd tag is lost, and the Name ends with a blank
                     3003160 | decision | nothing but the other members tells the zone of a member
-                    5031147 | decision | the only volume that is left is a clone in another zone
+                    5031147 | home     | the only volume that is left is a clone in another zone
                     7002741 | home     | the newest data is on a clone that another machine holds
                     7058091 | home     | the only data that is newer than the set is on retired volumes
                     7022946 | home     | a node runs an old copy beside the clone with the data, and another node waits

@@ -80,7 +80,11 @@ final class PageReader {
             zone = Account.REGION + next(member);
         }
         boolean isBlank = restore.has(Mistake.NO_SNAPSHOT, volume);
-        account.make(zone, isBlank ? "" : snapshots.get(source).id(), tags);
+        Volume created = account.make(zone, isBlank ? "" : snapshots.get(source).id(), tags);
+        created.isMisplaced =
+                !source.equals(volume)
+                        || !zone.equals(originals.get(volume).zone)
+                        || !Evidence.namesCluster(created);
         account.now = account.now.plus(Duration.ofMinutes(2));
     }
 
@@ -103,7 +107,9 @@ final class PageReader {
         String cluster = Account.CLUSTER;
         String etcdKey = typed(volume, Mistake.TYPO_IN_ETCD_KEY, "k8s.io/etcd/" + etcd);
         Map<String, String> tags = new TreeMap<>();
-        tags.put("Name", typed(volume, Mistake.TYPO_IN_NAME, name + ".etcd-" + etcd + "." + cluster));
+        tags.put(
+                "Name",
+                typed(volume, Mistake.TYPO_IN_NAME, name + ".etcd-" + etcd + "." + cluster));
         tags.put("KubernetesCluster", typed(volume, Mistake.TYPO_IN_CLUSTER, cluster));
         tags.put(etcdKey, typed(volume, Mistake.TYPO_IN_MEMBER, name) + "/" + list);
         tags.put(typed(volume, Mistake.TYPO_IN_ROLE_KEY, MASTER), "1");
@@ -124,6 +130,8 @@ final class PageReader {
         Volume old = originals.get(volume);
         if (restore.oldVolumes() == OldVolumes.DELETED) {
             account.volumes.remove(old.id);
+        } else if (restore.has(Mistake.ALL_TAGS_REMOVED, volume)) {
+            old.tags.clear();
         } else if (restore.oldVolumes() == OldVolumes.STRIPPED) {
             String etcdKey = "k8s.io/etcd/" + old.data.etcd();
             List.of("Name", "KubernetesCluster", etcdKey, MASTER).forEach(old.tags::remove);

@@ -25,11 +25,13 @@ import java.util.regex.Pattern;
  */
 record Screen(String text, String error, JsonNode report) {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Pattern REFUSAL = Pattern.compile("Error: refused(?: on (\\S+))?: (\\S+): ");
+    private static final Pattern REFUSAL =
+            Pattern.compile("Error: refused(?: on (\\S+))?: (\\S+): ");
 
     /** The model has no shell on its nodes, so the operator takes the steps instead of recover. */
     private static final Pattern COMMAND =
-            Pattern.compile("(?m)^ *(\\./jbang (?!recover ).*|[A-Z_]+=.* sh runbooks/commands.sh .*)");
+            Pattern.compile(
+                    "(?m)^ *(\\./jbang (?!recover ).*|[A-Z_]+=.* sh runbooks/commands.sh .*)");
 
     private static final Pattern DELETION = Pattern.compile("delete-volume|[Dd]elete the volume");
 

@@ -25,6 +25,9 @@ final class Volume {
     /** Null while the volume is blank. */
     Data data;
 
+    /** Whether somebody created it in the wrong zone, from the wrong snapshot or for no cluster. */
+    boolean isMisplaced;
+
     Volume(String id, String zone, Instant createdAt, String snapshot, Map<String, String> tags) {
         this.id = id;
         this.zone = zone;
@@ -40,6 +43,7 @@ final class Volume {
         copy.device = device;
         copy.attachedAt = attachedAt;
         copy.data = data;
+        copy.isMisplaced = isMisplaced;
         return copy;
     }
 

@@ -40,7 +40,7 @@ final class Way {
         for (Snapshot snapshot : account.snapshots.values()) {
             boolean isOf = snapshot.data() != null && snapshot.data().token().equals(etcd.token);
             boolean isOfSet = snapshot.tags().containsKey("etcd-ops/set");
-            if (isOf && isOfSet && Account.isOfEtcd(snapshot.tags())) {
+            if (isOf && isOfSet && Account.isOfEtcd(snapshot.tags()) && !isMisrecorded(snapshot)) {
                 stored.add(snapshot.data());
             }
         }
@@ -48,6 +48,15 @@ final class Way {
         stored.removeIf(data -> !canRun(data.name()));
         boolean areTwice = copies.values().stream().anyMatch(n -> n > 1);
         return !areTwice && isQuorum(stored);
+    }
+
+    /** A snapshot repeats the tags of a volume that was restored from the wrong one. */
+    private boolean isMisrecorded(Snapshot snapshot) {
+        Volume source = account.volumes.get(snapshot.volume());
+        boolean isRight =
+                snapshot.data().name().equals(snapshot.tags().get("etcd-ops/member"))
+                        && snapshot.data().etcd().equals(snapshot.tags().get("etcd-ops/etcd"));
+        return source != null && source.isMisplaced && !isRight;
     }
 
     /** Whether a volume that is free has writes that those who serve lack, as after a restore. */
@@ -114,7 +123,7 @@ final class Way {
     private List<Data> onVolumes(Etcd etcd) {
         List<Data> stored = new ArrayList<>();
         for (Volume volume : account.volumes.values()) {
-            if (isOf(volume, etcd) && account.isTold(volume)) {
+            if (isOf(volume, etcd) && account.isTold(volume) && !volume.isMisplaced) {
                 stored.add(volume.data);
             }
         }

@@ -368,7 +368,7 @@ class FixTagsTest {
             Harness.Ran ran = fix(cloud, "--yes").mustEnd("done", 0);
             assertEquals("c/a,b,c", FixTagsFixture.tags(cloud).get(MAIN_C).get(ETCD_MAIN));
             String evidence = ran.texts("problems", "summary").get(0);
-            assertTrue(evidence.contains("its Name tag and its source snapshot's tags"), evidence);
+            assertTrue(evidence.contains("its Name tag and its source snapshot"), evidence);
         }
     }
 

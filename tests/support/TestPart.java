@@ -43,7 +43,8 @@ public enum TestPart {
     RUNBOOKS(Pace.TWO_CLUSTERS, "RunbookTest"),
     MANUAL_RECOVERY(
             Pace.TWO_CLUSTERS,
-            "BlockedMemberOnNodesTest EtcdManagerRemediesTest RunbookSequencesTest"),
+            "BlockedMemberOnNodesTest EtcdManagerRemediesTest RestoreByHandOnNodesTest"
+                    + " RunbookSequencesTest"),
     GAME_DAYS(Pace.TWO_CLUSTERS, "EtcdManagerDaysTest EtcdManagerLivesTest"),
     KUBERNETES(Pace.ALONE, "KubernetesRecoveryTest RealNodeTest");
 

@@ -1,10 +1,4 @@
-package restore;
-
-import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
+package cluster;
 
 import java.util.Map;
 import java.util.Optional;
@@ -14,10 +8,10 @@ import java.util.TreeMap;
  * Identifies whose data a snapshot contains. If another tool did not tag it, the answer comes from
  * its source volume or from another snapshot of that volume.
  */
-final class SnapshotSource {
+public final class SnapshotSource {
     private SnapshotSource() {}
 
-    static SnapshotRecord of(Snapshot snapshot, Facts facts) {
+    public static SnapshotRecord of(Snapshot snapshot, Facts facts) {
         SnapshotRecord own = SnapshotRecord.of(snapshot);
         boolean isIdentified = own.cluster().isPresent() && own.etcd().isPresent();
         if (isIdentified || SnapshotRecord.hidesItsAge(snapshot)) {
@@ -25,7 +19,9 @@ final class SnapshotSource {
         }
         Optional<SnapshotRecord> ofVolume =
                 facts.volume(snapshot.volume())
-                        .map(volume -> SnapshotRecord.of(tagsOf(volume)))
+                        .map(SnapshotSource::tagsOf)
+                        .filter(SnapshotSource::agree)
+                        .map(SnapshotRecord::of)
                         .filter(record -> record.etcd().isPresent());
         return ofVolume.or(() -> ofSibling(snapshot, facts))
                 .map(other -> completed(own, other))
@@ -43,6 +39,13 @@ final class SnapshotSource {
                 own.kmsKey().or(other::kmsKey));
     }
 
+    /** If the Name and the etcd tag name different members, either may be the wrong one. */
+    private static boolean agree(Map<String, String> tags) {
+        Optional<Membership> named =
+                VolumeName.parse(tags.getOrDefault(LiveTags.NAME, "")).map(VolumeName::membership);
+        return named.isEmpty() || named.equals(SnapshotRecord.of(tags).membership());
+    }
+
     /** The volume's tags, including stashed ones. */
     private static Map<String, String> tagsOf(Volume volume) {
         Map<String, String> tags = new TreeMap<>();
@@ -55,6 +58,7 @@ final class SnapshotSource {
 
     private static Optional<SnapshotRecord> ofSibling(Snapshot snapshot, Facts facts) {
         return facts.snapshotsOf(snapshot.volume()).stream()
+                .filter(sibling -> agree(sibling.tags()))
                 .map(SnapshotRecord::of)
                 .filter(record -> record.etcd().isPresent())
                 .findFirst();

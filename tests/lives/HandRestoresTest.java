@@ -1,0 +1,81 @@
+package lives;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * Checks the properties of {@link HandRestoreTrial} after generated restores by hand. HAND_RESTORES
+ * is a regular expression that selects restores by their description, in place of the samples.
+ */
+class HandRestoresTest {
+    private static final String WANTED = System.getenv().getOrDefault("HAND_RESTORES", "");
+
+    /** The steps are prime, so that a sample does not follow one dimension. */
+    @Tag("ci")
+    @Test
+    void a_sample_of_the_restores_ends_in_a_correct_cluster_or_a_question() {
+        assertEquals("", faults(every(101, HandRestore.withAtMostOneSlip())));
+        assertEquals("", faults(every(127, withTwoSlips())));
+    }
+
+    @Tag("slow")
+    @Test
+    void so_do_the_restores_with_at_most_one_slip() {
+        assertEquals("", faults(selected(HandRestore.withAtMostOneSlip())));
+    }
+
+    @Tag("slow")
+    @Test
+    void so_do_random_restores_with_two_slips() {
+        assertEquals("", faults(selected(withTwoSlips())));
+    }
+
+    private static List<HandRestore> withTwoSlips() {
+        return LongStream.range(0, 2000).mapToObj(HandRestore::withTwoSlips).toList();
+    }
+
+    private static List<HandRestore> selected(List<HandRestore> all) {
+        Predicate<String> isWanted = Pattern.compile(WANTED).asPredicate();
+        return WANTED.isEmpty()
+                ? every(23, all)
+                : all.stream().filter(restore -> isWanted.test(restore.toString())).toList();
+    }
+
+    private static List<HandRestore> every(int step, List<HandRestore> all) {
+        List<HandRestore> sample =
+                IntStream.range(0, all.size())
+                        .filter(n -> n % step == 0)
+                        .mapToObj(all::get)
+                        .toList();
+        assertFalse(sample.isEmpty());
+        return sample;
+    }
+
+    /** The first story of each kind of fault. */
+    private static String faults(List<HandRestore> restores) {
+        List<Life> failed =
+                restores.parallelStream()
+                        .flatMap(
+                                restore ->
+                                        new HandRestoreTrial(restore, Reads.ALLOWED).run().stream())
+                        .filter(life -> !life.wrong.isEmpty())
+                        .toList();
+        Map<String, String> stories = new TreeMap<>();
+        for (Life life : failed) {
+            String story = "\n  " + String.join("\n  ", life.story);
+            life.wrong.forEach(fault -> stories.putIfAbsent(fault, fault + story));
+        }
+        return String.join("\n\n", stories.values());
+    }
+}
