@@ -279,7 +279,8 @@ class RunbookTest {
                                 .collect(Collectors.joining("\n"))
                         + (part.incident().isEmpty()
                                 ? ""
-                                : RepositoryTest.read(Checkout.root().resolve(part.incident())));
+                                : RepositoryTest.read(
+                                        Checkout.root().resolve(part.incident().split(" ")[0])));
         TOOLS.forEach(
                 (tool, get) -> {
                     boolean isUsed =
