@@ -80,7 +80,7 @@ public record PlannedChange(
     }
 
     /** Data that was of another member than the tags said fits, once the tags name the right one. */
-    private static Map<String, Content> fitting(Facts before, List<Volume> changed) {
+    public static Map<String, Content> fitting(Facts before, List<Volume> changed) {
         Map<String, Content> contents = new HashMap<>(before.contents());
         for (Volume volume : changed) {
             Content read = contents.get(volume.id());

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import cluster.Deleted;
 import cluster.Facts;
 import cluster.Instance;
+import cluster.PlannedChange;
 import cluster.Snapshot;
 import cluster.Volume;
 import cluster.VolumeHealth;
@@ -184,7 +185,7 @@ public final class Ec2Queries implements ClusterSearch {
         volumes.forEach(v -> others.remove(v.id()));
         volumes.addAll(volumes(others));
         return around(volumes, volumes.stream().filter(Volume::exists).toList(), before)
-                .withTroubles(before.troubles()).withContents(before.contents()).withServed(before.served())
+                .withTroubles(before.troubles()).withContents(PlannedChange.fitting(before, volumes)).withServed(before.served())
                 .withSpecified(before.specified()).withUnread(before.unread()).withSigns(before.signs());
     }
 
