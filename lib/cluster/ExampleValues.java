@@ -92,7 +92,7 @@ final class ExampleValues {
     /** Such a snapshot only repeats the tags that the volume was given. */
     private boolean isOfVolumeByHand(Snapshot snapshot) {
         return facts.volume(SnapshotRecord.sourceVolume(snapshot))
-                .filter(source -> !ledger.isByKops(source) && !facts.hasSettled(source))
+                .filter(source -> !isNamedByKops(source) && !facts.hasSettled(source))
                 .isPresent();
     }
 
@@ -101,14 +101,17 @@ final class ExampleValues {
         Optional.ofNullable(ledger.holdings().data(volume))
                 .ifPresent(data -> names.addAll(data.members()));
         facts.recordOf(volume).flatMap(SnapshotRecord::members).ifPresent(names::addAll);
-        if (ledger.isByKops(volume)) {
-            for (List<String> list : lists(volume)) {
-                if (list.size() > 1 || !ZONE.test(list.get(0))) {
-                    names.addAll(list);
-                }
-            }
+        if (isNamedByKops(volume)) {
+            lists(volume).forEach(names::addAll);
         }
         return names;
+    }
+
+    /** An empty volume may have been created by hand too, with the page's value and all tags. */
+    private boolean isNamedByKops(Volume volume) {
+        return ledger.isByKops(volume)
+                && lists(volume).stream()
+                        .allMatch(list -> list.size() > 1 || !ZONE.test(list.get(0)));
     }
 
     private static List<List<String>> lists(Volume volume) {

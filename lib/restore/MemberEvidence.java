@@ -142,15 +142,8 @@ final class MemberEvidence {
         return etcds.size() > 1;
     }
 
-    /**
-     * The data decides between two etcd tags. Otherwise the Name does, unless the source snapshot
-     * contradicts it.
-     */
+    /** The Name decides between two etcd tags, unless the source snapshot contradicts it. */
     private Finding resolveTwoTags(Optional<Membership> recorded) {
-        Optional<Membership> data = of(Source.DATA).filter(member -> member.isClaimedBy(volume));
-        if (data.isPresent()) {
-            return identified(data.get());
-        }
         Optional<Membership> name = of(Source.NAME);
         boolean isContradicted = recorded.isPresent() && !recorded.equals(name);
         if (name.isEmpty() || isContradicted) {

@@ -69,19 +69,22 @@ final class RestorePlan {
         oldVolumes.sort(Comparator.comparing(old -> old.volume.id()));
     }
 
-    /**
-     * If its tags name no member, its source snapshot or its data may. Otherwise it is in the way
-     * of the only member in its zone, whose node could mount it.
-     */
+    /** If its tags name no member, its source snapshot or its data may. */
     private String memberOf(Claim claim) {
         String named = request.memberOf(claim.volume());
         if (!claim.isMisnamed() || request.members().contains(named)) {
             return named;
         }
+        boolean isKnown = request.members().contains(claim.member());
+        return isKnown ? claim.member() : memberBlockedBy(claim).orElse(claim.member());
+    }
+
+    /** The only member whose node could mount this unused volume in place of its new one. */
+    private Optional<String> memberBlockedBy(Claim claim) {
         List<String> inZone = new ArrayList<>(request.members());
         inZone.removeIf(member -> !zones.candidates(member).contains(claim.volume().zone()));
-        boolean isUnknown = !request.members().contains(claim.member());
-        return isUnknown && inZone.size() == 1 ? inZone.get(0) : claim.member();
+        boolean isUnused = ledger.hasNeverRun(claim.volume()) && !claim.has(Code.TWO_ETCD_TAGS);
+        return isUnused && inZone.size() == 1 ? Optional.of(inZone.get(0)) : Optional.empty();
     }
 
     /**
@@ -168,7 +171,10 @@ final class RestorePlan {
         return trace.createdBy().isEmpty()
                 && status.claims().stream()
                         .filter(claim -> claim.volume().id().equals(trace.volume().id()))
-                        .anyMatch(c -> c.has(Code.WRONG_ZONE) || isMounted && c.isMisnamed());
+                        .anyMatch(
+                                claim ->
+                                        claim.has(Code.WRONG_ZONE)
+                                                || isMounted && claim.has(Code.MEMBER_NOT_IN_LIST));
     }
 
     /** When the restore created its first volume. */
