@@ -3,7 +3,6 @@ package report;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Reason;
-import cluster.ReportCode;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,12 +36,16 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
         ProblemCode.MARKER_MISSING, ProblemCode.MARKER_EMPTY, ProblemCode.COMMAND_WAITING
     };
 
-    /** These say which data a volume has, where the latest is, or how it can still be lost. */
-    private static final ReportCode[] OF_DATA = {
+    /** These say which data a volume has. The recovery steps deal with them. */
+    private static final Reason.Code[] OF_VOLUME_DATA = {
         Reason.Code.BEHIND_QUORUM,
         Reason.Code.BLANK_SUSPECT,
         Reason.Code.RECORD_MISMATCH,
-        Reason.Code.UNTAGGED,
+        Reason.Code.UNTAGGED
+    };
+
+    /** These say where the latest data is, or how it can still be lost. */
+    private static final ProblemCode[] OF_LATEST_DATA = {
         ProblemCode.START_ORDER,
         ProblemCode.IN_RECYCLE_BIN,
         ProblemCode.KEY_UNUSABLE,
@@ -83,13 +86,21 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
     List<Rows> except(Predicate<Problem> isShownElsewhere) {
         List<Problem> problems = new ArrayList<>(problems());
         problems.removeIf(isShownElsewhere);
-        return block(findings(problems), problems);
+        return block(findings(problems), any -> false, problems);
     }
 
     /** The essential findings, and one finding each for this many other codes. */
     List<Rows> shortened(int otherCodes) {
-        List<Problem> problems = problems();
-        List<List<Problem>> findings = new ArrayList<>(findings(problems));
+        return block(mostUrgent(otherCodes), any -> false, problems());
+    }
+
+    /** Only the essential findings. Those about the data of volumes lack their remedy. */
+    List<Rows> shortest() {
+        return block(mostUrgent(0), this::isOfVolumeData, problems());
+    }
+
+    private List<List<Problem>> mostUrgent(int otherCodes) {
+        List<List<Problem>> findings = new ArrayList<>(findings(problems()));
         Comparator<List<Problem>> byUrgency = Comparator.comparing(this::urgency);
         findings.sort(byUrgency.thenComparing(finding -> finding.get(0).severity()));
         Set<String> codes = new HashSet<>();
@@ -105,7 +116,7 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
                 room--;
             }
         }
-        return block(shown, problems);
+        return shown;
     }
 
     private Urgency urgency(List<Problem> finding) {
@@ -115,16 +126,20 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
         if (isCause && report.outcome() == Outcome.REFUSED) {
             return Urgency.REFUSAL;
         }
-        if (first.is(OF_EACH_STORE) || first.is(OF_DATA)) {
+        if (first.is(OF_EACH_STORE) || first.is(OF_VOLUME_DATA) || first.is(OF_LATEST_DATA)) {
             return Urgency.DATA;
         }
         return isCause ? Urgency.FIRST_ERROR : Urgency.OTHER;
     }
 
-    private List<Rows> block(List<List<Problem>> findings, List<Problem> problems) {
-        List<Row> rows = new ArrayList<>(findings.stream().map(this::row).toList());
+    private List<Rows> block(
+            List<List<Problem>> findings,
+            Predicate<List<Problem>> isBrief,
+            List<Problem> problems) {
+        List<Row> rows = new ArrayList<>();
+        findings.forEach(finding -> rows.add(row(finding, isBrief.test(finding))));
         List<Problem> others = new ArrayList<>(problems);
-        findings.forEach(others::removeAll);
+        findings.stream().filter(isBrief.negate()).forEach(others::removeAll);
         if (!others.isEmpty()) {
             List<String> codes = others.stream().map(Problem::code).distinct().toList();
             rows.add(Row.prose("More with --verbose: " + String.join(", ", codes)));
@@ -205,14 +220,18 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
         return new Problem(problem.code(), problem.severity(), cluster, fault, problem.hint());
     }
 
-    private Row row(List<Problem> all) {
+    private boolean isOfVolumeData(List<Problem> finding) {
+        return urgency(finding) == Urgency.DATA && finding.get(0).is(OF_VOLUME_DATA);
+    }
+
+    private Row row(List<Problem> all, boolean isBrief) {
         boolean isAlone = all.size() == 1;
         Problem said = isAlone ? all.get(0) : common(all.get(0));
         String prefix = said.resource() + ": ";
         boolean isRepeated = said.summary().startsWith(prefix); // The head names it.
         String fault = said.summary().substring(isRepeated ? prefix.length() : 0);
         List<Row> below = new ArrayList<>(List.of(Row.prose(fault)));
-        if (showsHint(said)) {
+        if (!isBrief && showsHint(said)) {
             Advice.rows(said.hint()).forEach(row -> below.add(disarmed(row, report.undo())));
         }
         String severity = said.severity().name().toLowerCase(Locale.ROOT);
@@ -221,7 +240,7 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
             return head.and(said.resource()).with(below);
         }
         String ofCluster = areMany() ? " of " + said.resource() : "";
-        return head.and(subjects(all) + ofCluster).with(below);
+        return head.and(subjects(all, isBrief) + ofCluster).with(below);
     }
 
     private boolean showsHint(Problem problem) {
@@ -247,7 +266,7 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
     }
 
     /** Each member once, with its volumes. */
-    private String subjects(List<Problem> all) {
+    private String subjects(List<Problem> all, boolean isBrief) {
         Map<String, Set<String>> volumes = new LinkedHashMap<>();
         for (Problem problem : all) {
             Matcher ofMember = MEMBER.matcher(problem.summary());
@@ -256,7 +275,8 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
             ids.addAll(List.of(problem.resource().split(", ")));
             ids.removeIf(id -> id.equals(member) || problem.summary().contains(id));
         }
-        if (!isVerbose && volumes.values().stream().mapToInt(Set::size).sum() > MOST_IDS) {
+        int mostIds = isBrief && !volumes.containsKey("") ? 0 : MOST_IDS;
+        if (!isVerbose && volumes.values().stream().mapToInt(Set::size).sum() > mostIds) {
             return String.join(", ", volumes.keySet());
         }
         List<String> subjects = new ArrayList<>();

@@ -128,7 +128,10 @@ public record ReportView(Report report, boolean isVerbose) {
         for (int most = codes; most >= 0; most--) {
             forms.add(found(false, details().shortened(most)));
         }
-        return forms.stream().filter(this::fits).findFirst().orElse(forms.get(forms.size() - 1));
+        return forms.stream()
+                .filter(this::fits)
+                .findFirst()
+                .orElseGet(() -> found(false, details().shortest()));
     }
 
     private boolean fits(List<Rows> found) {

@@ -22,6 +22,7 @@ import practice.Worlds;
 import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
+import support.TruthTableRow;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -74,24 +75,24 @@ class RefusalScreensTest {
                 scenario("old volumes lack a tag", withTwoVolumesEach(THREE, false)),
                 scenario("24 volumes", withTwoVolumesEach(fourEtcds, false)),
                 scenario("five members", Worlds.named("five-masters")),
-                scenario("deleted", deleted));
+                scenario("deleted", deleted),
+                scenario(
+                        TruthTable.row(
+                                "only copies of older snapshots are from between the replacements")));
     }
 
     private static Arguments scenario(String name, World world) {
         return Arguments.of(name, world, Settings.defaults(), "");
     }
 
+    private static Arguments scenario(TruthTableRow row) {
+        return Arguments.of(row.name(), row.world(), row.settings(), String.join(" ", row.args()));
+    }
+
     static Stream<Arguments> all() {
         return Stream.concat(
                 Worlds.all().stream().map(world -> scenario(world.name(), world)),
-                TruthTable.stream()
-                        .map(
-                                row ->
-                                        Arguments.of(
-                                                row.name(),
-                                                row.world(),
-                                                row.settings(),
-                                                String.join(" ", row.args()))));
+                TruthTable.stream().map(RefusalScreensTest::scenario));
     }
 
     @ParameterizedTest(name = "{0}")
