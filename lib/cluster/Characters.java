@@ -12,11 +12,22 @@ public final class Characters {
 
     private static final Pattern BLANKS = Pattern.compile("[\\s\\p{Z}\\p{Cf}]");
 
+    private static final Pattern AT_ENDS =
+            Pattern.compile("^[\\s\\p{Zs}\\p{Cf}]+|[\\s\\p{Zs}\\p{Cf}]+\\z");
+
     private Characters() {}
 
     /** The value without white space and other characters that cannot be seen. */
     static String withoutBlanks(String value) {
         return BLANKS.matcher(value).replaceAll("");
+    }
+
+    /**
+     * The value without the spaces that a paste leaves at its ends, also no-break and zero-width
+     * ones.
+     */
+    static String trimmed(String value) {
+        return AT_ENDS.matcher(value).replaceAll("");
     }
 
     /** The value in quotes, with what cannot be seen as an escape, and the first such character. */

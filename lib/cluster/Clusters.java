@@ -265,7 +265,8 @@ public final class Clusters {
     /** Whether the volume's tags name another cluster that exists. */
     public boolean namesAnother(Volume volume, String cluster) {
         return evidence(volume).stream()
-                .anyMatch(named -> !named.equals(cluster) && names.contains(named) && !isMisspelling(named, cluster));
+                .filter(named -> !named.equals(cluster) && names.contains(named))
+                .anyMatch(other -> !isMisspelling(other, cluster));
     }
 
     /** Whether no node has that name, and all volumes that do were restored from the cluster's snapshots. */
@@ -415,7 +416,7 @@ public final class Clusters {
             }
         }
         VolumeName.currentOrStashed(v).map(VolumeName::cluster).ifPresent(named::add);
-        named.replaceAll(Characters::withoutBlanks); // No cluster name has any, but a pasted value may.
+        named.replaceAll(Characters::trimmed);
         return named;
     }
 

@@ -75,8 +75,10 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
         SOUND,
         /** Nothing of etcd. A node would format such a volume, or has formatted it. */
         BLANK,
-        /** Data with which the member cannot start, or data of another member. */
+        /** Data with which the member cannot start. */
         UNFIT,
+        /** Data that would be sound, if the volume's tags named its member. */
+        MISTAGGED,
         /** The file system itself is damaged. */
         RUINED
     }

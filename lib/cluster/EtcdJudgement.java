@@ -196,7 +196,7 @@ final class EtcdJudgement {
         claims.values().forEach(held::addAll);
         held.removeIf(claim -> !ledger.isHeldByNode(claim.volume()));
         held.removeIf(claim -> isNeverUsable(claim) || hasFailed(claim));
-        held.removeIf(claim -> ledger.cannotStart(claim.volume()));
+        held.removeIf(claim -> ledger.typedTags().cannotStart(claim.volume()));
         held.sort(
                 Comparator.comparing(EtcdJudgement::problemCount)
                         .thenComparing(claim -> claim.volume().id()));

@@ -35,15 +35,21 @@ final class ExampleValues {
         if (!confirmedMembers().isEmpty()) {
             return !confirmedMembers().contains(name);
         }
-        // With nothing to compare, only a restored volume with exactly the page's tags is suspect.
-        List<Volume> naming = new ArrayList<>(ledger.ownVolumes());
-        naming.removeIf(volume -> lists(volume).stream().noneMatch(list -> list.contains(name)));
-        return naming.stream().allMatch(this::isAsOnPage);
+        // Nothing is confirmed. Suspect exactly the page's tags, or a zone whose letter is a
+        // member in another tag.
+        String letter = name.substring(name.length() - 1);
+        return listing(name).stream().allMatch(this::isAsOnPage) || !listing(letter).isEmpty();
+    }
+
+    private List<Volume> listing(String member) {
+        return ledger.ownVolumes().stream()
+                .filter(volume -> lists(volume).stream().anyMatch(list -> list.contains(member)))
+                .toList();
     }
 
     private boolean isAsOnPage(Volume volume) {
         return !volume.snapshot().isEmpty()
-                && ledger.lacksLaterTags(volume)
+                && ledger.typedTags().lacksLaterTags(volume)
                 && lists(volume).stream().allMatch(list -> list.size() == 1);
     }
 
@@ -79,6 +85,9 @@ final class ExampleValues {
             Set<String> names = new HashSet<>();
             facts.specified().values().forEach(all -> all.forEach(spec -> names.add(spec.name())));
             ledger.ownVolumes().forEach(volume -> names.addAll(confirmedBy(volume)));
+            if (facts.specified().isEmpty()) {
+                onlyMemberOfKops().ifPresent(names::add);
+            }
             for (Snapshot snapshot : ledger.clusters().records(ledger.cluster())) {
                 if (!isOfVolumeByHand(snapshot)) {
                     SnapshotRecord.of(snapshot).members().ifPresent(names::addAll);
@@ -89,10 +98,28 @@ final class ExampleValues {
         return confirmed.get();
     }
 
+    /**
+     * The only member, if every volume looks as kops would create it for that one. Snapshots alone
+     * do not contradict this, because they may be of an earlier cluster with the same name.
+     */
+    private Optional<String> onlyMemberOfKops() {
+        List<String> named = new ArrayList<>();
+        for (Volume volume : ledger.volumes()) {
+            boolean mayBeReplaced = lists(volume).isEmpty() && !ledger.isHeldByNode(volume);
+            boolean isKnown = !confirmedBy(volume).isEmpty();
+            if (!ledger.typedTags().isByKops(volume) || mayBeReplaced || isKnown) {
+                return Optional.empty();
+            }
+            lists(volume).forEach(named::addAll);
+        }
+        boolean isOnlyMember = Set.copyOf(named).size() == 1 && ledger.nodes().runningGroups() <= 1;
+        return isOnlyMember ? Optional.of(named.get(0)) : Optional.empty();
+    }
+
     /** Such a snapshot only repeats the tags that the volume was given. */
     private boolean isOfVolumeByHand(Snapshot snapshot) {
         return facts.volume(SnapshotRecord.sourceVolume(snapshot))
-                .filter(source -> !isNamedByKops(source) && !facts.hasSettled(source))
+                .filter(source -> !confirmsNames(source) && !facts.hasSettled(source))
                 .isPresent();
     }
 
@@ -101,15 +128,15 @@ final class ExampleValues {
         Optional.ofNullable(ledger.holdings().data(volume))
                 .ifPresent(data -> names.addAll(data.members()));
         facts.recordOf(volume).flatMap(SnapshotRecord::members).ifPresent(names::addAll);
-        if (isNamedByKops(volume)) {
+        if (confirmsNames(volume)) {
             lists(volume).forEach(names::addAll);
         }
         return names;
     }
 
     /** An empty volume may have been created by hand too, with the page's value and all tags. */
-    private boolean isNamedByKops(Volume volume) {
-        return ledger.isByKops(volume)
+    private boolean confirmsNames(Volume volume) {
+        return ledger.typedTags().isByKops(volume)
                 && lists(volume).stream()
                         .allMatch(list -> list.size() > 1 || !ZONE.test(list.get(0)));
     }

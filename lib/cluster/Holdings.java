@@ -97,8 +97,9 @@ public final class Holdings {
         if (Trace.of(copy).discardsSurvivors() && !setOf(copy).equals(setOf(former))) {
             return isTwin || isShorter;
         }
-        boolean mayHaveRun = facts.wasOnNode(copy) && !ledger.cannotStart(copy);
-        return isTwin && isShorter && mayHaveRun && !ledger.isHeldByNode(former);
+        boolean mayHaveRun = facts.wasOnNode(copy) && !ledger.typedTags().cannotStart(copy);
+        boolean hasTakenOver = mayHaveRun && !ledger.isHeldByNode(former);
+        return isTwin && isShorter && hasTakenOver;
     }
 
     private Optional<String> setOf(Volume volume) {
@@ -144,7 +145,7 @@ public final class Holdings {
             return false; // A quorum is about to fill it.
         }
         Membership member = Trace.of(volume).of();
-        if (ledger.exampleValues().isExample(member.member()) && !volume.isInError()) {
+        if (ledger.typedTags().namesNoMember(volume) && !volume.isInError()) {
             return true; // No member can start under that name.
         }
         for (Volume other : ledger.volumes().stream().filter(Holdings::isInUse).toList()) {
@@ -234,24 +235,27 @@ public final class Holdings {
         return read(etcd).stream().anyMatch(volume -> isQuorum(data(volume), votes));
     }
 
-    /** Whether the volumes that nodes hold could elect a leader that lacks the newest WAL. */
-    public boolean mayForget(String etcd) {
+    /** The ids of the volumes on nodes that could elect a leader that lacks the newest WAL. */
+    public Set<String> staleVoters(String etcd) {
         List<Volume> read = read(etcd);
+        Set<String> stale = new HashSet<>();
         for (Volume voter : read) {
             Content own = data(voter);
             if (isOutdoneBySnapshot(voter) && isQuorum(own, v -> v == voter && EtcdTag.isOn(v))) {
-                return true;
+                stale.add(voter.id());
             }
             for (Volume newer : read) {
                 Predicate<Volume> isBehind =
                         volume -> EtcdTag.isOn(volume) && data(newer).isNewerThan(data(volume));
                 boolean isComparable = own.isOfSameCluster(data(newer));
                 if (isComparable && isBehind.test(voter) && isQuorum(own, isBehind)) {
-                    return true;
+                    read.stream()
+                            .filter(isBehind.and(ledger::isHeldByNode))
+                            .forEach(volume -> stale.add(volume.id()));
                 }
             }
         }
-        return false;
+        return stale;
     }
 
     /** Whether all were just read, and too few of them are behind to elect a leader. */
@@ -292,7 +296,7 @@ public final class Holdings {
         Set<String> ids = new HashSet<>();
         for (Volume volume : read(content.member().orElseThrow().etcd())) {
             boolean isOfCluster = data(volume).isOfSameCluster(content);
-            boolean runs = ledger.isHeldByNode(volume) && !ledger.cannotStart(volume);
+            boolean runs = ledger.isHeldByNode(volume) && !ledger.typedTags().cannotStart(volume);
             if (isOfCluster && runs && which.test(volume)) {
                 ids.add(data(volume).id());
             }

@@ -80,18 +80,8 @@ public final class Ledger {
         return exampleValues;
     }
 
-    /**
-     * Whether the volume has none of the tags that kops has added since 1.9, although the nodes
-     * have them. Its tags were then typed by hand, or kops no longer manages it.
-     */
-    boolean lacksLaterTags(Volume volume) {
-        return Generation.detect(cluster, List.of(volume.tags())) == Generation.PROTOKUBE
-                && nodes.generation() != Generation.PROTOKUBE;
-    }
-
-    /** Whether it looks as kops creates it: empty, and with the tags that the nodes need. */
-    boolean isByKops(Volume volume) {
-        return volume.snapshot().isEmpty() && !lacksLaterTags(volume);
+    public TypedTags typedTags() {
+        return new TypedTags(this);
     }
 
     public Generation generation() {
@@ -264,7 +254,7 @@ public final class Ledger {
                 facts.recordOf(volume)
                         .filter(of -> of.contradicts(cluster, etcd, member))
                         .isPresent();
-        return !isMismatch && !hasNeverRun(volume);
+        return !isMismatch && !typedTags().hasNeverRun(volume);
     }
 
     /**
@@ -390,7 +380,7 @@ public final class Ledger {
     boolean isNamed(Volume volume, String etcd) {
         return VolumeName.of(volume)
                 .filter(name -> name.etcd().equals(etcd))
-                .filter(name -> Characters.withoutBlanks(name.cluster()).equals(cluster))
+                .filter(name -> Characters.trimmed(name.cluster()).equals(cluster))
                 .isPresent();
     }
 
@@ -402,21 +392,9 @@ public final class Ledger {
         return nodes.runsOn(volume);
     }
 
-    /**
-     * Whether it was restored with a zone in place of its member. A node may have mounted it, but
-     * etcd-manager starts no member that the data does not list.
-     */
-    boolean cannotStart(Volume volume) {
-        return !volume.snapshot().isEmpty()
-                && EtcdTag.etcdsOn(volume).stream()
-                        .filter(etcd -> !QuorumJudgement.isMistyped(volume, etcd))
-                        .anyMatch(etcd -> exampleValues.isExample(claimedMember(volume, etcd)));
-    }
-
-    /** Whether it was created by hand, with tags under which no node can have run a member. */
-    public boolean hasNeverRun(Volume volume) {
-        boolean isHidden = lacksLaterTags(volume) && volume.isFree() && !facts.wasOnNode(volume);
-        return Trace.of(volume).createdBy().isEmpty() && (isHidden || cannotStart(volume));
+    /** Whether the volume has the etcd cluster's tag, or may have lost it. */
+    public boolean mayBeOf(Volume volume, String etcd) {
+        return volume.isTaggedFor(etcd) || volumes.contains(volume) && !EtcdTag.isOn(volume);
     }
 
     /**

@@ -70,6 +70,10 @@ final class MemberZones {
         boolean namesMember = ledger.members(etcd).names().contains(claimed);
         boolean isMisnamed = volume.isTaggedFor(etcd) && !namesMember;
         String member = isMisnamed ? ledger.memberOf(volume, etcd).orElse(claimed) : claimed;
+        boolean isUnidentified = member.equals(claimed) && ledger.typedTags().namesNoMember(volume);
+        if (isUnidentified && !ledger.exampleValues().isExample(claimed)) {
+            return false; // Only a member has a zone.
+        }
         Set<String> ofNode = ledger.zonesOfNode(etcd, member);
         if (!ofNode.isEmpty()) {
             return !ofNode.contains(volume.zone()); // the node's group may have moved

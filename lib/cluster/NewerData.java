@@ -110,7 +110,7 @@ final class NewerData {
                         .flatMap(facts::volume)
                         .filter(volume -> volume.isReadable() && !EtcdTag.isOn(volume))
                         .filter(volume -> !Trace.of(volume).isOfRestore());
-        if (old.isPresent() && !Trace.of(copy.volume()).isOfRestore()) {
+        if (old.isPresent() && Trace.of(copy.volume()).isRestoredByHand()) {
             warnings.add(
                     Problem.warning(
                             ProblemCode.NEWEST_SET,
@@ -126,10 +126,13 @@ final class NewerData {
     private void checkUnusedSnapshots() {
         List<Claim> usable = new ArrayList<>(etcd.claimsNotRetired());
         usable.removeIf(claim -> !mayStartWithData(claim));
-        if (usable.isEmpty() || !usable.stream().map(Claim::volume).allMatch(this::isByHand)) {
+        boolean areAllByHand = usable.stream().allMatch(this::isRestoredByHandFromKnownSnapshot);
+        if (usable.isEmpty() || !areAllByHand) {
             return;
         }
-        Claim newest = Collections.max(usable, Comparator.comparing(this::dataTime));
+        // One in the wrong zone may start too, if no node shows where its member belongs.
+        Comparator<Claim> byZone = Comparator.comparing(claim -> !claim.has(Code.WRONG_ZONE));
+        Claim newest = Collections.max(usable, byZone.thenComparing(this::dataTime));
         facts.snapshots().values().stream()
                 .filter(snapshot -> snapshot.startAt().isAfter(dataTime(newest)))
                 .filter(snapshot -> facts.isGone(SnapshotRecord.sourceVolume(snapshot)))
@@ -148,11 +151,12 @@ final class NewerData {
                         .isPresent();
         boolean isBlank =
                 claim.has(Code.BLANK_SUSPECT) || claim.isMisnamed() && volume.snapshot().isEmpty();
-        return !isOfOther && !isBlank && !claim.has(Code.WRONG_ZONE);
+        return !isOfOther && !isBlank;
     }
 
-    private boolean isByHand(Volume volume) {
-        return facts.originOf(volume).isPresent() && !Trace.of(volume).isOfRestore();
+    private boolean isRestoredByHandFromKnownSnapshot(Claim claim) {
+        Volume volume = claim.volume();
+        return Trace.of(volume).isRestoredByHand() && facts.originOf(volume).isPresent();
     }
 
     private Instant dataTime(Claim restored) {

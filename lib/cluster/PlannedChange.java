@@ -1,6 +1,5 @@
 package cluster;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -76,23 +75,7 @@ public record PlannedChange(
             changed = changed.stream().map(v -> v.id().equals(change.resource())
                     ? v.withTags(change.appliedTo(v.tags())) : v).toList();
         }
-        return changes.isEmpty() ? facts : facts.withVolumes(changed).withContents(fitting(facts, changed));
-    }
-
-    /** Data that was of another member than the tags said fits, once the tags name the right one. */
-    public static Map<String, Content> fitting(Facts before, List<Volume> changed) {
-        Map<String, Content> contents = new HashMap<>(before.contents());
-        for (Volume volume : changed) {
-            Content read = contents.get(volume.id());
-            if (read == null || read.member().isEmpty()) {
-                continue;
-            }
-            Membership of = read.member().get();
-            if (of.isClaimedBy(volume) && before.volume(volume.id()).filter(of::isClaimedBy).isEmpty()) {
-                contents.put(volume.id(), read.fitting());
-            }
-        }
-        return contents;
+        return changes.isEmpty() ? facts : facts.withVolumes(changed).withContents(facts.contentsOnceTagged(changed));
     }
 
     /** What the tags of its resource are once it is made. */

@@ -26,7 +26,7 @@ record Removals(Ledger ledger, String etcd) {
         if (ledger.exampleValues().isExample(member)) {
             return false;
         }
-        if (ledger.isByKops(volume) && EtcdTag.listed(volume, etcd).isPresent()) {
+        if (ledger.typedTags().isByKops(volume) && EtcdTag.listed(volume, etcd).isPresent()) {
             return true;
         }
         if (!wasOneOfSeveral(member)) {
@@ -63,20 +63,25 @@ record Removals(Ledger ledger, String etcd) {
      * instance group (v1.36.2, pkg/apis/kops/validation/instancegroup.go).
      */
     boolean isTooShort(Volume volume, List<String> list) {
-        if (ledger.isByKops(volume) || ledger.facts().hasSettled(volume)) {
-            return false;
-        }
-        if (list.size() >= Math.max(ledger.nodes().runningGroups(), membersTypedAlone())) {
-            return false;
-        }
+        boolean mayBeTyped =
+                !ledger.typedTags().isByKops(volume) && !ledger.facts().hasSettled(volume);
+        return mayBeTyped && list.size() < fewestMembers() && !isConfirmed(volume, list);
+    }
+
+    private long fewestMembers() {
+        return Math.max(ledger.nodes().runningGroups(), membersTypedAlone());
+    }
+
+    private boolean isConfirmed(Volume volume, List<String> list) {
         Optional<List<String>> ofData =
                 Optional.ofNullable(ledger.holdings().data(volume))
                         .map(Content::members)
                         .or(() -> ledger.facts().recordOf(volume).flatMap(SnapshotRecord::members));
         boolean isInData = ofData.equals(Optional.of(list));
         boolean isSpecified = ledger.facts().specifiedMembers(etcd).equals(list);
-        boolean isAfterRemoval = !ledger.lacksLaterTags(volume) && isAnyVolumeRemovedFrom(list);
-        return !isInData && !isSpecified && !isAfterRemoval && !isInUseByAll(list);
+        boolean isAfterRemoval =
+                !ledger.typedTags().lacksLaterTags(volume) && isAnyVolumeRemovedFrom(list);
+        return isInData || isSpecified || isAfterRemoval || isInUseByAll(list);
     }
 
     /** Whether several members have this list, and each runs. A further node is being replaced. */
@@ -97,7 +102,9 @@ record Removals(Ledger ledger, String etcd) {
         Set<String> members = new HashSet<>();
         for (Volume volume : ledger.tagged(etcd)) {
             Optional<EtcdTag> tag = EtcdTag.listed(volume, etcd);
-            if (tag.isPresent() && tag.get().members().size() == 1 && !ledger.isByKops(volume)) {
+            if (tag.isPresent()
+                    && tag.get().members().size() == 1
+                    && !ledger.typedTags().isByKops(volume)) {
                 zones.add(volume.zone());
                 members.add(tag.get().member());
             }

@@ -100,6 +100,11 @@ public record Trace(Volume volume, Membership of, String createdBy, Step step, S
         return !createdBy.isEmpty() || isRetired();
     }
 
+    /** Whether it came from a snapshot, but not through one of our restores. */
+    public boolean isRestoredByHand() {
+        return !volume.snapshot().isEmpty() && !isOfRestore();
+    }
+
     /** Whether a restore created it, and it has been neither rolled back nor retired. */
     boolean isCurrent() {
         return !createdBy.isEmpty() && !isRolledBack() && !isRetired();

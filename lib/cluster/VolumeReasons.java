@@ -160,6 +160,7 @@ final class VolumeReasons {
             reasons.add(Reason.of(Code.KEY_UNUSABLE));
         }
         if (facts.isKnown(volume, Content.Kind.UNFIT)
+                || facts.isKnown(volume, Content.Kind.MISTAGGED)
                 || facts.isKnown(volume, Content.Kind.RUINED)) {
             reasons.add(Reason.of(Code.DATA_UNFIT));
         }

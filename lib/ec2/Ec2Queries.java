@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 import cluster.Deleted;
 import cluster.Facts;
 import cluster.Instance;
-import cluster.PlannedChange;
 import cluster.Snapshot;
 import cluster.Volume;
 import cluster.VolumeHealth;
@@ -185,7 +184,7 @@ public final class Ec2Queries implements ClusterSearch {
         volumes.forEach(v -> others.remove(v.id()));
         volumes.addAll(volumes(others));
         return around(volumes, volumes.stream().filter(Volume::exists).toList(), before)
-                .withTroubles(before.troubles()).withContents(PlannedChange.fitting(before, volumes)).withServed(before.served())
+                .withTroubles(before.troubles()).withContents(before.contentsOnceTagged(volumes)).withServed(before.served())
                 .withSpecified(before.specified()).withUnread(before.unread()).withSigns(before.signs());
     }
 
@@ -198,7 +197,8 @@ public final class Ec2Queries implements ClusterSearch {
         etcd.forEach(volume -> volume.attachedTo().ifPresent(seen::add));
         Map<String, Instance> instances = instances(seen);
         // The node of a volume that nobody holds may have moved to another zone. A node may also wait for a volume that is gone.
-        if (etcd.stream().anyMatch(Ec2Queries::waitsForNode) || isAnyGone(etcd) || etcd.stream().anyMatch(Ec2Queries::mayListTooFew)) {
+        boolean mayAnyNodeWait = etcd.stream().anyMatch(Ec2Queries::waitsForNode) || isAnyGone(etcd);
+        if (mayAnyNodeWait || etcd.stream().anyMatch(Ec2Queries::mayListTooFew)) {
             nodes().forEach(node -> instances.putIfAbsent(node.id(), node));
         }
         Map<String, Snapshot> snapshots = new HashMap<>(known);

@@ -94,7 +94,11 @@ public record Inspected(String resource, Optional<String> taggedEtcd, Optional<S
 
     /** Whether the tags say something else than the data. */
     boolean isMistaken() {
-        return differ(taggedEtcd, etcdOfData()) || differ(taggedMember, memberOfData());
+        return isOfOtherEtcd() || differ(taggedMember, memberOfData());
+    }
+
+    boolean isOfOtherEtcd() {
+        return differ(taggedEtcd, etcdOfData());
     }
 
     private static boolean differ(Optional<String> one, Optional<String> other) {

@@ -117,14 +117,28 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
             if (data.health() == Member.Health.UNREADABLE) {
                 continue;
             }
-            boolean isOfCluster = !i.isMistaken() && data.cluster().equals(most);
-            boolean isSound = data.canStart() && isOfCluster && !isReplaced(data, peers);
-            Content.Kind unsound = data.isRuined() ? Content.Kind.RUINED : Content.Kind.UNFIT;
-            Content.Kind kind = data.isBlank() ? Content.Kind.BLANK : isSound ? Content.Kind.SOUND : unsound;
+            Content.Kind kind = kindOf(i, most, peers);
             contents.put(i.resource(), new Content(kind, data.cluster(), i.membership(), i.members(), data.lastTerm(),
                     data.lastIndex(), data.id(), data.peers().stream().map(Peer::id).toList(), Duration.ZERO));
         }
         return contents;
+    }
+
+    /** @param cluster the id that most correctly tagged data has; empty if there is no such data */
+    private static Content.Kind kindOf(Inspected i, String cluster, List<Peer> peers) {
+        Member data = i.data();
+        if (data.isBlank()) {
+            return Content.Kind.BLANK;
+        }
+        boolean isOfCluster = data.cluster().equals(cluster) && !isReplaced(data, peers);
+        if (data.canStart() && isOfCluster && !i.isMistaken()) {
+            return Content.Kind.SOUND;
+        }
+        if (data.isRuined()) {
+            return Content.Kind.RUINED;
+        }
+        boolean mayFit = isOfCluster || cluster.isEmpty() || i.isOfOtherEtcd();
+        return data.canStart() && mayFit && i.isMistaken() ? Content.Kind.MISTAGGED : Content.Kind.UNFIT;
     }
 
     private static StartOrder.Log log(Inspected i, String name) {

@@ -142,8 +142,15 @@ final class MemberEvidence {
         return etcds.size() > 1;
     }
 
-    /** The Name decides between two etcd tags, unless the source snapshot contradicts it. */
+    /**
+     * The data decides between two etcd tags, if it was read. Otherwise the Name does, unless the
+     * source snapshot contradicts it.
+     */
     private Finding resolveTwoTags(Optional<Membership> recorded) {
+        Optional<Membership> ofData = of(Source.DATA).filter(member -> member.isClaimedBy(volume));
+        if (ofData.isPresent()) {
+            return identified(ofData.get());
+        }
         Optional<Membership> name = of(Source.NAME);
         boolean isContradicted = recorded.isPresent() && !recorded.equals(name);
         if (name.isEmpty() || isContradicted) {

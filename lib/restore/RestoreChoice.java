@@ -312,7 +312,7 @@ final class RestoreChoice {
         List<Trace> tagged =
                 createdFrom(part)
                         .filter(t -> t.volume().isTaggedFor(set.etcd()))
-                        .filter(t -> !ledger.hasNeverRun(t.volume()))
+                        .filter(t -> !ledger.typedTags().hasNeverRun(t.volume()))
                         .toList();
         return Times.earliest(tagged, Trace::createdAt);
     }
@@ -540,7 +540,10 @@ final class RestoreChoice {
                             || nodes.remove(zones.size() == 1 ? zones.first() : part.zone());
             boolean isCreated =
                     createdFrom(part)
-                            .anyMatch(t -> !t.isRolledBack() && !ledger.hasNeverRun(t.volume()));
+                            .anyMatch(
+                                    t ->
+                                            !t.isRolledBack()
+                                                    && !ledger.typedTags().hasNeverRun(t.volume()));
             boolean isNewest = proof.place(part.snapshot()) == Collections.min(ranks);
             if (hasNode || isCreated || isNewest) {
                 first.add(part);

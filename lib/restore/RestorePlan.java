@@ -62,7 +62,7 @@ final class RestorePlan {
             boolean isNew = created.containsValue(Optional.of(volume));
             boolean isKept = request.isFromSet() && request.survivors().isKept(volume);
             boolean stays = claim.has(Code.UNTAGGED) || isNew || isKept;
-            if (!stays && mustRetireVolumeOf(member)) {
+            if (!stays && mustRetire(claim, member)) {
                 oldVolumes.add(new OldVolume(volume, member, claim));
             }
         }
@@ -83,7 +83,8 @@ final class RestorePlan {
     private Optional<String> memberBlockedBy(Claim claim) {
         List<String> inZone = new ArrayList<>(request.members());
         inZone.removeIf(member -> !zones.candidates(member).contains(claim.volume().zone()));
-        boolean isUnused = ledger.hasNeverRun(claim.volume()) && !claim.has(Code.TWO_ETCD_TAGS);
+        boolean isUnused =
+                ledger.typedTags().hasNeverRun(claim.volume()) && !claim.has(Code.TWO_ETCD_TAGS);
         return isUnused && inZone.size() == 1 ? Optional.of(inZone.get(0)) : Optional.empty();
     }
 
@@ -91,11 +92,17 @@ final class RestorePlan {
      * No older volume may stay discoverable alongside a restored quorum. That includes members of
      * the second stage, because one of them could become the leader on its older volume.
      */
-    private boolean mustRetireVolumeOf(String member) {
+    private boolean mustRetire(Claim old, String member) {
         if (!request.restoresQuorum()) {
             return request.isInStage(member); // A single member replaces only its own volume.
         }
-        return !isRestoredAlready(member) && !cameAfterQuorum(member);
+        boolean mayHaveJoined = cameAfterQuorum(member) && !hasWrongDataOrNeverRan(old);
+        return !isRestoredAlready(member) && !mayHaveJoined;
+    }
+
+    /** Such a volume cannot have joined the quorum, even if it was created later. */
+    private boolean hasWrongDataOrNeverRan(Claim claim) {
+        return claim.has(Code.RECORD_MISMATCH) || ledger.typedTags().hasNeverRun(claim.volume());
     }
 
     /** Whether an earlier run of this restore has restored the member. */

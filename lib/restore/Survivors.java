@@ -138,7 +138,7 @@ final class Survivors {
         return claim.has(Reason.Code.WRONG_ZONE)
                 && Trace.of(volume).createdBy().isEmpty()
                 && !wasAlwaysWrong
-                && !ledger.hasNeverRun(volume);
+                && !ledger.typedTags().hasNeverRun(volume);
     }
 
     private boolean isSaved(
@@ -165,11 +165,12 @@ final class Survivors {
                 || saved != null && ledger.holdings().isBehind(claim.volume(), snapshot, saved);
     }
 
-    /** Whether it is in the wrong zone, or has never had the etcd tag that would show that. */
+    /** Whether it is in the wrong zone, or has never had a member's tag that would show that. */
     private static boolean isStranded(Ledger ledger, EtcdCluster status, Claim claim) {
         Volume volume = claim.volume();
+        boolean lacksMemberTag = !volume.isTaggedFor(status.etcd()) || claim.isMisnamed();
         return claim.has(Reason.Code.WRONG_ZONE)
-                || !volume.isTaggedFor(status.etcd()) && ledger.hasNeverRun(volume);
+                || lacksMemberTag && ledger.typedTags().hasNeverRun(volume);
     }
 
     /** Whether the snapshot has all the data of the stranded volume. */

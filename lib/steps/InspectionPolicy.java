@@ -5,6 +5,7 @@ import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
 import cluster.Membership;
+import cluster.Reader;
 import cluster.Reason.Code;
 import cluster.Trace;
 import cluster.Volume;
@@ -46,8 +47,14 @@ record InspectionPolicy(PlanningState state, EtcdCluster etcd) {
 
     /**
      * A quorum on trusted volumes has every write, so an unattached volume's data is irrelevant.
+     * One with an unknown name must still be retired, if a node could mount it at its next start.
      */
     private boolean isDispensable(Claim claim) {
+        boolean isMountable =
+                Reader.isMountable(claim.volume(), etcd.generation(), etcd.cluster(), etcd.etcd());
+        if (claim.isMisnamed() && isMountable) {
+            return false;
+        }
         return hasCompetingVolume(claim)
                 ? state.quorum(etcd).isResyncing(claim.member())
                 : claim.volume().isFree();

@@ -92,7 +92,8 @@ record Nodes(Facts facts, String cluster, Generation generation) {
         for (int n = 0; n < volumes.size(); n++) {
             Volume volume = volumes.get(n);
             boolean isUnattached = volume.exists() && volume.isFree();
-            if (isUnattached && volume.zone().equals(node.zone()) && discovers(volume, etcd)) {
+            boolean mayAttach = isUnattached && Reader.NODE_IAM.finds(volume, cluster, etcd);
+            if (mayAttach && volume.zone().equals(node.zone()) && discovers(volume, etcd)) {
                 volumes.set(n, volume.heldBy(node.id(), DEVICE, now));
                 return;
             }

@@ -193,15 +193,20 @@ final class PlanBuilder {
      * @param starting the nodes that may attach further volumes before there is a leader
      */
     boolean losesWrites(Facts after, List<Instance> starting) {
+        return !staleVoters(after, starting).isEmpty();
+    }
+
+    private List<String> staleVoters(Facts after, List<Instance> starting) {
         if (after.contents().isEmpty()) {
-            return false;
+            return List.of();
         }
         // A quorum that has already formed is not the result of this step.
         List<EtcdCluster> down = new ArrayList<>(all());
         down.removeIf(etcd -> holdings().hasFormed(etcd.etcd()));
         List<String> etcds = down.stream().map(EtcdCluster::etcd).toList();
         Facts started = nodes(after).afterStart(etcds, starting, state.now());
-        return etcds.stream().anyMatch(Ledger.of(started, state.cluster()).holdings()::mayForget);
+        Holdings holdings = Ledger.of(started, state.cluster()).holdings();
+        return etcds.stream().flatMap(etcd -> holdings.staleVoters(etcd).stream()).toList();
     }
 
     void add(Step step, Facts after) {
@@ -232,7 +237,7 @@ final class PlanBuilder {
                 && remaining >= state.distance(selected)) {
             return false;
         }
-        if (proposal.kind() != Kind.RETIRE && losesWrites(after.facts())) {
+        if (addsStaleVoter(proposal.kind(), after.facts())) {
             return false;
         }
         // The data shows which members have the newest writes, and which volume is whose.
@@ -242,6 +247,19 @@ final class PlanBuilder {
         add(step, after, judgement);
         steps.addAll(RestartAfterRetag.steps(proposal.plan().changes(), ledger(), state.now()));
         return true;
+    }
+
+    /**
+     * A repair of tags may leave stale voters that the nodes could attach without it. They have not
+     * formed a quorum, so etcd is stopped, and the step that starts it will choose the order.
+     */
+    private boolean addsStaleVoter(Kind kind, Facts after) {
+        if (kind == Kind.RETIRE || !losesWrites(after)) {
+            return false;
+        }
+        List<Instance> running = nodes().running();
+        return kind != Kind.FIX_TAGS
+                || !staleVoters(facts(), running).containsAll(staleVoters(after, running));
     }
 
     /** Whether it rolls back an interrupted restore that makes every other command refuse. */

@@ -13,6 +13,7 @@ import sets.RecoveryPoint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,12 +46,13 @@ public final class RecoveryPlanner {
     /** The steps of {@link #from}, with the advice that is printed with them. */
     public static Recovery plan(PlanningState state, List<PlannedChange> done, int maxSteps) {
         PlanBuilder plan = new PlanBuilder(state);
-        if (state.nodeReports().isEmpty()) {
+        List<Step> afterRetag = RestartAfterRetag.steps(done, plan.ledger(), state.now());
+        Set<String> stopped = stoppedBy(afterRetag);
+        if (state.nodeReports().isEmpty() && stopped.isEmpty()) {
             assumeNewNodesAttach(plan);
         }
         // EC2 does not show that a restart is due, so no wait may come before it.
-        boolean restarts =
-                plan.steps().addAll(RestartAfterRetag.steps(done, plan.ledger(), state.now()));
+        boolean restarts = plan.steps().addAll(afterRetag);
         Question.ofStuckAttachments(plan.selected()).ifPresent(plan::endWith);
         Optional<Step> wait =
                 restarts ? Optional.empty() : new InspectionSteps(plan).waitForAttachments(done);
@@ -59,6 +61,11 @@ public final class RecoveryPlanner {
                 boolean isTooNarrow = new NodeSteps(plan).waitsForUnselectedEtcd();
                 plan.endWith(isTooNarrow ? new InspectionSteps(plan).verifyAll() : plan.question());
             }
+        }
+        stopped.removeAll(plan.selected().stream().map(EtcdCluster::etcd).toList());
+        if (!stopped.isEmpty() && !plan.hasEnded()) {
+            // The API servers stay down until that etcd cluster is started too.
+            plan.endWith(new InspectionSteps(plan).verifyAll());
         }
         if (wait.isPresent() && !plan.steps().isEmpty() && !onlyStarts(plan.steps().get(0))) {
             plan.steps().add(0, wait.get());
@@ -86,6 +93,12 @@ public final class RecoveryPlanner {
                 .flatMap(step -> step.recoveryPoints().stream())
                 .flatMap(point -> point.source().stream())
                 .findFirst();
+    }
+
+    private static Set<String> stoppedBy(List<Step> steps) {
+        Set<String> etcds = new HashSet<>(QuorumJudgement.KNOWN_ETCDS);
+        etcds.removeIf(etcd -> steps.stream().allMatch(step -> step.stops(etcd).isEmpty()));
+        return etcds;
     }
 
     private static boolean onlyStarts(Step step) {

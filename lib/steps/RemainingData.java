@@ -49,10 +49,10 @@ record RemainingData(Facts facts, EtcdCluster etcd) {
 
     private boolean isFromWrongSnapshot(Claim claim) {
         Volume volume = claim.volume();
-        boolean isByHand = !volume.snapshot().isEmpty() && !Trace.of(volume).isOfRestore();
         boolean hasOtherData =
                 facts.memberByData(volume).filter(of -> !of.isClaimedBy(volume)).isPresent();
-        return isByHand && (hasOtherData || claim.has(Reason.Code.RECORD_MISMATCH));
+        return Trace.of(volume).isRestoredByHand()
+                && (hasOtherData || claim.has(Reason.Code.RECORD_MISMATCH));
     }
 
     /** The newest snapshot of each member that another tool took, in the order of the members. */

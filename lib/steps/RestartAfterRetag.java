@@ -4,6 +4,7 @@ import cluster.Clusters;
 import cluster.EtcdTag;
 import cluster.Ledger;
 import cluster.PlannedChange;
+import cluster.QuorumJudgement;
 import cluster.Reader;
 import cluster.Trace;
 import cluster.Volume;
@@ -12,11 +13,15 @@ import steps.NodeStep.Operation;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -27,6 +32,8 @@ final class RestartAfterRetag {
     /** No run of fix-tags takes longer from its first change to its last. */
     private static final Duration ONE_RUN = Duration.ofMinutes(1);
 
+    private static final String REREADS = "make etcd-manager read the corrected tags";
+
     private final Ledger ledger;
 
     /** The previous member, by volume and tag key. A tag may be removed first and set later. */
@@ -35,6 +42,9 @@ final class RestartAfterRetag {
     private final SortedSet<String> renamed = new TreeSet<>();
     private final SortedSet<String> stopped = new TreeSet<>();
     private final SortedSet<String> etcds = new TreeSet<>();
+
+    /** By etcd cluster, the nodes where its etcd-manager has mounted a volume of another one. */
+    private final SortedMap<String, SortedSet<String>> misled = new TreeMap<>();
 
     private boolean needsStartOrder;
 
@@ -88,6 +98,7 @@ final class RestartAfterRetag {
         }
         Optional<Volume> volume = ledger.facts().volume(change.resource());
         Optional<String> node = volume.filter(ledger::isHeldByNode).flatMap(Volume::attachedTo);
+        node.ifPresent(id -> trackOtherEtcds(change, id));
         if (node.isEmpty() || !change.after().containsKey(key)) {
             return;
         }
@@ -101,6 +112,30 @@ final class RestartAfterRetag {
             stopped.add(node.get());
             etcds.add(change.etcd());
         }
+    }
+
+    /**
+     * Until it is stopped, an etcd-manager keeps the volume from which its tag was removed. It is
+     * left alone if its node has another volume on which it could be serving.
+     */
+    private void trackOtherEtcds(PlannedChange change, String node) {
+        for (String etcd : QuorumJudgement.KNOWN_ETCDS) {
+            boolean isRemoved =
+                    !etcd.equals(change.etcd()) && change.before().containsKey(EtcdTag.key(etcd));
+            if (isRemoved && exists(etcd) && !mayServe(node, etcd)) {
+                misled.computeIfAbsent(etcd, any -> new TreeSet<>()).add(node);
+            }
+        }
+    }
+
+    private boolean exists(String etcd) {
+        return QuorumJudgement.etcds(ledger.clusters(), ledger.cluster()).contains(etcd);
+    }
+
+    private boolean mayServe(String node, String etcd) {
+        return ledger.facts().volumes().stream()
+                .filter(volume -> volume.attachedTo().equals(Optional.of(node)))
+                .anyMatch(volume -> ledger.mayBeOf(volume, etcd));
     }
 
     /** Restored data has never run under a name that no member has, so it must start in order. */
@@ -136,25 +171,40 @@ final class RestartAfterRetag {
     }
 
     /**
-     * At most one node step, because a later run could not tell from EC2 that a second one is due.
-     * A stop does show in EC2, and the start that follows covers all nodes.
+     * As few node steps as possible, because a later run could not tell from EC2 that a second one
+     * is due. A stop does show in EC2, and the start that follows covers all nodes.
      */
     private List<Step> steps() {
-        String rereads = "make etcd-manager read the corrected tags";
-        if (!renamed.isEmpty() && stopped.isEmpty() && !needsStartOrder) {
-            String saves = "take a snapshot set, as older ones may have wrong member names";
-            return List.of(
-                    step(Operation.RESTART_ETCD, renamed, rereads),
-                    new CommandStep.Save(ledger.cluster(), saves));
+        List<Step> steps = new ArrayList<>();
+        if (!renamed.isEmpty() && (needsStartOrder || !stopped.isEmpty())) {
+            if (etcds.size() == 1 && misled.containsKey(etcds.first())) {
+                renamed.addAll(misled.remove(etcds.first()));
+            }
+            steps.add(step(Operation.STOP_ETCD, renamed, REREADS));
+        } else {
+            // A start or restart would wait in vain for the member on a misled node.
+            etcds.removeAll(misled.keySet());
+            steps.addAll(starts());
         }
-        if (!renamed.isEmpty()) {
-            return List.of(step(Operation.STOP_ETCD, renamed, rereads));
+        // A step for several etcd clusters would also stop members that serve.
+        misled.forEach(
+                (etcd, nodes) ->
+                        steps.add(Operation.STOP_ETCD.on(nodes, Set.of(etcd), REREADS, 60)));
+        return steps;
+    }
+
+    private List<Step> starts() {
+        if (etcds.isEmpty()) {
+            return List.of();
         }
-        if (!stopped.isEmpty()) {
+        if (renamed.isEmpty()) {
             return List.of(
                     step(Operation.START_ALL, stopped, "start etcd on the re-tagged volumes"));
         }
-        return List.of();
+        String saves = "take a snapshot set, as older ones may have wrong member names";
+        return List.of(
+                step(Operation.RESTART_ETCD, renamed, REREADS),
+                new CommandStep.Save(ledger.cluster(), saves));
     }
 
     private Step step(Operation operation, SortedSet<String> nodes, String does) {

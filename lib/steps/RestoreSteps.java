@@ -300,22 +300,28 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
     }
 
     /**
-     * Whether the members were restored by hand, and a missing one has a later snapshot than all of
-     * them. It may have entries that they have since replaced with others, and could never join.
+     * Whether the quorum was restored, at least partly by hand, without the set's latest snapshot.
+     * That may have entries that the quorum has since replaced with others, and could never join.
      */
     private boolean hasStartedWithoutNewest(EtcdCluster etcd, String name) {
         List<Volume> running =
                 plan.state().running(etcd).stream().flatMap(m -> m.volume().stream()).toList();
-        if (running.stream().anyMatch(v -> v.snapshot().isEmpty() || Trace.of(v).isOfRestore())) {
+        if (running.stream().map(Trace::of).noneMatch(Trace::isRestoredByHand)) {
             return false;
         }
-        List<String> origins = running.stream().map(Volume::snapshot).toList();
         return plan.sets().stream()
                 .filter(set -> set.set().equals(name) && set.etcd().equals(etcd.etcd()))
                 .flatMap(set -> set.snapshots().stream())
                 .max(Comparator.comparing(Snapshot::startAt))
-                .filter(newest -> !origins.contains(newest.id()))
+                .filter(newest -> running.stream().allMatch(v -> isRestoredDespite(v, newest)))
                 .isPresent();
+    }
+
+    /** Whether the volume came from another snapshot, although this one existed already. */
+    private static boolean isRestoredDespite(Volume volume, Snapshot snapshot) {
+        boolean isFromAnother =
+                !volume.snapshot().isEmpty() && !volume.snapshot().equals(snapshot.id());
+        return isFromAnother && volume.createdAt().isAfter(snapshot.startAt());
     }
 
     /** Whether a missing member once rejoined on an empty volume, which changed its member id. */

@@ -65,7 +65,8 @@ record SpareSteps(PlanBuilder plan, boolean withRemoved) {
                 boolean isNewest = plan.holdings().of(claim.volume()) == Standing.NEWEST;
                 Optional<String> tagged = Membership.claimed(claim.volume(), etcd.etcd());
                 boolean isMistagged = tagged.isPresent() && !tagged.get().equals(claim.member());
-                boolean mayHaveWrites = isNewest && !plan.ledger().hasNeverRun(claim.volume());
+                boolean mayHaveWrites =
+                        isNewest && !plan.ledger().typedTags().hasNeverRun(claim.volume());
                 if (mayHaveWrites && isMistagged && !plan.quorum(etcd).isUp()) {
                     plan.endWith(plan.question());
                     return true;

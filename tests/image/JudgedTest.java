@@ -64,6 +64,13 @@ class JudgedTest {
         assertEquals(Content.Kind.SOUND, contents.get("b@9").kind());
     }
 
+    @ParameterizedTest
+    @CsvSource({"a@5=c,MISTAGGED", "A@5=c,UNFIT", "a@5!damaged=c,UNFIT"})
+    void data_is_mistagged_only_if_nothing_else_is_wrong_with_it(String text, Content.Kind kind) {
+        Judged judged = Judged.of("main", List.of(snapshot(text, List.of()), snapshot("b@9=b", List.of())));
+        assertEquals(kind, judged.contents().get(text).kind());
+    }
+
     /** As where tags were lost when the set was taken, or where members were added since. */
     @ParameterizedTest
     @CsvSource({"a b c,a b c,false", "a b c,a b,false", "a,a b c,true"})

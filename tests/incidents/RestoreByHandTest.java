@@ -4,11 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import aws.Connection;
+
+import cluster.Content;
+import cluster.Facts;
+import cluster.Membership;
+
 import com.fasterxml.jackson.databind.JsonNode;
+
+import ec2.Ec2Queries;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
@@ -26,6 +35,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Somebody has restored volumes as kops' page on backups says, from snapshots without tags. */
@@ -373,6 +384,89 @@ class RestoreByHandTest {
                                 tags,
                                 Instant.now())));
         tool.verify().mustEnd("healthy", 0);
+    }
+
+    private static World namedAfterZone() {
+        LinkedHashMap<String, String> zones = new LinkedHashMap<>();
+        zones.put("eu-central-1a", "eu-central-1a");
+        return Worlds.kops(C, Worlds.REGION, Worlds.TagSet.KOPS_1_26, ETCDS, zones);
+    }
+
+    private static World withEarlierSet(World world) {
+        return world.plus(Worlds.set("earlier", THREE, Instant.now().minus(Duration.ofDays(1))));
+    }
+
+    @Test
+    void snapshots_of_an_earlier_cluster_do_not_rename_the_only_member() {
+        start(withEarlierSet(namedAfterZone()));
+        tool.verify().mustEnd("healthy", 0);
+        assertEquals(List.of("NOTHING_LOST"), tool.paste("restore-volume --etcd main").errors());
+    }
+
+    @Test
+    void nor_do_they_if_its_other_volume_has_lost_a_tag() {
+        String events = old("events", "eu-central-1a");
+        start(
+                withEarlierSet(
+                        namedAfterZone().withVolume(events, v -> v.untag("k8s.io/etcd/events"))));
+        tool.verify("--etcd", "main").mustEnd("healthy", 0);
+    }
+
+    @Test
+    void empty_volumes_with_the_values_of_the_page_leave_no_member_over() {
+        World world = THREE;
+        for (String etcd : ETCDS) {
+            for (String member : List.of("b", "c")) {
+                world = world.withVolume(old(etcd, member), World.Volume::detached);
+            }
+            String name = "eu-central-1a.etcd-" + etcd + "." + C;
+            world =
+                    world.withVolume(
+                            old(etcd, "a"),
+                            v -> v.tag("k8s.io/etcd/" + etcd, ofPage("a")).tag("Name", name));
+        }
+        start(
+                world.withoutInstance(Worlds.instanceId(C, "b"))
+                        .withoutInstance(Worlds.instanceId(C, "c")));
+        mustNotAdviseDeletion(tool.verify());
+    }
+
+    @Test
+    void a_volume_of_an_unknown_member_is_in_no_wrong_zone() {
+        World.Volume typed =
+                THREE.volume(old("main", "b"))
+                        .detached()
+                        .id(restored("main", "b"))
+                        .fromSnapshot(Worlds.id("snap", "deleted"))
+                        .tag("k8s.io/etcd/main", "x/a,b,c")
+                        .tag("Name", "x.etcd-main." + C);
+        start(THREE.plus(typed));
+        Harness.Ran ran = tool.verify();
+        assertTrue(ran.etcd("main").toString().contains(typed.id()), ran.shown());
+        assertFalse(ran.reasons("main").contains("WRONG_ZONE"), ran.shown());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MISTAGGED, SOUND", "UNFIT, UNFIT", "RUINED, RUINED"})
+    void data_is_read_back_as_sound_after_a_repair_if_only_the_tags_were_wrong(
+            Content.Kind read, Content.Kind readBack) {
+        start(restore(ONE, "main", "a", ofPage("a")));
+        String id = restored("main", "a");
+        Optional<Membership> member = Optional.of(new Membership("main", "a"));
+        Content unfit = new Content(read, "1", member, List.of("a"), 2, 9);
+        Ec2Queries queries =
+                new Ec2Queries(
+                        Connection.open(
+                                Optional.of(Worlds.REGION),
+                                Optional.empty(),
+                                Optional.of(cloud.endpoint()),
+                                Map.of()));
+        Facts before = queries.facts().withContents(Map.of(id, unfit));
+        assertEquals(unfit, queries.again(before, Set.of()).contents().get(id));
+
+        tool.fixTags(STORE, "--yes").mustEnd("done", 0);
+
+        assertEquals(readBack, queries.again(before, Set.of()).contents().get(id).kind());
     }
 
     @ParameterizedTest

@@ -236,16 +236,8 @@ final class Commands {
             read.forEach(
                     (volume, snapshot) -> {
                         Data data = snapshot.data();
-                        boolean isSound =
-                                data != null
-                                        && data.etcd().equals(etcd.etcd())
-                                        && data.name().equals(members.get(volume))
-                                        && data.token().equals(most)
-                                        && newest.getOrDefault(data.name(), data.id()) == data.id();
-                        Content.Kind kind =
-                                data == null
-                                        ? Content.Kind.BLANK
-                                        : isSound ? Content.Kind.SOUND : Content.Kind.UNFIT;
+                        Membership tagged = new Membership(etcd.etcd(), members.get(volume));
+                        Content.Kind kind = kindOf(data, tagged, most, newest);
                         cluster.Snapshot seen = facts.snapshots().get(snapshot.id());
                         content(kind, data)
                                 .of(volume, seen, facts, account.now)
@@ -265,6 +257,21 @@ final class Commands {
             }
         }
         return contents;
+    }
+
+    private static Content.Kind kindOf(
+            Data data, Membership tagged, String token, Map<String, Integer> newest) {
+        if (data == null) {
+            return Content.Kind.BLANK;
+        }
+        if (!data.etcd().equals(tagged.etcd())) {
+            return Content.Kind.MISTAGGED;
+        }
+        if (!data.token().equals(token)
+                || newest.getOrDefault(data.name(), data.id()) != data.id()) {
+            return Content.Kind.UNFIT;
+        }
+        return data.name().equals(tagged.member()) ? Content.Kind.SOUND : Content.Kind.MISTAGGED;
     }
 
     private static Content content(Content.Kind kind, Data data) {

@@ -124,6 +124,24 @@ record HandRestore(
         return restore;
     }
 
+    /** The inverse of {@link #toString}. */
+    static HandRestore parse(String description) {
+        String[] words = description.split("\\W+");
+        List<Slip> slips = new ArrayList<>();
+        for (int n = 5; n < words.length; n += 3) {
+            String volume = words[n + 2];
+            int index = volume.equals("all") ? Slip.ALL : Integer.parseInt(volume);
+            slips.add(new Slip(Mistake.valueOf(words[n]), index));
+        }
+        return new HandRestore(
+                Extent.valueOf(words[0]),
+                words[1].equals("STORE"),
+                Snapshots.valueOf(words[2]),
+                OldVolumes.valueOf(words[3]),
+                Values.valueOf(words[4]),
+                slips);
+    }
+
     private static List<HandRestore> withoutSlips() {
         List<HandRestore> all = new ArrayList<>();
         for (Extent extent : Extent.values()) {

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +30,18 @@ class HandRestoresTest {
     void a_sample_of_the_restores_ends_in_a_correct_cluster_or_a_question() {
         assertEquals("", faults(every(101, HandRestore.withAtMostOneSlip())));
         assertEquals("", faults(every(127, withTwoSlips())));
+    }
+
+    @Tag("ci")
+    @Test
+    void so_do_the_rare_ones() throws IOException {
+        List<HandRestore> rare =
+                Files.readAllLines(Path.of("tests/lives/rare-hand-restores.txt")).stream()
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .map(HandRestore::parse)
+                        .toList();
+        assertFalse(rare.isEmpty());
+        assertEquals("", faults(rare));
     }
 
     @Tag("slow")

@@ -79,7 +79,7 @@ record Screen(String text, String error, JsonNode report) {
     List<String> omissions() {
         List<String> omitted = new ArrayList<>();
         refusal()
-                .filter(refusal -> !shows(refusal.get("hint").asText("")))
+                .filter(refusal -> !showsRemedy(refusal.get("hint").asText("")))
                 .ifPresent(refusal -> omitted.add("the remedy of " + refusal.get("code").asText()));
         for (JsonNode problem : report.get("problems")) {
             String code = problem.get("code").asText();
@@ -108,6 +108,12 @@ record Screen(String text, String error, JsonNode report) {
 
     private boolean explains(String code) {
         return Pattern.compile("(?m)^ *(error|warning) +" + code + "\\b").matcher(text).find();
+    }
+
+    /** A hint is not repeated if its command is one of the recovery steps. */
+    private boolean showsRemedy(String hint) {
+        Matcher command = COMMAND.matcher(hint.replace(": ", ":\n"));
+        return shows(command.find() ? command.group(1) : hint);
     }
 
     /** Ignores how the text was wrapped and punctuated. */

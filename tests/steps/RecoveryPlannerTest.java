@@ -32,6 +32,7 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 import sets.SnapshotTags;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -234,6 +235,39 @@ class RecoveryPlannerTest {
         assertTrue(steps().toString().contains(copy.id() + " --retire"), steps()::toString);
         contents.put(copy.id(), wal("a", 30));
         assertFalse(steps().toString().contains(copy.id() + " --retire"), steps()::toString);
+    }
+
+    /** Of five members, only e has the last write, and it has no node. */
+    @Test
+    void a_repair_of_tags_adds_no_voter_to_a_quorum_that_lacks_a_write() {
+        List<String> five = List.of("a", "b", "c", "d", "e");
+        for (String member : five) {
+            EtcdTag tag = new EtcdTag("main", member, five);
+            Volume volume =
+                    volume("main", member, "", 900)
+                            .withTags(LiveTags.required(Generation.ETCD_MANAGER, CLUSTER, tag));
+            save(
+                    add(member.equals("d") ? without(volume, LiveTags.ROLE_CONTROL_PLANE) : volume),
+                    member,
+                    "now",
+                    1);
+            Optional<Membership> of = Optional.of(new Membership("main", member));
+            long index = member.equals("e") ? 30 : 20;
+            contents.put(
+                    volume.id(),
+                    new Content(
+                            Content.Kind.SOUND,
+                            "1",
+                            of,
+                            five,
+                            2,
+                            index,
+                            member,
+                            five,
+                            Duration.ZERO));
+        }
+        five.subList(0, 4).forEach(this::node);
+        assertFalse(steps().get(0).startsWith("fix-tags"), steps()::toString);
     }
 
     @Test
