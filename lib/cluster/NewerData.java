@@ -149,8 +149,9 @@ final class NewerData {
                         .flatMap(SnapshotRecord::membership)
                         .filter(recorded -> !recorded.equals(member))
                         .isPresent();
+        boolean lacksMemberTag = claim.isMisnamed() || !volume.isTaggedFor(etcd.etcd());
         boolean isBlank =
-                claim.has(Code.BLANK_SUSPECT) || claim.isMisnamed() && volume.snapshot().isEmpty();
+                claim.has(Code.BLANK_SUSPECT) || lacksMemberTag && volume.snapshot().isEmpty();
         return !isOfOther && !isBlank;
     }
 
