@@ -91,6 +91,11 @@ public record EtcdCluster(
             return has(Code.MEMBER_NOT_IN_LIST, Code.ETCD_TAG_MALFORMED);
         }
 
+        /** Whether it lacks the etcd cluster's tag, or is misnamed in it. */
+        public boolean lacksMemberTag(String etcd) {
+            return isMisnamed() || !volume.isTaggedFor(etcd);
+        }
+
         /** Whether no tag of etcd names it, so that its data tells best whose it is. */
         public boolean isUntold() {
             boolean isNamed = !member.isEmpty() && !EtcdTag.isOn(volume);

@@ -149,9 +149,8 @@ final class NewerData {
                         .flatMap(SnapshotRecord::membership)
                         .filter(recorded -> !recorded.equals(member))
                         .isPresent();
-        boolean lacksMemberTag = claim.isMisnamed() || !volume.isTaggedFor(etcd.etcd());
-        boolean isBlank =
-                claim.has(Code.BLANK_SUSPECT) || lacksMemberTag && volume.snapshot().isEmpty();
+        boolean isBlankByHand = claim.lacksMemberTag(etcd.etcd()) && volume.snapshot().isEmpty();
+        boolean isBlank = claim.has(Code.BLANK_SUSPECT) || isBlankByHand;
         return !isOfOther && !isBlank;
     }
 

@@ -131,14 +131,18 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
             return Content.Kind.BLANK;
         }
         boolean isOfCluster = data.cluster().equals(cluster) && !isReplaced(data, peers);
-        if (data.canStart() && isOfCluster && !i.isMistaken()) {
+        boolean isIntact = data.canStart();
+        if (isIntact && !i.isMistaken() && isOfCluster) {
             return Content.Kind.SOUND;
         }
         if (data.isRuined()) {
             return Content.Kind.RUINED;
         }
-        boolean mayFit = isOfCluster || cluster.isEmpty() || i.isOfOtherEtcd();
-        return data.canStart() && mayFit && i.isMistaken() ? Content.Kind.MISTAGGED : Content.Kind.UNFIT;
+        if (!isIntact || !i.isMistaken()) {
+            return Content.Kind.UNFIT;
+        }
+        boolean isComparable = !cluster.isEmpty() && !i.isOfOtherEtcd();
+        return isOfCluster || !isComparable ? Content.Kind.MISTAGGED : Content.Kind.UNFIT;
     }
 
     private static StartOrder.Log log(Inspected i, String name) {

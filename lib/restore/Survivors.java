@@ -168,9 +168,8 @@ final class Survivors {
     /** Whether it is in the wrong zone, or has never had a member's tag that would show that. */
     private static boolean isStranded(Ledger ledger, EtcdCluster status, Claim claim) {
         Volume volume = claim.volume();
-        boolean lacksMemberTag = !volume.isTaggedFor(status.etcd()) || claim.isMisnamed();
         return claim.has(Reason.Code.WRONG_ZONE)
-                || lacksMemberTag && ledger.typedTags().hasNeverRun(volume);
+                || claim.lacksMemberTag(status.etcd()) && ledger.typedTags().hasNeverRun(volume);
     }
 
     /** Whether the snapshot has all the data of the stranded volume. */
