@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * One etcd cluster: which members serve, what they have acknowledged, and what etcd-manager does to
@@ -183,27 +184,27 @@ final class Etcd {
     }
 
     private int votes(Account account, List<Volume> members, Volume candidate) {
-        int votes = 0;
-        for (Volume volume : members) {
-            boolean isVoter =
-                    candidate.data.members().containsValue(volume.data.id())
-                            && areConnected(account, candidate, volume);
-            votes += isVoter && volume.data.votesFor(candidate.data) ? 1 : 0;
-        }
-        return votes;
+        return voters(account, members, candidate, data -> data.votesFor(candidate.data));
+    }
+
+    /** Raft counts member ids, so two copies of one member have one vote. */
+    private int voters(Account account, List<Volume> members, Volume of, Predicate<Data> agrees) {
+        return (int)
+                members.stream()
+                        .filter(volume -> areConnected(account, of, volume))
+                        .map(volume -> volume.data)
+                        .filter(agrees)
+                        .map(Data::id)
+                        .filter(of.data.members()::containsValue)
+                        .distinct()
+                        .count();
     }
 
     /** A leader can only commit its first entry with a quorum of members that follow it. */
     private boolean begin(Account account, Volume leader, List<Volume> members) {
-        int followers = 0;
-        int known = 0; // Members that went back in time know nothing of later terms.
-        for (Volume volume : members) {
-            boolean isVoter =
-                    leader.data.members().containsValue(volume.data.id())
-                            && areConnected(account, leader, volume);
-            followers += isVoter && volume.data.canFollow(leader.data) ? 1 : 0;
-            known = Math.max(known, volume.data.term());
-        }
+        int followers = voters(account, members, leader, data -> data.canFollow(leader.data));
+        // Members that went back in time know nothing of later terms.
+        int known = members.stream().mapToInt(volume -> volume.data.term()).max().orElse(0);
         if (followers < leader.data.quorum()) {
             return false;
         }
