@@ -151,7 +151,11 @@ public final class Restores {
     private boolean hasTaggedVolumeFrom(String source) {
         for (Trace trace : traces) {
             Volume volume = trace.volume();
-            if (isFrom(source, volume) && volume.hasTag(LiveTags.KUBERNETES_CLUSTER, cluster)) {
+            // A volume that the restore is about to adopt may have a mistyped value.
+            boolean isTagged =
+                    volume.tag(LiveTags.KUBERNETES_CLUSTER).isPresent()
+                            && Clusters.evidence(volume).contains(cluster);
+            if (isFrom(source, volume) && isTagged) {
                 return true;
             }
         }

@@ -8,7 +8,7 @@ import cluster.Plural;
 import report.ChangeSection.Change;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,15 +48,16 @@ final class ChangeRows {
 
     /**
      * The same for a restore, which gives and takes all tags of a volume at once: they count as
-     * one. A new volume gets all tags of its member, so only its making is shown.
+     * one. A new volume gets all tags of its member, so only its making is shown, unless that is
+     * done already.
      */
     static List<Row> inShort(List<Change> changes) {
         List<Row> rows = new ArrayList<>();
-        Set<String> made = new HashSet<>();
+        Map<String, Change.Status> made = new HashMap<>();
         for (Change change : changes) {
             String member = change.etcd() + " " + change.member();
             if (change.action().equals("create_volume")) {
-                made.add(member);
+                made.put(member, change.status());
                 Row volume = Row.of(Tone.GOOD, COME + volume(change.after()));
                 rows.add(head(change).with(List.of(volume)));
                 continue;
@@ -65,7 +66,10 @@ final class ChangeRows {
             live.addAll(change.after().keySet());
             live.removeIf(key -> !LiveTags.isLive(key) || key.equals(LiveTags.NAME));
             boolean comes = live.stream().anyMatch(change.after()::containsKey);
-            boolean isOfNewVolume = comes && made.contains(member);
+            boolean isOnlyTagged =
+                    made.get(member) == Change.Status.ALREADY
+                            && change.status() != Change.Status.ALREADY;
+            boolean isOfNewVolume = comes && made.containsKey(member) && !isOnlyTagged;
             if (!live.isEmpty() && !isOfNewVolume) {
                 String tags = Plural.of(live.size(), "discovery tag");
                 Tone tone = comes ? Tone.GOOD : Tone.BAD;
