@@ -243,13 +243,10 @@ public record EtcdCluster(
 
     /**
      * Whether a volume's etcd tag names nobody who is known to be or to have been a member. A
-     * restored volume that lacks a tag was tagged by hand, so its name proves nothing.
+     * volume that lacks a tag may have been tagged by hand, so its name proves nothing.
      */
     public boolean hasUnexplainedVolume() {
-        boolean isAnyByHand =
-                claims().stream()
-                        .anyMatch(c -> c.has(Code.TAG_MISSING) && !c.volume().snapshot().isEmpty());
-        return isAnyByHand
+        return claims().stream().anyMatch(claim -> claim.has(Code.TAG_MISSING))
                 || known.known() == Members.Known.TOO_FEW
                 || nearMisses.stream().anyMatch(Claim::isMisnamed);
     }

@@ -196,6 +196,19 @@ public final class Holdings {
         return facts.copiedAt(copy, other).isPresent() && !facts.wasOnNode(copy);
     }
 
+    /** Whether no member can start on the volume, and a usable one has all of its writes. */
+    public boolean isUnusedAndCovered(Volume volume) {
+        if (of(volume) != Standing.NEWEST || !ledger.typedTags().cannotStart(volume)) {
+            return false;
+        }
+        Content own = data(volume);
+        return read(own.member().orElseThrow().etcd()).stream()
+                .filter(other -> of(other) == Standing.NEWEST && EtcdTag.isOn(other))
+                .filter(other -> facts.isKnown(other, Content.Kind.SOUND))
+                .map(this::data)
+                .anyMatch(its -> own.isOfSameCluster(its) && !own.isNewerThan(its));
+    }
+
     /** Whether a snapshot that was taken while the volume existed has newer data of its member. */
     public boolean isBehind(Volume volume, Snapshot snapshot, Content saved) {
         if (of(volume) == Standing.UNREAD || volume.createdAt().isAfter(snapshot.startAt())) {

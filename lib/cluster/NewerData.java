@@ -2,11 +2,9 @@ package cluster;
 
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
-import cluster.Reason.Code;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +15,7 @@ import java.util.Optional;
  *
  * <p>Each {@code check} method covers one place where such writes can be.
  */
-final class NewerData {
+public final class NewerData {
     private final Facts facts;
     private final EtcdCluster etcd;
     private final List<Problem> warnings = new ArrayList<>();
@@ -31,7 +29,7 @@ final class NewerData {
      * @param checked all checked etcd clusters of the kops cluster, so that their volumes are not
      *     mistaken for unidentified ones
      */
-    static List<Problem> of(EtcdCluster etcd, List<EtcdCluster> checked, Facts facts) {
+    public static List<Problem> of(EtcdCluster etcd, List<EtcdCluster> checked, Facts facts) {
         NewerData found = new NewerData(facts, etcd);
         boolean hasRunningQuorum = etcd.running(facts).size() >= etcd.quorum();
         if (!hasRunningQuorum) {
@@ -39,7 +37,7 @@ final class NewerData {
             etcd.claimsNotRetired().forEach(found::checkLaterCopies);
             etcd.claimsNotRetired().forEach(found::checkOutvotedMembers);
             etcd.claimsNotRetired().forEach(found::checkStrippedSource);
-            found.checkUnusedSnapshots();
+            UnusedSnapshot.of(etcd, facts).ifPresent(found::checkUnusedSnapshot);
             found.checkVolumesWithNodeTags(checked);
         }
         boolean isHealthyAndRunning = etcd.isAtHome(facts);
@@ -78,24 +76,9 @@ final class NewerData {
         if (isUnusedClone(volume) && facts.sourceOf(volume).equals(Optional.of(source))) {
             return true;
         }
-        return isOfMember(snapshot, new Membership(etcd.etcd(), claim.member()))
+        return SnapshotSource.isOfMember(snapshot, etcd, claim.member(), facts)
                 && snapshot.startAt().isAfter(volume.createdAt())
                 && !facts.isSavedAfter(volume.id(), snapshot.startAt());
-    }
-
-    /**
-     * Uses the snapshot's tags, or otherwise those of its volume, which EC2 still lists in the
-     * state error.
-     */
-    private boolean isOfMember(Snapshot snapshot, Membership member) {
-        SnapshotRecord record = SnapshotRecord.of(snapshot);
-        if (record.cluster().equals(Optional.of(etcd.cluster()))) {
-            return record.membership().equals(Optional.of(member));
-        }
-        return facts.volume(SnapshotRecord.sourceVolume(snapshot))
-                .filter(source -> Clusters.evidence(source).contains(etcd.cluster()))
-                .filter(source -> Trace.of(source).of().equals(member))
-                .isPresent();
     }
 
     private boolean isUnusedClone(Volume volume) {
@@ -122,50 +105,16 @@ final class NewerData {
         }
     }
 
-    /** If all members were restored by hand, the one with the newest snapshot may be missing. */
-    private void checkUnusedSnapshots() {
-        List<Claim> usable = new ArrayList<>(etcd.claimsNotRetired());
-        usable.removeIf(claim -> !mayStartWithData(claim));
-        boolean areAllByHand = usable.stream().allMatch(this::isRestoredByHandFromKnownSnapshot);
-        if (usable.isEmpty() || !areAllByHand) {
-            return;
+    private void checkUnusedSnapshot(UnusedSnapshot unused) {
+        warn(unused.snapshot().id(), "the snapshot is from a lost volume", unused.newestUsed());
+        for (Volume volume : facts.volumes()) {
+            boolean isRestored = volume.snapshot().equals(unused.snapshot().id());
+            boolean namesCluster = Clusters.evidence(volume).contains(etcd.cluster());
+            if (isRestored && volume.isFree() && !namesCluster) {
+                String because = "the volume is restored, but not tagged for this cluster";
+                warn(volume.id(), because, unused.newestUsed());
+            }
         }
-        // One in the wrong zone may start too, if no node shows where its member belongs.
-        Comparator<Claim> byZone = Comparator.comparing(claim -> !claim.has(Code.WRONG_ZONE));
-        Claim newest = Collections.max(usable, byZone.thenComparing(this::dataTime));
-        facts.snapshots().values().stream()
-                .filter(snapshot -> snapshot.startAt().isAfter(dataTime(newest)))
-                .filter(snapshot -> facts.isGone(SnapshotRecord.sourceVolume(snapshot)))
-                .filter(this::isOfAnyMember)
-                .max(Comparator.comparing(Snapshot::startAt))
-                .ifPresent(later -> warn(later.id(), "the snapshot is from a lost volume", newest));
-    }
-
-    private boolean mayStartWithData(Claim claim) {
-        Volume volume = claim.volume();
-        Membership member = new Membership(etcd.etcd(), claim.member());
-        boolean isOfOther =
-                facts.recordOf(volume)
-                        .flatMap(SnapshotRecord::membership)
-                        .filter(recorded -> !recorded.equals(member))
-                        .isPresent();
-        boolean isBlankByHand = claim.lacksMemberTag(etcd.etcd()) && volume.snapshot().isEmpty();
-        boolean isBlank = claim.has(Code.BLANK_SUSPECT) || isBlankByHand;
-        return !isOfOther && !isBlank;
-    }
-
-    private boolean isRestoredByHandFromKnownSnapshot(Claim claim) {
-        Volume volume = claim.volume();
-        return Trace.of(volume).isRestoredByHand() && facts.originOf(volume).isPresent();
-    }
-
-    private Instant dataTime(Claim restored) {
-        return facts.beganWith(restored.volume()).orElseThrow();
-    }
-
-    private boolean isOfAnyMember(Snapshot snapshot) {
-        return etcd.membersExpected().stream()
-                .anyMatch(name -> isOfMember(snapshot, new Membership(etcd.etcd(), name)));
     }
 
     /** A lost volume may have several copies, and the tagged one need not be the latest. */

@@ -170,8 +170,8 @@ final class Origins {
     }
 
     /**
-     * One member's data behind two members never forms a quorum. The member that the record names
-     * is the right one.
+     * One member's data behind two members never forms a quorum. The member that the record or the
+     * data names is the right one.
      */
     private boolean sharesSnapshotWithAnotherMember(Origin o) {
         boolean isShared = false;
@@ -179,8 +179,11 @@ final class Origins {
             boolean isOther = !other.member.equals(o.member);
             isShared |= isOther && other.volume.snapshot().equals(o.volume.snapshot());
         }
-        Optional<String> recorded = facts.recordOf(o.volume).flatMap(SnapshotRecord::member);
-        boolean isNamed = recorded.equals(Optional.of(o.member));
+        Optional<String> owner =
+                facts.recordOf(o.volume)
+                        .flatMap(SnapshotRecord::member)
+                        .or(() -> facts.memberByData(o.volume).map(Membership::member));
+        boolean isNamed = owner.equals(Optional.of(o.member));
         return isShared && !o.wasMadeEmpty() && !isNamed;
     }
 

@@ -34,7 +34,7 @@ public enum ProblemCode implements ReportCode {
     TAG_LIMIT("the volume would exceed EC2's 50-tag limit", "remove unused tags"),
     INERT("an unfinished restore staged this volume without discovery tags",
             "re-run restore-volume to finish it, or end it with restore-volume --rollback"),
-    WOULD_WORSEN("a member would lose its usable volume", "identify which volumes hold the data before tagging any"),
+    WOULD_WORSEN("a member would lose its usable volume, or a quorum would start without newer data", "identify which volumes hold the data before tagging any"),
     STRAY_SNAPSHOT("EC2 snapshotted an excluded volume", "delete the snapshot; it is not part of the snapshot set"),
     NO_REGION("NoRegion", "no AWS region is configured", "specify the region: --region REGION"),
     NO_CREDENTIALS("NoCredentials", "no usable AWS credentials found", "log in, or specify a profile: --profile NAME"),

@@ -28,6 +28,22 @@ public final class SnapshotSource {
                 .orElse(own);
     }
 
+    /**
+     * Uses the snapshot's tags, or otherwise those of its volume, which EC2 still lists in the
+     * state error.
+     */
+    static boolean isOfMember(Snapshot snapshot, EtcdCluster etcd, String name, Facts facts) {
+        Membership member = new Membership(etcd.etcd(), name);
+        SnapshotRecord record = SnapshotRecord.of(snapshot);
+        if (record.cluster().equals(Optional.of(etcd.cluster()))) {
+            return record.membership().equals(Optional.of(member));
+        }
+        return facts.volume(SnapshotRecord.sourceVolume(snapshot))
+                .filter(source -> Clusters.evidence(source).contains(etcd.cluster()))
+                .filter(source -> Trace.of(source).of().equals(member))
+                .isPresent();
+    }
+
     private static SnapshotRecord completed(SnapshotRecord own, SnapshotRecord other) {
         return new SnapshotRecord(
                 own.set(),

@@ -9,6 +9,7 @@ import cluster.QuorumJudgement;
 import cluster.Reason.Code;
 import cluster.ReportCode;
 import cluster.SnapshotRecord;
+import cluster.Trace;
 import cluster.Volume;
 import cluster.VolumeName;
 
@@ -64,6 +65,10 @@ final class MemberEvidence {
     private final Volume volume;
     private final Optional<SnapshotRecord> record;
     private final Source own;
+
+    /** Whose other volumes were restored from the same snapshot, by their tags. */
+    private final List<Membership> siblings;
+
     private final List<Clue> clues = new ArrayList<>();
 
     /**
@@ -73,6 +78,12 @@ final class MemberEvidence {
         this.cluster = ledger.cluster();
         this.volume = volume;
         this.record = ledger.facts().recordOf(volume);
+        this.siblings =
+                ledger.restores().traces().stream()
+                        .filter(other -> other.isRestoredByHand() && !other.volume().equals(volume))
+                        .filter(other -> other.volume().snapshot().equals(volume.snapshot()))
+                        .map(Trace::of)
+                        .toList();
         for (String etcd : EtcdTag.etcdsOn(volume)) {
             addClue(
                     Source.TAG,
@@ -144,7 +155,7 @@ final class MemberEvidence {
 
     /**
      * The data decides between two etcd tags, if it was read. Otherwise the Name does, unless the
-     * source snapshot contradicts it.
+     * source snapshot, or another volume from that snapshot, contradicts it.
      */
     private Finding resolveTwoTags(Optional<Membership> recorded) {
         Optional<Membership> ofData = of(Source.DATA).filter(member -> member.isClaimedBy(volume));
@@ -152,7 +163,8 @@ final class MemberEvidence {
             return identified(ofData.get());
         }
         Optional<Membership> name = of(Source.NAME);
-        boolean isContradicted = recorded.isPresent() && !recorded.equals(name);
+        List<Membership> ofSnapshot = recorded.map(List::of).orElse(siblings);
+        boolean isContradicted = ofSnapshot.stream().anyMatch(of -> !name.equals(Optional.of(of)));
         if (name.isEmpty() || isContradicted) {
             return Finding.unidentified(
                     Code.TWO_ETCD_TAGS,

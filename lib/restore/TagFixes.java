@@ -10,6 +10,7 @@ import cluster.Generation;
 import cluster.Ledger;
 import cluster.LiveTags;
 import cluster.Membership;
+import cluster.NewerData;
 import cluster.OwnTags;
 import cluster.Plan;
 import cluster.PlannedChange;
@@ -84,6 +85,7 @@ public final class TagFixes {
     private final Map<String, LateStarter> late;
 
     private final QuorumJudgement judgement;
+    private final Facts repaired;
     private final List<EtcdCluster> after;
 
     /** Reuses the results of an existing check. */
@@ -108,14 +110,21 @@ public final class TagFixes {
         if (byHand.isPresent()) {
             fixNamed(byHand.get());
         } else {
-            volumes().forEach(this::fix);
+            Set<Volume> volumes = volumes();
+            begun.ifPresent(first -> volumes.removeAll(first.otherVolumes()));
+            volumes.forEach(this::fix);
             skipUnneededCopies();
         }
-        untagBeforeSwapping();
+        TagSwaps swaps = new TagSwaps(fixes(), lists);
+        fixes.replaceAll((id, fix) -> swaps.withoutOverlap(fix));
         refuseDuringInterruptedRestore();
-        this.after = judgement.at(PlannedChange.applied(changes(), facts)).judge(Set.of());
+        this.repaired = PlannedChange.applied(changes(), facts);
+        this.after = judgement.at(repaired).judge(Set.of());
         after.forEach(this::check);
         after.forEach(this::refuseDuplicates);
+        if (byHand.isEmpty() && begun.isEmpty()) {
+            partlyRestoredSets().forEach(set -> refuse(set.snapshot(), set.refusal()));
+        }
         this.late = begun.map(first -> first.late).orElseGet(this::lateStarters);
         for (String id : late.keySet()) {
             fixes.computeIfPresent(id, (same, fix) -> LateStarter.firstPart(fix).orElse(null));
@@ -185,6 +194,31 @@ public final class TagFixes {
         return late.values().stream().map(LateStarter::warning).toList();
     }
 
+    /**
+     * The warnings about newer data that wrong tags hide, and that apply once they are repaired.
+     */
+    public List<Problem> revealedWarnings() {
+        List<String> known = newerData(before, facts).stream().map(Problem::resource).toList();
+        return newerData(after, repaired).stream()
+                .filter(warning -> !known.contains(warning.resource()))
+                .toList();
+    }
+
+    private List<Problem> newerData(List<EtcdCluster> statuses, Facts at) {
+        return statuses.stream()
+                .filter(etcd -> isSelected(etcd.etcd()))
+                .flatMap(etcd -> NewerData.of(etcd, statuses, at).stream())
+                .toList();
+    }
+
+    /** The sets to restore instead of repairing the tags of their volumes. */
+    public List<PartlyRestoredSet> partlyRestoredSets() {
+        return after.stream()
+                .filter(etcd -> fixes.values().stream().anyMatch(f -> f.etcd.equals(etcd.etcd())))
+                .flatMap(etcd -> PartlyRestoredSet.of(etcd, repaired, ledger).stream())
+                .toList();
+    }
+
     /** The member for which the repairs would tag both this volume and another. */
     public Optional<Membership> contestedMember(String volume) {
         return Optional.ofNullable(contested.get(volume));
@@ -240,6 +274,13 @@ public final class TagFixes {
             }
         }
         return volumes;
+    }
+
+    /** The first changes can make one of these look like a member's. It is left for a later run. */
+    private List<Volume> otherVolumes() {
+        List<Volume> others = new ArrayList<>(facts.volumes());
+        others.removeAll(volumes());
+        return others;
     }
 
     private void fixNamed(ByHand named) {
@@ -504,53 +545,6 @@ public final class TagFixes {
                     ": the volume would have " + tags + " tags, but EC2 allows " + Labels.MOST_TAGS;
             refuse(ProblemCode.TAG_LIMIT, volume.id(), who + has);
         }
-    }
-
-    /**
-     * A volume may be retagged for a member that another repaired volume still has, or the reverse.
-     * It then loses its etcd tag before it gets the new one. Otherwise both volumes would briefly
-     * match the same member.
-     */
-    private void untagBeforeSwapping() {
-        for (Fix fix : fixes()) {
-            String now = Membership.claimed(fix.volume, fix.etcd).orElse("");
-            boolean leaves = lists.isMember(fix.etcd, now) && !now.equals(fix.member);
-            if (leaves && isTaken(fix, now)) {
-                fixes.put(fix.volume.id(), fix.with(withUntagFirst(fix, EtcdTag.key(fix.etcd))));
-            }
-        }
-    }
-
-    /** Whether another repaired volume has the new member now, or will get the former one. */
-    private boolean isTaken(Fix fix, String former) {
-        for (Fix other : fixes()) {
-            Optional<String> claimed = Membership.claimed(other.volume, fix.etcd);
-            boolean isOther = other != fix && other.etcd.equals(fix.etcd);
-            boolean conflicts =
-                    claimed.equals(Optional.of(fix.member)) || other.member.equals(former);
-            if (isOther && conflicts) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static List<PlannedChange> withUntagFirst(Fix fix, String key) {
-        Map<String, String> removed = new TreeMap<>(Map.of(key, fix.volume.tags().get(key)));
-        Map<String, String> set = new TreeMap<>();
-        for (PlannedChange change : fix.changes) {
-            if (change.action() == Action.UNTAG) {
-                removed.putAll(change.before());
-            } else {
-                set.putAll(change.after());
-            }
-        }
-        Map<String, String> remaining = new TreeMap<>(fix.volume.tags());
-        remaining.keySet().removeAll(removed.keySet());
-        Volume without = fix.volume.withTags(remaining);
-        return List.of(
-                PlannedChange.untag(fix.volume, fix.etcd, fix.member, "WRONG_ETCD_KEY", removed),
-                PlannedChange.tag(without, fix.etcd, fix.member, "TAG_WRONG_VALUE", set));
     }
 
     /** Checks the predicted status. If the operator named a volume, only its member is checked. */

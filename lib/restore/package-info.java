@@ -7,6 +7,7 @@
 //SOURCES MissingMember.java
 //SOURCES NewVolumes.java
 //SOURCES NodeZones.java
+//SOURCES PartlyRestoredSet.java
 //SOURCES PendingSet.java
 //SOURCES PredictedStatus.java
 //SOURCES Proposal.java
@@ -24,6 +25,7 @@
 //SOURCES SpareVolume.java
 //SOURCES Survivors.java
 //SOURCES TagFixes.java
+//SOURCES TagSwaps.java
 //SOURCES UnrestoredWrites.java
 //SOURCES VolumeAncestry.java
 //SOURCES VolumeGuards.java

@@ -10,6 +10,7 @@ import cluster.ProblemCode;
 import cluster.Reason.Code;
 import cluster.ReportCode;
 import cluster.Snapshot;
+import cluster.Trace;
 import cluster.Unread;
 import cluster.Verdict;
 
@@ -77,6 +78,13 @@ public enum Question {
                                 + claim.volume().id()
                                 + " can be detached from "
                                 + claim.volume().attachedTo().orElseThrow());
+            }
+        }
+        for (Claim claim : etcd.claimsNotRetired()) {
+            if (claim.has(Code.FOREIGN_CLUSTER) && Trace.of(claim.volume()).isRestoredByHand()) {
+                return WHICH_TAGS.ask(
+                        "which cluster %s belongs to, because its tags name two"
+                                .formatted(claim.volume().id()));
             }
         }
         for (Member member : etcd.members()) {

@@ -194,16 +194,22 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
         return newest.size() == 1 && orders == 1;
     }
 
+    boolean restoreSet(String set, Set<String> etcds) {
+        Proposal proposal = plan.proposals().ofSet(set, etcds, Stage.QUORUM);
+        return plan.add(proposal, describeRestore(set, etcds), 30);
+    }
+
+    private static String describeRestore(String set, Set<String> etcds) {
+        return "restore a quorum of %s from snapshot set %s"
+                .formatted(String.join(" and ", new TreeSet<>(etcds)), set);
+    }
+
     private boolean restoreFromNewest(Set<String> etcds) {
         List<String> names =
                 plan.proposals().setsByPreference(etcds).stream().limit(MAX_SETS).toList();
         for (String set : names) {
             Proposal proposal = plan.proposals().ofSet(set, etcds, Stage.QUORUM);
-            String does =
-                    "restore a quorum of "
-                            + String.join(" and ", new TreeSet<>(etcds))
-                            + " from snapshot set "
-                            + set;
+            String does = describeRestore(set, etcds);
             boolean isTooSmall = isTooSmall(proposal, etcds);
             if (isTooSmall
                     ? plan.add(proposal, does, 30)

@@ -2,6 +2,7 @@ package steps;
 
 import cluster.EtcdCluster;
 
+import restore.PartlyRestoredSet;
 import restore.Proposal;
 import restore.TagFixes;
 import restore.TagFixes.ByHand;
@@ -29,10 +30,17 @@ record TagSteps(PlanBuilder plan) {
         return plan.add(plan.proposals().ofTags(etcds, Optional.empty()), DESCRIPTION, 10);
     }
 
-    /** Repairs one volume at a time if the repair of others is refused. */
+    /**
+     * Repairs one volume at a time if the repair is refused, unless a restore keeps more writes.
+     */
     boolean fixEach() {
-        for (TagFixes.Fix fix :
-                plan.proposals().fixes(plan.state().etcds(), Optional.empty()).sound()) {
+        TagFixes fixes = plan.proposals().fixes(plan.state().etcds(), Optional.empty());
+        for (PartlyRestoredSet partly : fixes.partlyRestoredSets()) {
+            if (new RestoreSteps(plan, false).restoreSet(partly.set(), Set.of(partly.etcd()))) {
+                return true;
+            }
+        }
+        for (TagFixes.Fix fix : fixes.sound()) {
             ByHand named = new ByHand(fix.volume().id(), fix.etcd(), fix.member());
             Proposal alone = plan.proposals().ofTags(Set.of(fix.etcd()), Optional.of(named));
             if (plan.add(alone, DESCRIPTION, 10)) {

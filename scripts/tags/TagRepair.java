@@ -70,6 +70,7 @@ public final class TagRepair {
         if (!fixes.refusals().isEmpty()) {
             return;
         }
+        fixes.revealedWarnings().forEach(report::add);
         fixes.deferred().forEach(report::add);
         fixes.fixes().forEach(this::reportEvidence);
         List<PlannedChange> done = result.done();

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /** Somebody has restored volumes as kops' page on backups says, from snapshots without tags. */
 class RestoreByHandTest {
@@ -267,6 +268,57 @@ class RestoreByHandTest {
         tool.restoreVolume("--etcd", "main", "--set", "s1", "--yes").mustEnd("done", 0);
         Harness.Ran ran = tool.verify().mustEnd("healthy", 0);
         assertEquals("eu-central-1a", ran.etcd("main").at("/members/0/zone").asText());
+    }
+
+    /** All of main is lost, and a and b are restored from our set, whose newest snapshot is c's. */
+    private static World withoutNewestOfSet() {
+        World world = THREE;
+        for (World.Snapshot ofSet : Worlds.set("s1", THREE, Instant.now())) {
+            World.Volume source = THREE.volume(ofSet.volumeId());
+            world = world.plus(snapshotOf(source).tags(ofSet.tags()));
+        }
+        for (String member : List.of("a", "b")) {
+            String id = Worlds.id("snap", old("main", member));
+            World one = restore(THREE, "main", member, member + "/a,b,c");
+            world = world.without(old("main", member));
+            world = world.plus(one.volume(restored("main", member)).fromSnapshot(id));
+        }
+        return world.without(old("main", "c"));
+    }
+
+    @Test
+    void tags_do_not_start_a_quorum_without_the_newest_snapshot_of_its_set() {
+        start(withoutNewestOfSet());
+        String newest = Worlds.id("snap", old("main", "c"));
+        Harness.Ran refused = tool.fixTags("--yes").mustEnd("refused", 20);
+        assertEquals("WOULD_WORSEN", refused.errors().get(0), refused.shown());
+        assertTrue(refused.err().contains(newest), refused.shown());
+        assertTrue(refused.out().contains("restore-volume --etcd main --set s1"), refused.shown());
+
+        Harness.Ran plan = tool.restoreVolume("--etcd", "main", "--set", "s1", "-o", "table");
+        String adopted = restored("main", "b") + " +\\+ \\d discovery tags";
+        assertTrue(Pattern.compile(adopted).matcher(plan.out()).find(), plan.shown());
+        tool.restoreVolume("--etcd", "main", "--set", "s1", "--yes").mustEnd("done", 0);
+        List<String> mountable =
+                cloud.volumes().stream()
+                        .filter(volume -> volume.tags().containsKey("k8s.io/etcd/main"))
+                        .filter(volume -> volume.tags().containsKey(CONTROL_PLANE))
+                        .map(World.Volume::snapshotId)
+                        .toList();
+        assertEquals(Set.of(newest, Worlds.id("snap", old("main", "b"))), Set.copyOf(mountable));
+    }
+
+    @Test
+    void a_named_volume_is_still_repaired_and_the_warning_names_a_misspelt_newer_one() {
+        World.Volume misspelt =
+                restore(THREE, "main", "c", "c/a,b,c")
+                        .volume(restored("main", "c"))
+                        .tag("KubernetesCluster", C + "d")
+                        .tag("Name", "c.etcd-main." + C + "d");
+        start(withoutNewestOfSet().plus(misspelt));
+        Harness.Ran ran =
+                tool.fixTags("--volume", restored("main", "a"), "--etcd", "main", "--member", "a");
+        assertTrue(ran.mustEnd("planned", 0).out().contains(misspelt.id()), ran.shown());
     }
 
     @Test

@@ -446,6 +446,9 @@ final class Commands {
                 Optional.ofNullable(options.get("--member"))
                         .map(member -> new TagFixes.ByHand(volume, options.get("--etcd"), member));
         TagFixes fixes = new Proposals(facts, C, sets).fixes(etcds, byHand);
+        if (fixes.refusals().isEmpty()) {
+            problems.addAll(fixes.revealedWarnings());
+        }
         return carryOut(Proposals.ofTags(fixes), now -> Proposals.ofTags(fixes.at(now)));
     }
 

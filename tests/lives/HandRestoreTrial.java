@@ -133,11 +133,19 @@ final class HandRestoreTrial {
             boolean isWarnedOf =
                     fault.endsWith("a restart loses writes")
                             && !Collections.disjoint(said, Set.of("NEWEST_SET", "START_ORDER"));
-            if (!isOnlyCautious && !isHidden && !isWarnedOf) {
+            boolean isFairQuestion = fault.startsWith("page: ") && asksWhichCluster(life);
+            if (!(isOnlyCautious || isHidden || isWarnedOf || isFairQuestion)) {
                 life.wrong.add(propertyOf(fault) + ": " + fault);
             }
         }
         return life;
+    }
+
+    /** A name that fills both tags of a volume may be that of another cluster, and not a typo. */
+    private static boolean asksWhichCluster(Life life) {
+        return life.story.get(life.story.size() - 1).contains(": which cluster ")
+                && life.account.volumes.values().stream()
+                        .anyMatch(volume -> volume.isMisplaced && !Evidence.namesCluster(volume));
     }
 
     private static boolean isAnyRestoredServing(Account account) {

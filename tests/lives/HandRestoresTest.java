@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -42,6 +45,25 @@ class HandRestoresTest {
                         .toList();
         assertFalse(rare.isEmpty());
         assertEquals("", faults(rare));
+    }
+
+    /** A warning would satisfy the properties, but here no write needs to be given up. */
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "MAIN_OF_THREE STORE OURS DELETED TODAYS [TYPO_IN_CLUSTER on all, TYPO_IN_NAME on 1]",
+                "ALL_OF_THREE STORE OURS DELETED TODAYS [SNAPSHOT_OF_OTHER_ETCD on all, NO_SNAPSHOT on 4]",
+                "MAIN_OF_THREE NO_STORE OURS DELETED TODAYS [NO_SNAPSHOT on 1]"
+            })
+    void every_write_of_the_set_is_kept_if_its_newest_snapshot_was_missed(String description) {
+        for (Life life :
+                new HandRestoreTrial(HandRestore.parse(description), Reads.ALLOWED).run()) {
+            String story = String.join("\n", life.story);
+            assertEquals(Set.of(), life.wrong, story);
+            assertEquals(Follower.HOME, life.end, story);
+            assertFalse(life.hasLeftWrites, story);
+        }
     }
 
     @Tag("slow")
