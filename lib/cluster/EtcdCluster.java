@@ -243,12 +243,19 @@ public record EtcdCluster(
 
     /**
      * Whether a volume's etcd tag names nobody who is known to be or to have been a member. A
-     * volume that lacks a tag may have been tagged by hand, so its name proves nothing.
+     * volume that was tagged by hand may name anybody.
      */
     public boolean hasUnexplainedVolume() {
-        return claims().stream().anyMatch(claim -> claim.has(Code.TAG_MISSING))
+        boolean isAnyByHand =
+                claims().stream().anyMatch(c -> c.has(Code.TAG_MISSING) && mayBeByHand(c.volume()));
+        return isAnyByHand
                 || known.known() == Members.Known.TOO_FEW
                 || nearMisses.stream().anyMatch(Claim::isMisnamed);
+    }
+
+    private boolean mayBeByHand(Volume volume) {
+        Generation ofTags = Generation.detect(cluster, List.of(volume.tags()));
+        return !volume.snapshot().isEmpty() || ofTags == Generation.PROTOKUBE;
     }
 
     /** Whether more volumes than this one claim its member. */

@@ -133,7 +133,14 @@ final class EtcdJudgement {
             return false;
         }
         boolean isStashed = volume.tag(OwnTags.parked(EtcdTag.key(etcd))).isPresent();
-        return isStashed || ledger.isNamed(volume, etcd) && !Ledger.isOfAnotherEtcd(volume, etcd);
+        boolean isOfNoOther =
+                EtcdTag.etcdsOn(volume).stream()
+                        .allMatch(other -> QuorumJudgement.isMistyped(volume, other));
+        // The cluster in the Name may be mistyped too.
+        boolean namesEtcd = VolumeName.of(volume).filter(n -> n.etcd().equals(etcd)).isPresent();
+        boolean isHome = ledger.clusters().isHome(volume, ledger.cluster());
+        boolean isNamed = ledger.isNamed(volume, etcd) || namesEtcd && isHome;
+        return isStashed || isOfNoOther && isNamed;
     }
 
     /**

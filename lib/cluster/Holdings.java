@@ -196,17 +196,28 @@ public final class Holdings {
         return facts.copiedAt(copy, other).isPresent() && !facts.wasOnNode(copy);
     }
 
-    /** Whether no member can start on the volume, and a usable one has all of its writes. */
-    public boolean isUnusedAndCovered(Volume volume) {
-        if (of(volume) != Standing.NEWEST || !ledger.typedTags().cannotStart(volume)) {
+    /**
+     * Whether it was restored where no tags can make it usable, and that zone's node could mount it
+     * instead of its own. The other members must have a quorum, and all of its writes.
+     */
+    public boolean isMisplacedSpare(EtcdCluster etcd, Volume volume) {
+        boolean isInWrongZone =
+                etcd.nearMisses().stream()
+                        .anyMatch(c -> c.volume().equals(volume) && c.has(Reason.Code.WRONG_ZONE));
+        boolean isUnused = volume.isFree() && ledger.typedTags().cannotStart(volume);
+        if (!isInWrongZone || !isUnused || etcd.counted() < etcd.quorum()) {
             return false;
         }
-        Content own = data(volume);
-        return read(own.member().orElseThrow().etcd()).stream()
-                .filter(other -> of(other) == Standing.NEWEST && EtcdTag.isOn(other))
-                .filter(other -> facts.isKnown(other, Content.Kind.SOUND))
-                .map(this::data)
-                .anyMatch(its -> own.isOfSameCluster(its) && !own.isNewerThan(its));
+        return etcd.members().stream()
+                .filter(EtcdCluster.Member::counted)
+                .anyMatch(member -> includes(member.volume().orElseThrow(), volume));
+    }
+
+    private boolean includes(Volume volume, Volume other) {
+        if (of(volume) != Standing.NEWEST || of(other) != Standing.NEWEST) {
+            return false;
+        }
+        return data(volume).isOfSameCluster(data(other)) && !data(other).isNewerThan(data(volume));
     }
 
     /** Whether a snapshot that was taken while the volume existed has newer data of its member. */

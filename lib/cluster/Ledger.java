@@ -376,23 +376,12 @@ public final class Ledger {
         return tagged(etcd).stream().filter(new Membership(etcd, member)::isClaimedBy).toList();
     }
 
-    /**
-     * Whether the volume has the Name of a volume of this etcd cluster. If it belongs to the kops
-     * cluster, the end of its Name may be mistyped.
-     */
+    /** Whether the volume has the Name of a volume of this etcd cluster. */
     boolean isNamed(Volume volume, String etcd) {
-        boolean isOwn = clusters.isHome(volume, cluster) && !isOfAnotherEtcd(volume, etcd);
         return VolumeName.of(volume)
                 .filter(name -> name.etcd().equals(etcd))
-                .filter(name -> isOwn || Characters.trimmed(name.cluster()).equals(cluster))
+                .filter(name -> Characters.trimmed(name.cluster()).equals(cluster))
                 .isPresent();
-    }
-
-    /** A mistyped key names no etcd cluster. */
-    static boolean isOfAnotherEtcd(Volume volume, String etcd) {
-        return EtcdTag.etcdsOn(volume).stream()
-                .anyMatch(
-                        other -> !other.equals(etcd) && !QuorumJudgement.isMistyped(volume, other));
     }
 
     /**

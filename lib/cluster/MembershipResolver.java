@@ -472,7 +472,13 @@ final class MembershipResolver {
             if (ledger.isNamed(volume, etcd)) {
                 nameOf(volume).ifPresent(name -> named.add(name.member()));
             }
-            if (volume.isTaggedFor(etcd) && clusters.isHome(volume, cluster)) {
+            boolean namesEtcd =
+                    Trace.of(volume).isRestoredByHand()
+                            && VolumeName.of(volume)
+                                    .filter(name -> name.etcd().equals(etcd))
+                                    .isPresent();
+            boolean isOfEtcd = volume.isTaggedFor(etcd) || namesEtcd;
+            if (isOfEtcd && clusters.isHome(volume, cluster)) {
                 named.addAll(membersOfOrigin(volume));
             }
         }

@@ -41,6 +41,10 @@ public record Snapshot(
         return state.equals("completed");
     }
 
+    public boolean isArchived() {
+        return tier.equals("archive");
+    }
+
     public boolean isFailed() {
         return state.equals("error") || state.equals(GONE);
     }

@@ -72,7 +72,7 @@ public record Protection(Kind kind, String brief, String detail) {
                     new Protection(
                             Kind.AMI, "used by AMI", id + " is used by " + holds.images.get(id)));
         }
-        if (snapshot.tier().equals("archive")) {
+        if (snapshot.isArchived()) {
             all.add(new Protection(Kind.ARCHIVED, "archived", id + " is archived"));
         }
         for (Volume volume : facts.volumes()) {

@@ -6,6 +6,7 @@ import cluster.Facts;
 import cluster.Ledger;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.UnusedSnapshot;
 import cluster.Volume;
@@ -30,7 +31,7 @@ public record PartlyRestoredSet(String etcd, String set, String snapshot) {
             return Optional.empty();
         }
         return UnusedSnapshot.of(repaired, facts)
-                .filter(unused -> unused.snapshot().isCompleted())
+                .filter(unused -> canStartNow(unused.snapshot(), repaired.cluster(), facts))
                 .flatMap(unused -> of(repaired.etcd(), unused, facts));
     }
 
@@ -42,6 +43,13 @@ public record PartlyRestoredSet(String etcd, String set, String snapshot) {
                 .set()
                 .filter(set -> chosen.equals(Optional.of(set)))
                 .map(set -> new PartlyRestoredSet(etcd, set, unused.snapshot().id()));
+    }
+
+    /** Otherwise the others would have to start without that member anyway. */
+    private static boolean canStartNow(Snapshot snapshot, String cluster, Facts facts) {
+        String zone = SnapshotRecord.of(snapshot).zone().orElse("");
+        boolean hasNode = facts.runningNodes(cluster).stream().anyMatch(n -> n.zone().equals(zone));
+        return hasNode && snapshot.isCompleted() && !snapshot.isArchived();
     }
 
     /** A volume that has run may be newer than any snapshot. */

@@ -120,7 +120,7 @@ final class VolumeGuards {
                             snapshot.id() + " is marked for deletion",
                             ProblemCode.BEING_DELETED.remedy()));
         }
-        if (snapshot.tier().equals("archive")) {
+        if (snapshot.isArchived()) {
             return Optional.of(
                     Problem.error(
                             ProblemCode.SNAPSHOT_ARCHIVED,

@@ -105,7 +105,7 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
         if (!parts.stream().allMatch(p -> p.snapshot.isCompleted())) {
             return Verdict.PENDING;
         }
-        boolean archived = parts.stream().anyMatch(p -> p.snapshot.tier().equals("archive"));
+        boolean archived = parts.stream().anyMatch(p -> p.snapshot.isArchived());
         return archived ? Verdict.ARCHIVED : Verdict.RESTORABLE;
     }
 

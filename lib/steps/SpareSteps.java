@@ -84,19 +84,12 @@ record SpareSteps(PlanBuilder plan, boolean withRemoved) {
                 continue;
             }
             boolean isUnneeded = isLeftOver && !plan.state().running(etcd).isEmpty();
-            isUnneeded |= withRemoved && isInAnotherMembersZone(etcd, claim);
+            isUnneeded |= withRemoved && plan.holdings().isMisplacedSpare(etcd, claim.volume());
             if (isUnneeded || isReplaced(etcd, claim) || plan.holdings().isSpare(claim.volume())) {
                 spares.add(claim.volume());
             }
         }
         return spares;
-    }
-
-    /** No tags can make it usable there, and that zone's node could mount it instead of its own. */
-    private boolean isInAnotherMembersZone(EtcdCluster etcd, Claim claim) {
-        boolean isMisplaced = claim.has(Reason.Code.WRONG_ZONE) && claim.volume().isFree();
-        boolean hasQuorum = etcd.counted() >= etcd.quorum();
-        return isMisplaced && hasQuorum && plan.holdings().isUnusedAndCovered(claim.volume());
     }
 
     /** Whether the volume is unattached, and its member runs on another one alongside a quorum. */

@@ -309,6 +309,29 @@ class RestoreByHandTest {
     }
 
     @Test
+    void they_only_warn_if_the_member_of_that_snapshot_has_no_node() {
+        start(
+                withoutNewestOfSet()
+                        .withVolume(old("events", "c"), World.Volume::detached)
+                        .withoutInstance(Worlds.instanceId(C, "c")));
+        Harness.Ran plan = tool.fixTags().mustEnd("planned", 0);
+        assertTrue(plan.warnings().contains("NEWEST_SET"), plan.shown());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-backup"})
+    void the_name_of_the_only_restored_volume_does_not_shrink_the_cluster(String suffix) {
+        Map<String, String> tags =
+                Map.of("KubernetesCluster", C, "Name", "b.etcd-main." + C + suffix);
+        start(
+                withoutNewestOfSet()
+                        .without(restored("main", "a"))
+                        .withVolume(restored("main", "b"), v -> v.tags(tags)));
+        Harness.Ran ran = tool.verify().mustEnd("lost", 20);
+        assertEquals(2, ran.etcd("main").get("quorum").asInt(), ran.shown());
+    }
+
+    @Test
     void a_named_volume_is_still_repaired_and_the_warning_names_a_misspelt_newer_one() {
         World.Volume misspelt =
                 restore(THREE, "main", "c", "c/a,b,c")
