@@ -318,6 +318,25 @@ class RestoreByHandTest {
         assertTrue(plan.warnings().contains("NEWEST_SET"), plan.shown());
     }
 
+    @Test
+    void they_only_warn_if_it_is_archived_even_while_the_volumes_have_the_tag_of_events() {
+        String newest = Worlds.id("snap", old("main", "c"));
+        World world =
+                withoutNewestOfSet()
+                        .withSnapshots(s -> s.id().equals(newest) ? s.storageTier("archive") : s);
+        for (String member : List.of("a", "b")) {
+            world =
+                    world.withVolume(
+                            restored("main", member),
+                            v ->
+                                    v.untag("k8s.io/etcd/main")
+                                            .tag("k8s.io/etcd/events", member + "/a,b,c"));
+        }
+        start(world);
+        Harness.Ran plan = tool.fixTags().mustEnd("planned", 0);
+        assertTrue(plan.warnings().contains("NEWEST_SET"), plan.shown());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "-backup"})
     void the_name_of_the_only_restored_volume_does_not_shrink_the_cluster(String suffix) {
