@@ -159,6 +159,14 @@ public final class RestoreVolume extends ReportingCommand {
     private Optional<Integer> throughput = Optional.empty();
 
     @Option(
+            names = "--kms-key",
+            paramLabel = "ARN",
+            converter = RestoreValues.KmsKey.class,
+            description =
+                    "encrypt the volumes with this KMS key, if it is usable (default: from the spec or snapshot)")
+    private Optional<String> kmsKey = Optional.empty();
+
+    @Option(
             names = "--timeout",
             paramLabel = "DURATION",
             converter = TextForm.DurationForm.class,
@@ -250,7 +258,7 @@ public final class RestoreVolume extends ReportingCommand {
     }
 
     private RestorePlanner.Request request() {
-        Wish wish = new Wish(zone, volumeType, iops, throughput);
+        Wish wish = new Wish(zone, volumeType, iops, throughput, kmsKey);
         return new RestorePlanner.Request(
                 Optional.ofNullable(set),
                 Optional.ofNullable(snapshot),

@@ -44,6 +44,9 @@ public final class AwsFailure extends RuntimeException {
     /** EC2 allows five pending snapshots of a volume (EC2 API reference, "Error codes"; EBS quotas in the General Reference). */
     private static final String TOO_MANY_OF_VOLUME = "ConcurrentSnapshotLimitExceeded";
 
+    /** An availability zone has no capacity for a volume of this type (EC2 API reference, "Error codes"). */
+    public static final String NO_VOLUME_CAPACITY = "InsufficientVolumeCapacity";
+
     private static final int LONGEST = 300;
     /** A denial names its cause last, after the ARNs of the caller and the resource. */
     private static final int LONGEST_DENIAL = 2000;

@@ -1,5 +1,8 @@
 package change;
 
+import java.util.Optional;
+
+import aws.AwsFailure;
 import cluster.PlannedChange;
 
 /** Makes the changes of a plan in AWS, one by one. */
@@ -19,6 +22,15 @@ public interface ChangeMaker {
      */
     default String settled(PlannedChange creation) {
         return creation.resource();
+    }
+
+    /** Present if another command avoids the failure, and repeating this one may not. */
+    default Optional<Workaround> workaround(PlannedChange change, AwsFailure failure) {
+        return Optional.empty();
+    }
+
+    /** A command, and the sentences that explain it. */
+    record Workaround(String advice, String command) {
     }
 
     /**

@@ -31,6 +31,7 @@ public final class PlanExecution {
     /** Of the change at the same place. */
     private final List<Status> statuses = new ArrayList<>();
     private AwsFailure failure;
+    private Optional<ChangeMaker.Workaround> workaround = Optional.empty();
 
     /**
      * Puts the plan into the report.
@@ -102,6 +103,7 @@ public final class PlanExecution {
             if (statuses.get(n) == Status.NOT_REACHED) {
                 set(n, Status.FAILED);
             }
+            workaround = maker.workaround(planned.get(n), why);
             fail(planned.get(n), why.ofPlan());
         }
     }
@@ -137,7 +139,7 @@ public final class PlanExecution {
 
     private void fail(PlannedChange change, AwsFailure why) {
         Problem.Severity severity = Problem.Severity.ERROR;
-        String hint = "";
+        String hint = failure == null ? workaround.map(ChangeMaker.Workaround::advice).orElse("") : "";
         if (why.isOfSnapshotInUse()) { // repeating the command never helps, and the other sets are deleted all the same
             severity = Problem.Severity.WARNING;
             hint = "an AMI uses the snapshot. Deregister the AMI when it is no longer needed; the next run then deletes the snapshot";
@@ -169,6 +171,11 @@ public final class PlanExecution {
 
     Optional<AwsFailure> failure() {
         return Optional.ofNullable(failure);
+    }
+
+    /** The command that avoids the failure, if repeating this one may not. */
+    Optional<String> workaround() {
+        return workaround.map(ChangeMaker.Workaround::command);
     }
 
     /** A new resource has an id from now on, for this change and for those that follow. */

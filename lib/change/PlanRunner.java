@@ -123,16 +123,18 @@ public final class PlanRunner {
                     outcome, statuses, done, Optional.empty(), Optional.of(unfinished));
         }
         ops.awsErrors().adviseOn(failure);
+        execution.workaround().ifPresent(ops.report()::next);
         boolean isWhole = outcome == Outcome.DONE || failure.isEmpty() && !ops.stop().isAsked();
         if (!isWhole && outcome != Outcome.UNCHANGED) {
             ops.report().next(ops.commands().same(List.of()));
         }
         Optional<Facts> toContinueFrom = isWhole ? Optional.of(now) : Optional.empty();
-        return new PlanResult(outcome, statuses, done, toContinueFrom, error(failure, outcome));
+        return new PlanResult(outcome, statuses, done, toContinueFrom, error(execution, outcome));
     }
 
     /** A partial result needs no error, because the report lists the change that failed. */
-    private Optional<Foreseen> error(Optional<AwsFailure> failure, Outcome outcome) {
+    private Optional<Foreseen> error(PlanExecution execution, Outcome outcome) {
+        Optional<AwsFailure> failure = execution.failure();
         if (failure.isEmpty() || outcome == Outcome.PARTIAL) {
             return Optional.empty();
         }
@@ -140,7 +142,10 @@ public final class PlanRunner {
             String again = ops.commands().same(List.of());
             return Optional.of(ops.awsErrors().explain(failure.get(), outcome, again));
         }
-        return Optional.of(ops.awsErrors().explain(failure.get()));
+        return execution
+                .workaround()
+                .map(command -> ops.awsErrors().explain(failure.get(), command))
+                .or(() -> failure.map(ops.awsErrors()::explain));
     }
 
     /** It confirms what this run's options have confirmed, and no more. */

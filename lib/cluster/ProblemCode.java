@@ -149,8 +149,8 @@ public enum ProblemCode implements ReportCode {
     TERRAFORM("if Terraform manages the volumes, its state still lists the old ones and the next apply retags them",
             "run terraform state rm and import for each volume; do not run kops update, kops reconcile or terraform apply"
                     + " until the cluster is up"),
-    ENCRYPTION_DIFFERS("EC2 encrypted a volume that was requested unencrypted (EBS encryption by default)",
-            "set encryptedVolume: true for this member in the cluster spec. With Terraform, regenerate the configuration"
+    ENCRYPTION_DIFFERS("a restored volume's encryption or KMS key differs from the cluster spec or from --kms-key, or may differ",
+            "edit this member's encryptedVolume and kmsKeyId in the cluster spec to match the volume. With Terraform, regenerate the configuration"
                     + " before importing. Do not apply a plan that replaces an etcd volume"),
     VOLUME_SETTINGS_DIFFER("a new volume's size, type or performance differs from its snapshot's source or from the cluster spec",
             "to choose other settings, specify --volume-type, --iops or --throughput"),

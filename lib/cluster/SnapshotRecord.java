@@ -103,6 +103,11 @@ public record SnapshotRecord(
 
     /** A copy records the zone that copy-snapshots chose, not one in which the member has run. */
     public static boolean isZoneGuessed(Snapshot snapshot) {
+        return isCopy(snapshot);
+    }
+
+    /** Whether copy-snapshots created it. */
+    public static boolean isCopy(Snapshot snapshot) {
         return snapshot.tags().containsKey(OwnTags.COPY_OF);
     }
 

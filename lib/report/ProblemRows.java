@@ -49,6 +49,7 @@ record ProblemRows(Report report, boolean isVerbose, boolean isShort) {
         ProblemCode.START_ORDER,
         ProblemCode.IN_RECYCLE_BIN,
         ProblemCode.KEY_UNUSABLE,
+        ProblemCode.ENCRYPTION_DIFFERS,
         ProblemCode.MADE_ANEW,
         ProblemCode.NEWEST_SET,
         ProblemCode.NEWEST_WAY_BACK

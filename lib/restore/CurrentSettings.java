@@ -61,16 +61,26 @@ record CurrentSettings(
                 .filter(original -> !original.matches(planned))
                 .ifPresent(
                         original -> others.add("its snapshot was taken of " + original.describe()));
+        Optional<MemberSpec> member = facts.specOf(request.etcd(), source.member());
+        boolean isTooLarge = member.filter(spec -> spec.sizeGib() < planned.sizeGib()).isPresent();
         specified(planned)
                 .filter(spec -> !planned.matches(spec))
                 .ifPresent(spec -> others.add("the cluster spec asks for " + spec.describe()));
+        if (isTooLarge && inSpec(source.member()).sizeGib() == 0) {
+            others.add("the cluster spec has the default size");
+        }
         if (others.isEmpty()) {
             return Optional.empty();
         }
         String who = request.etcd() + "/" + source.member();
         String summary =
                 "The new volume is " + planned.describe() + ", but " + String.join(" and ", others);
-        return Optional.of(Problem.warning(ProblemCode.VOLUME_SETTINGS_DIFFER, who, summary));
+        ProblemCode code = ProblemCode.VOLUME_SETTINGS_DIFFER;
+        String toGrow =
+                "A volume cannot shrink. Before the next kops update or terraform apply, set"
+                        + " volumeSize: %d for this member in the cluster spec";
+        String hint = isTooLarge ? toGrow.formatted(planned.sizeGib()) : code.remedy();
+        return Optional.of(Problem.warning(code, who, summary, hint));
     }
 
     /** The volumes that the spec configures like this member's: its own first, then by age. */

@@ -45,10 +45,30 @@ record NewVolumes(
         Map<String, String> tags = new LinkedHashMap<>(stagedTags(source));
         tags.putAll(labels.all());
         List<String> overLimit = Labels.trim(tags, Labels.MOST_TAGS - ADDED_LATER);
-        return new NewVolume(spec(source), new TreeMap<>(tags), labels.doubtful(), overLimit);
+        VolumeSpec recorded = spec(source);
+        VolumeEncryption encryption = encryption(source);
+        return new NewVolume(
+                encryption.fallback(recorded),
+                encryption.preferred(recorded),
+                new TreeMap<>(tags),
+                labels.doubtful(),
+                overLimit);
     }
 
-    VolumeSpec spec(MemberSource source) {
+    /**
+     * The settings that the plan id covers. It omits a key from the spec, so that the id is the
+     * same whether or not that key works, and in every release.
+     */
+    VolumeSpec planned(MemberSource source) {
+        VolumeSpec spec = spec(source);
+        return request.wish().kmsKey().map(spec::encryptedWith).orElse(spec);
+    }
+
+    private VolumeEncryption encryption(MemberSource source) {
+        return new VolumeEncryption(ledger, request, source, templateFor(source.member()));
+    }
+
+    private VolumeSpec spec(MemberSource source) {
         Wish requested = request.wish();
         VolumeSpec recorded = recorded(source, requested);
         VolumeSettings original = recorded(source, Wish.NONE).settings();
@@ -66,7 +86,8 @@ record NewVolumes(
     }
 
     Optional<Problem> difference(MemberSource source) {
-        return current(source).difference(spec(source).settings());
+        VolumeSpec volume = created.get(source).map(VolumeSpec::of).orElseGet(() -> spec(source));
+        return current(source).difference(volume.settings());
     }
 
     private CurrentSettings current(MemberSource source) {
@@ -81,7 +102,9 @@ record NewVolumes(
         }
         VolumeSpec empty = VolumeSpec.emptyLike(template, zone, requested);
         Optional<MemberSpec> spec = ledger.facts().specOf(request.etcd(), source.member());
-        return template.isEmpty() && spec.isPresent() ? empty.encryptedAs(spec.get()) : empty;
+        return spec.filter(member -> template.isEmpty() && member.isEncrypted())
+                .map(member -> empty.encryptedWith(member.kmsKey()))
+                .orElse(empty);
     }
 
     /** The zone of the member's node. If that is unknown, the zone of its previous volume. */

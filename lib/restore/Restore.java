@@ -1,6 +1,5 @@
 package restore;
 
-import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdTag;
 import cluster.Facts;
@@ -16,7 +15,6 @@ import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Trace;
 import cluster.Volume;
-import cluster.VolumeName;
 
 import restore.RestorePlan.OldVolume;
 import restore.RestoreRequest.GuardOverride;
@@ -28,7 +26,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,11 +44,14 @@ public final class Restore {
     /**
      * The parameters of a CreateVolume call.
      *
+     * @param spec with the encryption that works whenever the snapshot can be read
+     * @param preferred the same, encrypted as the operator or the cluster spec asks
      * @param doubtfulLabels the tags that are not among the cluster's current labels
      * @param labelsOverLimit the labels for which the volume has no room
      */
     public record NewVolume(
             VolumeSpec spec,
+            VolumeSpec preferred,
             Map<String, String> tags,
             Set<String> doubtfulLabels,
             List<String> labelsOverLimit) {}
@@ -118,6 +118,15 @@ public final class Restore {
         return all;
     }
 
+    public NewVolume newVolume(String etcd, String member) {
+        return newVolumes().get(RestorePlan.target(etcd, member));
+    }
+
+    /** Whether the operator has chosen the KMS key. */
+    public boolean isKeyNamed() {
+        return requests().get(0).wish().kmsKey().isPresent();
+    }
+
     /** See {@link Proposal#after}. */
     Facts after(Facts facts, Instant createdAt) {
         Map<String, NewVolume> newVolumes = newVolumes();
@@ -150,10 +159,11 @@ public final class Restore {
         return plans.stream().flatMap(plan -> plan.differingSettings().stream()).toList();
     }
 
-    /** The KMS keys that encrypt the new volumes. */
+    /** The KMS keys that may encrypt the new volumes. */
     public Set<String> keys() {
         Set<String> keys = new TreeSet<>();
         newVolumes().values().forEach(v -> keys.add(v.spec().kmsKey()));
+        newVolumes().values().forEach(v -> keys.add(v.preferred().kmsKey()));
         keys.remove("");
         return keys;
     }
@@ -247,52 +257,6 @@ public final class Restore {
             }
         }
         return problems;
-    }
-
-    /**
-     * The commands that import each new volume into Terraform, including those of an earlier run.
-     */
-    public List<Problem> inTerraform(List<PlannedChange> done) {
-        return inTerraform(done, Set.of());
-    }
-
-    /**
-     * @param encrypted the volumes that EC2 encrypted although they were requested unencrypted
-     */
-    public List<Problem> inTerraform(List<PlannedChange> done, Set<String> encrypted) {
-        List<PlannedChange> changes = new ArrayList<>(plan().changes());
-        changes.addAll(done);
-        Set<Problem> lines = new LinkedHashSet<>();
-        for (PlannedChange change : changes) {
-            if (change.action() == Action.CREATE_VOLUME && !change.resource().isEmpty()) {
-                lines.add(inTerraform(change, encrypted.contains(change.resource())));
-            }
-        }
-        return List.copyOf(lines);
-    }
-
-    private Problem inTerraform(PlannedChange change, boolean isEncryptedByEc2) {
-        String warning =
-                ". WARNING: EC2 encrypted this volume. Set encryptedVolume: true in the cluster"
-                        + " spec first, or the next terraform apply replaces it with a blank one";
-        String cluster = plans.get(0).request().cluster();
-        VolumeName name = new VolumeName(change.member(), change.etcd(), cluster);
-        String address = CommandWords.quoted(name.inTerraform());
-        return Problem.note(
-                ProblemCode.TERRAFORM,
-                change.resource(),
-                "if you use Terraform, import the new "
-                        + change.etcd()
-                        + "/"
-                        + change.member()
-                        + " volume"
-                        + (isEncryptedByEc2 ? warning : ""),
-                "terraform state rm "
-                        + address
-                        + " && terraform import "
-                        + address
-                        + " "
-                        + change.resource());
     }
 
     /** Which members must elect a leader before any other starts. */

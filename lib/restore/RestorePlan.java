@@ -231,7 +231,11 @@ final class RestorePlan {
 
     /** How the plan refers to a volume that may not exist yet. */
     private String target(MemberSource source) {
-        return "new " + request.etcd() + "/" + source.member();
+        return target(request.etcd(), source.member());
+    }
+
+    static String target(String etcd, String member) {
+        return "new " + etcd + "/" + member;
     }
 
     Map<String, NewVolume> newVolumes() {
@@ -252,7 +256,11 @@ final class RestorePlan {
 
     private PlannedChange creation(MemberSource source) {
         return change(
-                Action.CREATE_VOLUME, source, "", Map.of(), newVolumes.spec(source).reportFields());
+                Action.CREATE_VOLUME,
+                source,
+                "",
+                Map.of(),
+                newVolumes.planned(source).reportFields());
     }
 
     /** A change to a new volume, which has no id until it is created. */

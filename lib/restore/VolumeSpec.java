@@ -1,6 +1,5 @@
 package restore;
 
-import cluster.MemberSpec;
 import cluster.OwnTags;
 import cluster.Snapshot;
 import cluster.Volume;
@@ -37,9 +36,15 @@ public record VolumeSpec(
             Optional<String> zone,
             Optional<String> type,
             Optional<Integer> iops,
-            Optional<Integer> throughput) {
+            Optional<Integer> throughput,
+            Optional<String> kmsKey) {
         public static final Wish NONE =
-                new Wish(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+                new Wish(
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty());
 
         /** Why EC2 would reject these settings, regardless of the volume's size. */
         public Optional<String> refusal() {
@@ -67,10 +72,18 @@ public record VolumeSpec(
                 requested.throughput.orElse(throughput));
     }
 
+    /** The settings of a volume that exists. */
+    public static VolumeSpec of(Volume volume) {
+        return create(
+                volume.zone(),
+                VolumeSettings.of(volume),
+                volume.encrypted(),
+                volume.kmsKey(),
+                volume.snapshot());
+    }
+
     /**
-     * Keeps the settings recorded on the snapshot, otherwise those of the old volume. kops rejects
-     * a changed zone, encryption or key, and silently reverts the type, size, IOPS and throughput
-     * (awstasks/ebsvolume.go).
+     * Keeps the settings recorded on the snapshot, otherwise those of the old volume.
      *
      * @param template a volume of the same etcd cluster, for settings that were not recorded
      */
@@ -119,13 +132,16 @@ public record VolumeSpec(
                 .fitted();
     }
 
-    /** kops refuses to update a cluster whose volume is not encrypted as its spec says. */
-    VolumeSpec encryptedAs(MemberSpec member) {
-        String key = member.isEncrypted() ? member.kmsKey() : "";
-        return create(zone, settings(), member.isEncrypted(), key, snapshot);
+    /** An empty key leaves the choice to EC2. */
+    VolumeSpec encryptedWith(String key) {
+        return create(zone, settings(), true, key, snapshot);
     }
 
-    VolumeSettings settings() {
+    VolumeSpec unencrypted() {
+        return create(zone, settings(), false, "", snapshot);
+    }
+
+    public VolumeSettings settings() {
         return new VolumeSettings(sizeGib, type, iops, throughput);
     }
 
@@ -167,7 +183,7 @@ public record VolumeSpec(
     }
 
     /** The settings as they appear in a plan. */
-    Map<String, String> reportFields() {
+    public Map<String, String> reportFields() {
         Map<String, String> reportFields = new LinkedHashMap<>();
         reportFields.put("zone", zone);
         reportFields.put("size_gib", Integer.toString(sizeGib));

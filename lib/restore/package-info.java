@@ -23,11 +23,13 @@
 //SOURCES RollbackGuards.java
 //SOURCES RolledBackData.java
 //SOURCES SpareVolume.java
+//SOURCES SpecComparison.java
 //SOURCES Survivors.java
 //SOURCES TagFixes.java
 //SOURCES TagSwaps.java
 //SOURCES UnrestoredWrites.java
 //SOURCES VolumeAncestry.java
+//SOURCES VolumeEncryption.java
 //SOURCES VolumeGuards.java
 //SOURCES VolumeLabels.java
 //SOURCES VolumeLimits.java

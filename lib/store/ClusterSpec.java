@@ -117,7 +117,7 @@ public record ClusterSpec(
                 member.name(),
                 member.text("instanceGroup").orElse(""),
                 volume,
-                member.text("encryptedVolume").orElse("").equals("true"),
+                member.text("encryptedVolume").map(Boolean::parseBoolean),
                 member.text("kmsKeyId").orElse(""));
     }
 

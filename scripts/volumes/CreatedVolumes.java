@@ -1,58 +1,72 @@
 package scripts.volumes;
 
 import cluster.Facts;
-import cluster.PlannedChange;
+import cluster.MemberSpec;
+import cluster.PlannedChange.Action;
 import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Volume;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+import cluster.VolumeName;
 
 import report.ChangeSection.Change;
 import report.Report;
 
+import restore.Restore;
+import restore.Restore.NewVolume;
+import restore.SpecComparison;
+import restore.VolumeSpec;
+
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
- * Reports new volumes as EC2 created them. With EBS encryption by default, EC2 encrypts a volume
- * that was requested unencrypted. kops then refuses to update the cluster (kops 268927e,
- * awstasks/ebsvolume.go, CheckChanges), and Terraform replaces the volume.
+ * Reports the new volumes as EC2 has created them, or will. That can differ from the plan: EBS may
+ * encrypt by default, a key may be unusable, and an earlier run may have had other options.
  */
-public final class CreatedVolumes {
-    private CreatedVolumes() {}
+record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallback keys, Facts now) {
+    private static final String OTHER_KEY =
+            "To use another key, add --kms-key before the volume is created";
 
-    /** Corrects the report's changes, and returns the volumes that were unexpectedly encrypted. */
-    public static Set<String> report(Report report, Facts now) {
-        Set<String> encrypted = new TreeSet<>();
-        List<Change> changes = new ArrayList<>();
-        for (Change change : report.changes().all()) {
-            Optional<Volume> created = created(change, now);
-            changes.add(created.map(volume -> asCreated(change, volume)).orElse(change));
-            boolean isEncrypted = created.filter(Volume::encrypted).isPresent();
-            if (isEncrypted && "false".equals(change.after().get("encrypted"))) {
-                encrypted.add(change.resource());
-                report.add(warning(change));
-            }
-        }
+    /** Corrects the report's changes, and warns of unwanted encryption settings. */
+    void addToReport() {
+        List<Change> changes = new ArrayList<>(report.changes().all());
+        changes.replaceAll(change -> isCreation(change) ? asCreated(change) : change);
         report.changes().replace(changes);
-        return encrypted;
-    }
-
-    private static Optional<Volume> created(Change change, Facts now) {
-        boolean isCreation = change.action().equals(PlannedChange.Action.CREATE_VOLUME.word());
-        return isCreation ? now.volume(change.resource()) : Optional.empty();
-    }
-
-    private static Change asCreated(Change change, Volume volume) {
-        Map<String, String> after = new TreeMap<>(change.after());
-        after.put("encrypted", Boolean.toString(volume.encrypted()));
-        if (!volume.kmsKey().isEmpty()) {
-            after.put("kms_key", volume.kmsKey());
+        for (Change creation : creations()) {
+            warning(creation).ifPresent(report::add);
         }
+    }
+
+    /** Includes the volumes of an earlier run. */
+    List<Problem> terraformImports() {
+        return creations().stream()
+                .filter(creation -> !creation.resource().isEmpty())
+                .map(creation -> comparison(creation).terraformImport("new"))
+                .toList();
+    }
+
+    private List<Change> creations() {
+        return report.changes().all().stream()
+                .filter(change -> isCreation(change) && change.status() != Change.Status.FAILED)
+                .toList();
+    }
+
+    private static boolean isCreation(Change change) {
+        return change.action().equals(Action.CREATE_VOLUME.word());
+    }
+
+    private NewVolume planned(Change creation) {
+        return restore.newVolume(creation.etcd(), creation.member());
+    }
+
+    private VolumeSpec actual(Change creation) {
+        return now.volume(creation.resource())
+                .map(VolumeSpec::of)
+                .orElseGet(() -> keys.specOf(planned(creation)));
+    }
+
+    private Change asCreated(Change change) {
         return new Change(
                 change.action(),
                 change.resource(),
@@ -60,16 +74,69 @@ public final class CreatedVolumes {
                 change.member(),
                 change.reason(),
                 change.before(),
-                after,
+                actual(change).reportFields(),
                 change.status());
     }
 
-    private static Problem warning(Change change) {
-        String summary =
-                "EC2 encrypted the new volume of %s/%s, although it was requested unencrypted."
-                                .formatted(change.etcd(), change.member())
-                        + " The next terraform apply would replace it with a blank volume, and kops"
-                        + " update would fail.";
-        return Problem.warning(ProblemCode.ENCRYPTION_DIFFERS, change.resource(), summary);
+    private SpecComparison comparison(Change creation) {
+        VolumeName name = new VolumeName(creation.member(), creation.etcd(), cluster);
+        Optional<MemberSpec> spec =
+                now.specOf(creation.etcd(), creation.member()).or(() -> presumedSpec(creation));
+        return new SpecComparison(name, creation.resource(), actual(creation), spec);
+    }
+
+    /**
+     * If EBS has encrypted a volume by default, its unencrypted source shows what the spec says.
+     */
+    private Optional<MemberSpec> presumedSpec(Change creation) {
+        VolumeSpec requested = planned(creation).preferred();
+        if (requested.encrypted() || !actual(creation).encrypted()) {
+            return Optional.empty();
+        }
+        return Optional.of(new MemberSpec(creation.member(), "", requested.settings()));
+    }
+
+    private Optional<Problem> warning(Change creation) {
+        SpecComparison comparison = comparison(creation);
+        Optional<String> unusedKey = unusedKey(creation);
+        Optional<Problem> differs = comparison.encryptionWarning(unusedKey.orElse(""));
+        return differs.or(() -> unusedKey.map(why -> comparison.warning(why, OTHER_KEY)))
+                .or(() -> keyOfCopy(creation, comparison));
+    }
+
+    /** Why the volume lacks its preferred key. */
+    private Optional<String> unusedKey(Change creation) {
+        NewVolume planned = planned(creation);
+        String key = planned.preferred().kmsKey();
+        if (key.isEmpty() || key.equals(actual(creation).kmsKey())) {
+            return Optional.empty();
+        }
+        // EC2 reports an alias or a key id as the key's ARN.
+        boolean isComparable = key.contains(":key/");
+        boolean existedBefore = creation.status() == Change.Status.ALREADY;
+        Optional<String> why =
+                existedBefore && isComparable
+                        ? Optional.of("the volume was created earlier")
+                        : keys.whyNotPreferred(planned);
+        return why.map(reason -> "The KMS key " + key + " is not used, because " + reason + ".");
+    }
+
+    /** A copy has the key that copy-snapshots used, which says nothing about the spec. */
+    private Optional<Problem> keyOfCopy(Change creation, SpecComparison comparison) {
+        NewVolume planned = planned(creation);
+        Optional<Snapshot> snapshot =
+                Optional.ofNullable(now.snapshots().get(planned.spec().snapshot()));
+        boolean isCopy = snapshot.filter(SnapshotRecord::isCopy).isPresent();
+        boolean isKeyChosen = comparison.spec().isPresent() || restore.isKeyNamed();
+        if (!isCopy || isKeyChosen) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                comparison.warning(
+                        "The snapshot is an encrypted copy, and the cluster spec was not read. If the"
+                                + " volume's encryption differs from the spec, kops update fails, and"
+                                + " terraform apply replaces the volume with a blank one.",
+                        "Add --state-store or --kms-key before the volume is created. Afterwards,"
+                                + " edit encryptedVolume and kmsKeyId in the spec to match it"));
     }
 }

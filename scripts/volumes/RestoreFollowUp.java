@@ -22,14 +22,10 @@ import sets.RecoveryPoint;
 import store.StoreContents;
 
 import java.util.List;
-import java.util.Set;
 
 /** What the operator must do before and after a restore, and how to roll it back. */
 record RestoreFollowUp(Context ops, Restore restore, StoreContents stateStore, PlanResult result) {
-    /**
-     * @param encryptedByEc2 the new volumes that were requested unencrypted
-     */
-    void report(List<RecoveryPoint> points, int rate, Set<String> encryptedByEc2) {
+    void report(List<RecoveryPoint> points, int rate, CreatedVolumes created) {
         Report report = ops.report();
         List<PlannedChange> done = result.done();
         if (hasNoUsableVolume() && done.isEmpty()) {
@@ -43,7 +39,7 @@ record RestoreFollowUp(Context ops, Restore restore, StoreContents stateStore, P
             report.add(restore.expectedTime(rate));
         }
         if (!done.isEmpty()) {
-            restore.inTerraform(done, encryptedByEc2).forEach(report::add);
+            created.terraformImports().forEach(report::add);
             remind(ProblemCode.LEADER);
             reportOlderData(points);
             report.next(ops.commands().verify(ops.namedCluster()));

@@ -230,6 +230,7 @@ public final class RestoreRun {
     public PlanResult showOrApply(Restore restore, int rate, Duration timeout) {
         report.count("initialization_at_most_s", restore.loadSeconds(rate));
         Facts known = facts.withTroubles(ops.loader().unusableKeys(restore.keys(), facts, cluster));
+        KeyFallback keys = new KeyFallback(report.region(), known.troubles());
         Proposal proposed = planner.propose(known);
         List<RecoveryPoint> points = RecoveryPoints.of(proposed);
         report.recovery().addPoints(points);
@@ -240,14 +241,18 @@ public final class RestoreRun {
 
         Lookout lookout = new Lookout(ops.session().queries(), known, Set.of());
         Ec2Writer writer = new Ec2Writer(ops.session().connection());
-        VolumeMaker maker = new VolumeMaker(lookout, writer, restore, rate, timeout);
+        VolumeMaker maker =
+                new VolumeMaker(lookout, writer, restore, keys, ops.commands(), rate, timeout);
         PlanResult result =
                 changes.showOrApply(
                         proposal, now -> withRefusalsToApply(planner.propose(now)), lookout, maker);
 
         maker.labelsLeftOut().forEach(report::add);
-        Set<String> encryptedByEc2 = CreatedVolumes.report(report, maker.lastSeen().orElse(known));
-        new RestoreFollowUp(ops, restore, stateStore, result).report(points, rate, encryptedByEc2);
+        Facts now = maker.lastSeen().orElse(known);
+        CreatedVolumes created =
+                new CreatedVolumes(report, cluster, proposal.restore().orElse(restore), keys, now);
+        created.addToReport();
+        new RestoreFollowUp(ops, restore, stateStore, result).report(points, rate, created);
         return result;
     }
 

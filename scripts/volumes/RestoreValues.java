@@ -20,6 +20,15 @@ public final class RestoreValues {
         }
     }
 
+    /** The forms that EC2 accepts (API reference, CreateVolume, KmsKeyId). */
+    public static final class KmsKey extends TextForm {
+        KmsKey() {
+            super(
+                    "arn:aws[a-z-]*:kms:[a-z0-9-]+:\\d{12}:(key|alias)/[\\w/-]+|alias/[\\w/-]+|(mrk-)?[0-9a-f-]{32,36}",
+                    "is not the ARN, id or alias of a KMS key");
+        }
+    }
+
     /** EBS accepts 100 to 300 MiB/s (EC2 API reference, CreateVolume). */
     public static final class Rate implements ITypeConverter<Integer> {
         Rate() {}

@@ -17,7 +17,9 @@ import cluster.Facts;
 import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.Volume;
+import command.CommandLines;
 import restore.Restore;
+import restore.VolumeSpec;
 import cluster.OwnTags;
 import aws.AwsFailure;
 import aws.Retries;
@@ -41,9 +43,13 @@ public final class VolumeMaker implements ChangeMaker {
     private final Lookout lookout;
     private final Ec2Writer writer;
     private final Restore restore;
+    private final KeyFallback keys;
+    private final CommandLines commands;
     private final int rate;
     private final Duration longest;
     private final Map<String, Integer> tokens = new HashMap<>();
+    /** The volumes that were requested with a key that has an alternative. */
+    private final Set<String> withPreferredKey = new HashSet<>();
     private final Set<String> made = new HashSet<>();
     private final Set<String> alive = new HashSet<>();
     private final Map<String, Integer> unseen = new HashMap<>();
@@ -55,10 +61,12 @@ public final class VolumeMaker implements ChangeMaker {
      * @param rate    the speed in MiB/s at which data is loaded; 0 leaves the speed to EC2
      * @param longest how long a volume may be in the making
      */
-    public VolumeMaker(Lookout lookout, Ec2Writer writer, Restore restore, int rate, Duration longest) {
+    VolumeMaker(Lookout lookout, Ec2Writer writer, Restore restore, KeyFallback keys, CommandLines commands, int rate, Duration longest) {
         this.lookout = lookout;
         this.writer = writer;
         this.restore = restore;
+        this.keys = keys;
+        this.commands = commands;
         this.rate = rate;
         this.longest = longest;
     }
@@ -84,20 +92,56 @@ public final class VolumeMaker implements ChangeMaker {
         return new ChangeResult(already ? change.resource() : make(change.target()), already);
     }
 
+    @Override
+    public Optional<Workaround> workaround(PlannedChange change, AwsFailure failure) {
+        if (!failure.code().equals(AwsFailure.NO_VOLUME_CAPACITY)) {
+            return Optional.empty();
+        }
+        return Optional.of(OtherVolumeType.insteadOf(restore.newVolumes().get(change.target()).spec(), commands));
+    }
+
+    /** Requests the volume with its preferred key, and without it if EC2 refuses that. */
+    private String make(String target) {
+        Restore.NewVolume volume = restore.newVolumes().get(target);
+        if (!keys.canFallBack(volume)) {
+            return make(target, volume.spec());
+        }
+        try {
+            String id = make(target, volume.preferred());
+            withPreferredKey.add(id);
+            return id;
+        } catch (AwsFailure failure) {
+            if (failure.isPassing() || failure.isOfCredentials()) {
+                throw failure;
+            }
+            // Only the success of this request shows that the key was the cause.
+            String id = make(target, volume.spec());
+            keys.giveUp(volume, "EC2 refused it with " + failure.code());
+            return id;
+        }
+    }
+
+    /** Each encryption has its own tokens, so that a key that fails does not use up those of the fallback. */
+    private String subject(String target, VolumeSpec spec) {
+        Restore.NewVolume volume = restore.newVolumes().get(target);
+        String subject = volume.tags().get(OwnTags.CLUSTER) + "\n" + target;
+        return spec.equals(volume.spec()) ? subject : subject + "\nkey " + spec.kmsKey();
+    }
+
     /**
      * Asks for a volume and returns its id. A token whose volume failed is of no use for half a day (measured by the EBS CSI
      * driver's authors), so another token is tried. A token is never used again with other parameters.
      */
-    private String make(String target) {
+    private String make(String target, VolumeSpec spec) {
         Restore.NewVolume volume = restore.newVolumes().get(target);
         while (true) {
-            int number = tokens.merge(target, 1, Integer::sum);
-            String token = token(volume.tags().get(OwnTags.CLUSTER) + "\n" + target, number);
+            int number = tokens.merge(subject(target, spec), 1, Integer::sum);
+            String token = token(subject(target, spec), number);
             before = before == null ? lookout.now() : before;
             try {
                 lookout.expectChange();
                 String id = Retries.asked(writer.stop(), () -> labels.send(List.of(target), volume.tags(), volume.doubtfulLabels(),
-                        tags -> writer.createVolume(volume.spec(), rate, tags, token)));
+                        tags -> writer.createVolume(spec, rate, tags, token)));
                 if (number < TOKENS && isRetired(id)) {
                     continue;
                 }
@@ -135,13 +179,23 @@ public final class VolumeMaker implements ChangeMaker {
     public String settled(PlannedChange creation) {
         String target = creation.target();
         String id = creation.resource();
+        Restore.NewVolume volume = restore.newVolumes().get(target);
         while (!isUsable(id)) {
-            if (alive.contains(id) || tokens.getOrDefault(target, 0) >= TOKENS) {
+            if (withPreferredKey.contains(id)) {
+                // A volume can fail for other reasons, and its key cannot be changed afterwards.
+                if (hasNoTokenLeft(target, volume.preferred())) {
+                    keys.giveUp(volume, "EC2 failed to create a volume with it");
+                }
+            } else if (alive.contains(id) || hasNoTokenLeft(target, volume.spec())) {
                 throw AwsFailure.volumeFailed(id, state(lookout.now(), id));
             }
             id = make(target);
         }
         return id;
+    }
+
+    private boolean hasNoTokenLeft(String target, VolumeSpec spec) {
+        return tokens.getOrDefault(subject(target, spec), 0) >= TOKENS;
     }
 
     /** Waits for one volume. False when it is gone or in error. */

@@ -1,4 +1,6 @@
 //SOURCES CreatedVolumes.java
+//SOURCES KeyFallback.java
+//SOURCES OtherVolumeType.java
 //SOURCES RestoreFollowUp.java
 //SOURCES RestorePlanner.java
 //SOURCES RestoreRun.java

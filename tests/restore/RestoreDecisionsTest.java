@@ -96,7 +96,7 @@ public class RestoreDecisionsTest {
                              Function<SnapshotSet, SetProof> proofs) {
         Proposals proposals = new Proposals(facts, cluster, SnapshotSets.of(cluster, snapshots), new Proposals.Options(
                 Optional.empty(), new VolumeSpec.Wish(Optional.ofNullable(asked.values.get("--zone")),
-                        Optional.ofNullable(asked.values.get("--volume-type")), Optional.empty(), Optional.empty()),
+                        Optional.ofNullable(asked.values.get("--volume-type")), Optional.empty(), Optional.empty(), Optional.empty()),
                 asked.overrides(), set -> asked.words.contains("--inspect") ? proofs.apply(set) : SetProof.UNREAD));
         Stage stage = Stage.valueOf(asked.values.getOrDefault("--stage", "quorum").toUpperCase(Locale.ROOT));
         String member = asked.values.get("--member");
@@ -249,8 +249,6 @@ public class RestoreDecisionsTest {
         Run run = new Run(before);
         run.make(restore.plan().changes(), restore.newVolumes());
         List<PlannedChange> changes = restore.plan().changes();
-        assertEquals(made.split(" ").length,
-                restore.inTerraform(changes.stream().map(c -> c.on("vol-" + c.member())).toList()).size());
         assertEquals(changes.stream().map(c -> c.resource().isEmpty() ? c.target() : c.resource()).collect(Collectors.toSet()),
                 restore.plan().end(DecisionsTest.facts(before)).keySet());
         assertEquals(List.of(made.split(" ")), restore.plan().changes().stream().filter(c -> c.action() == Action.TAG

@@ -298,7 +298,7 @@ class BackupStoresTest {
 
     @Test
     void the_spec_names_the_members_of_each_etcd_cluster() {
-        MemberSpec encrypted = new MemberSpec("a", "", VolumeSettings.UNKNOWN, true, "");
+        MemberSpec encrypted = new MemberSpec("a", "", VolumeSettings.UNKNOWN, Optional.of(true), "");
         assertEquals(Map.of("main", List.of(encrypted, member("b", "master-b")), "events", List.of(member("c", ""))),
                 ClusterSpec.parse("""
                 spec:

@@ -23,6 +23,9 @@ import cluster.PlannedChange;
 import practice.Worlds;
 import cluster.Problem;
 import restore.Restore;
+import restore.SpecComparison;
+import restore.VolumeSpec;
+import cluster.VolumeName;
 import sets.DeletedData;
 import inventory.Freshness;
 import sets.SetFindings;
@@ -130,7 +133,14 @@ public final class DecisionsAsText {
         text.problems(restore.startOrder());
         text.problems(restore.givenUp(now));
         text.problems(restore.maybeEmpty());
-        text.problems(restore.inTerraform(List.of()));
+        for (PlannedChange change : restore.plan().changes()) {
+            if (change.action() == PlannedChange.Action.CREATE_VOLUME && !change.resource().isEmpty()) {
+                VolumeName name = new VolumeName(change.member(), change.etcd(), Worlds.CLUSTER);
+                VolumeSpec volume = restore.newVolume(change.etcd(), change.member()).spec();
+                SpecComparison comparison = new SpecComparison(name, change.resource(), volume, Optional.empty());
+                text.problems(List.of(comparison.terraformImport("new")));
+            }
+        }
         text.problems(restore.refusals(Map.of()));
         restore.keys().forEach(key -> text.add("  with a disabled key: "
                 + RestoreDecisionsTest.inShort(List.of(), toAct(restore, Map.of(key, "disabled"), true))));

@@ -75,7 +75,7 @@ public final class Progress {
             isDone = true;
         } catch (Halt failed) {
             String message = label + " failed (" + does + "): " + failed.getMessage();
-            throw new Halt(failed.code(), message, failed.culprit());
+            throw failed.withMessage(message);
         } finally {
             taken.add(new Taken(step, Duration.between(start, stop.clock().instant()), isDone));
         }

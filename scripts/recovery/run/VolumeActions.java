@@ -1,5 +1,6 @@
 package scripts.recovery.run;
 
+import aws.AwsFailure;
 import aws.Connection;
 
 import cluster.Clusters;
@@ -195,11 +196,12 @@ public final class VolumeActions {
             // The report also lists the outage itself, which is not why the step has failed.
             Optional<Problem> ofAws =
                     report.problems().stream().filter(VolumeActions::isAwsError).findFirst();
-            throw new Halt(
-                    ProblemCode.STEP_FAILED,
-                    ofAws.or(report::failure)
-                            .map(Problem::summary)
-                            .orElse(report.outcome().word()));
+            String why =
+                    ofAws.or(report::failure).map(Problem::summary).orElse(report.outcome().word());
+            Optional<String> otherType =
+                    ofAws.filter(problem -> problem.code().equals(AwsFailure.NO_VOLUME_CAPACITY))
+                            .map(problem -> report.next().get(0));
+            throw Halt.stepFailed(why, otherType);
         }
     }
 

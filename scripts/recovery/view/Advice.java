@@ -270,6 +270,7 @@ public record Advice(
                                                         node.machine()
                                                                 .shows(Machine::hasFailedRoot))));
                 suggestRemovingCause();
+                halt.workaround().ifPresent(this::suggestWorkaround);
                 report.next(commands.same(List.of()));
             }
             case NO_SNAPSHOT -> report.next(listing());
@@ -300,6 +301,13 @@ public record Advice(
             }
             default -> report.next(commands.same(List.of()));
         }
+    }
+
+    /** The step ran with a state store that the operator's shell may not name. */
+    private void suggestWorkaround(String command) {
+        Optional<String> url = run.now().stateStore();
+        report.next(command + url.map(it -> CommandWords.option("--state-store", it)).orElse(""));
+        report.next("# Apply its plan. Skip the steps that it then prints, and continue here:");
     }
 
     /** The same wait fails again for as long as its members cannot start. */

@@ -53,6 +53,8 @@ final class Account {
     Set<String> impaired = Set.of();
     Optional<NewSnapshots> newSnapshots = Optional.empty();
     final Set<String> deniedSnapshots = new HashSet<>();
+    /** Each entry is a zone, a space and a volume type. */
+    final Set<String> withoutCapacity = new HashSet<>();
 
     private final Map<Kind, SplittableRandom> ids = new EnumMap<>(Kind.class);
     private final Set<String> made = new TreeSet<>();

@@ -9,7 +9,11 @@ final class Capacity {
     /** Both codes are server errors, status 500 (API reference, "Error codes"), so a client's SDK asks again. */
     static void check(Call call, String code) {
         if (call.meets(Fault.Kind.NO_CAPACITY)) {
-            throw Ec2Error.of(500, code, "There is not enough capacity to fulfill your request.");
+            throw lack(code);
         }
+    }
+
+    static Ec2Error lack(String code) {
+        return Ec2Error.of(500, code, "There is not enough capacity to fulfill your request.");
     }
 }

@@ -174,6 +174,11 @@ public final class Cloud implements AutoCloseable {
         actions.autoScaling.failLaunchesIn(zones);
     }
 
+    /** From now on, the zone has no capacity for new volumes of this type. */
+    public synchronized void exhaust(String zone, String volumeType) {
+        account.withoutCapacity.add(zone + " " + volumeType);
+    }
+
     public synchronized boolean isReplacedIfStopped(World.Instance node) {
         return actions.autoScaling.replacesUnhealthy(AutoScaling.groupOf(node));
     }

@@ -56,8 +56,8 @@ public final class StateStore {
                 .append("\n  etcdClusters:\n");
         for (String etcd : etcds) {
             spec.append("  - backups:\n      backupStore: ").append(backups(cluster, etcd)).append("\n    etcdMembers:\n");
-            members.forEach(member -> spec.append("    - instanceGroup: ").append(groups.apply(member)).append("\n      name: ")
-                    .append(member).append('\n'));
+            members.forEach(member -> spec.append("    - encryptedVolume: true\n      instanceGroup: ")
+                    .append(groups.apply(member)).append("\n      name: ").append(member).append('\n'));
             spec.append("    name: ").append(etcd).append("\n    version: ").append(ETCD_VERSION).append('\n');
             String base = cluster + "/backups/etcd/" + etcd + "/";
             all.add(object(base + "control/etcd-cluster-spec", "{\n  \"memberCount\": " + members.size()

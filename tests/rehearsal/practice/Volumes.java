@@ -68,6 +68,9 @@ final class Volumes {
         Map<String, String> tags = Tags.specified(call, Kind.VOLUME);
         int rate = rate(call, snapshot.isPresent());
         Capacity.check(call, "InsufficientVolumeCapacity");
+        if (account.withoutCapacity.contains(zone + " " + type.word())) {
+            throw Capacity.lack("InsufficientVolumeCapacity");
+        }
         World.Volume volume = new World.Volume(account.newId(Kind.VOLUME), zone, gib, type.word(), iops, throughput,
                 !key.isEmpty(), key, snapshot.map(World.Snapshot::id).orElse(""), "creating", call.now(), tags, "", "");
         add(volume, call, disks -> {

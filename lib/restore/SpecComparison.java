@@ -1,0 +1,111 @@
+package restore;
+
+import cluster.CommandWords;
+import cluster.MemberSpec;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.VolumeName;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Compares a volume with the cluster spec in the settings that cannot be changed in place.
+ *
+ * <p>kops refuses to change a volume's zone, encryption or key (v1.36.2, awstasks/ebsvolume.go,
+ * CheckChanges). Terraform replaces the volume for the same three, and kops writes none of the
+ * other arguments that force a replacement (terraform-provider-aws 03fe14b, ebs_volume.go). EC2
+ * cannot shrink a volume. The zone is that of the member's node, which {@link NodeZones} finds.
+ *
+ * @param id empty if the volume does not exist yet
+ * @param spec empty if the cluster spec was not read
+ */
+public record SpecComparison(
+        VolumeName name, String id, VolumeSpec volume, Optional<MemberSpec> spec) {
+    /**
+     * The changes to encryptedVolume and kmsKeyId after which the spec describes this volume. kops
+     * compares kmsKeyId with the ARN that EC2 reports, so an alias or a bare key id never matches.
+     */
+    private List<String> encryptionEdits() {
+        List<String> edits = new ArrayList<>();
+        if (spec.filter(member -> member.isEncrypted() != volume.encrypted()).isPresent()) {
+            edits.add("set encryptedVolume: " + volume.encrypted());
+        }
+        String key = spec.map(MemberSpec::kmsKey).orElse("");
+        if (!key.isEmpty() && !key.equals(volume.kmsKey())) {
+            boolean hasKey = !volume.kmsKey().isEmpty();
+            edits.add(hasKey ? "set kmsKeyId: " + volume.kmsKey() : "remove kmsKeyId");
+        }
+        return edits;
+    }
+
+    /** Present if the volume is larger than the spec says. */
+    private Optional<String> sizeEdit() {
+        return spec.filter(member -> member.sizeGib() < volume.sizeGib())
+                .map(member -> "set volumeSize: " + volume.sizeGib());
+    }
+
+    /**
+     * The warning for a volume whose encryption differs from the spec.
+     *
+     * @param cause a sentence, or empty
+     */
+    public Optional<Problem> encryptionWarning(String cause) {
+        if (encryptionEdits().isEmpty()) {
+            return Optional.empty();
+        }
+        String summary =
+                "The volume's encryption differs from the cluster spec. kops update would fail, and"
+                        + " terraform apply would replace the volume with a blank one. "
+                        + cause;
+        String hint =
+                "Before the next kops update or terraform apply, "
+                        + String.join(" and ", encryptionEdits())
+                        + " for this member in the cluster spec";
+        return Optional.of(warning(summary.strip(), hint));
+    }
+
+    /** A warning about this volume's encryption. Screens merge equal ones of several members. */
+    public Problem warning(String summary, String hint) {
+        String who = name.etcd() + "/" + name.member();
+        return Problem.warning(
+                ProblemCode.ENCRYPTION_DIFFERS,
+                id.isEmpty() ? who : id,
+                who + " of " + name.cluster() + ": " + summary,
+                hint);
+    }
+
+    /**
+     * The commands that import the volume into Terraform. The note repeats the edits of the spec,
+     * because a short screen may omit their warnings.
+     *
+     * @param age "new" or "old"
+     */
+    public Problem terraformImport(String age) {
+        String summary =
+                "if you use Terraform, import the %s %s/%s volume"
+                        .formatted(age, name.etcd(), name.member());
+        String address = CommandWords.quoted(name.inTerraform());
+        String commands = "terraform state rm %1$s && terraform import %1$s %2$s";
+        return Problem.note(
+                ProblemCode.TERRAFORM, id, summary + caution(), commands.formatted(address, id));
+    }
+
+    private String caution() {
+        if (spec.isEmpty()) {
+            return ". Do not apply a plan that replaces it";
+        }
+        List<String> edits = encryptionEdits();
+        String otherwise = edits.isEmpty() ? "fails" : "replaces the volume with a blank one";
+        sizeEdit().ifPresent(edits::add);
+        if (edits.isEmpty()) {
+            return "";
+        }
+        return ". WARNING: first "
+                + String.join(" and ", edits)
+                + " for this member in the cluster spec, and regenerate the configuration."
+                + " Otherwise the next terraform apply "
+                + otherwise;
+    }
+}

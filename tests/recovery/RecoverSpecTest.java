@@ -1,0 +1,79 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+import support.RestoreFixture;
+import support.Specs;
+
+import java.util.stream.Stream;
+
+/** The volumes that recover creates follow the cluster spec, or its follow-up says why not. */
+@Tag("ci")
+class RecoverSpecTest extends RebuildFixture {
+    private static final String KEY = Specs.otherKey(Worlds.REGION);
+
+    /** From snapshots, from a survivor, and one empty volume. */
+    static Stream<World> outages() {
+        return Stream.of(LOST, SURVIVOR, HEALTHY.without(main("c")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("outages")
+    void new_volumes_get_the_key_of_the_spec(World outage) {
+        start(Specs.withKey(outage, KEY));
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        Specs.mustMatch(Worlds.REGION, KEY, account.made());
+        assertFalse(ran.warnings().contains("ENCRYPTION_DIFFERS"), ran.shown());
+        assertNoKeyLost("main");
+    }
+
+    @ParameterizedTest
+    @MethodSource("outages")
+    void an_unusable_key_leaves_an_edit_before_the_import(World outage) {
+        start(Specs.withKey(outage, KEY), RestoreFixture.quick().keyState(KEY, "Disabled"));
+        Harness.Ran ran = recover(RestoreFixture.with(confirming(), "-o", "table"));
+        assertEquals(0, ran.code(), ran.shown());
+        String screen = ran.out().replaceAll("\\s+", " ");
+        int edit = screen.indexOf("set kmsKeyId: " + Worlds.kmsKey(Worlds.REGION));
+        assertTrue(edit >= 0 && edit < screen.indexOf("terraform state rm"), ran.shown());
+        assertNoKeyLost("main");
+    }
+
+    @Test
+    void without_any_volume_an_unusable_key_gives_way_to_the_default_key() {
+        World world = withFullSpec(Specs.withKey(NO_VOLUME, KEY), "");
+        start(world, RestoreFixture.quick().keyState(KEY, "PendingDeletion"));
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertTrue(ran.warnings().contains("ENCRYPTION_DIFFERS"), ran.shown());
+        assertTrue(account.made().stream().allMatch(World.Volume::encrypted));
+        assertRestored();
+    }
+
+    @ParameterizedTest
+    @MethodSource("outages")
+    void without_capacity_the_next_commands_continue_with_another_type(World outage) {
+        start(Specs.withKey(outage, KEY));
+        account.cloud().exhaust(Worlds.REGION + "c", "gp3");
+        Harness.Ran failed = recover(confirming()).mustEnd("partial", 21);
+        assertTrue(failed.next().get(0).contains("--volume-type gp2"), failed.shown());
+        Harness.Ran plan =
+                harness().paste(failed.next().get(0).replace("=", " ")).mustEnd("planned", 0);
+        harness().paste(plan.next().get(0)).mustEnd("done", 0);
+        recover(confirming()).mustEnd("done", 0);
+        assertTrue(account.made().stream().anyMatch(volume -> volume.type().equals("gp2")));
+        assertEquals(account.membersMade().size(), account.made().size());
+        Specs.mustMatch(Worlds.REGION, KEY, account.made());
+        assertNoKeyLost("main");
+    }
+}
