@@ -106,11 +106,6 @@ public final class AwsFailure extends RuntimeException {
                 "EC2 accepted the call but did not snapshot the volume", null);
     }
 
-    /** What EC2 would answer to a further snapshot. */
-    public static AwsFailure tooManyPending(String doing, int pending) {
-        return new AwsFailure(Kind.THROTTLED, doing, TOO_MANY, "the region has " + pending + " pending snapshots", null);
-    }
-
     /** A write that cannot be read back. */
     public static AwsFailure notSeen(String doing) {
         return new AwsFailure(Kind.REJECTED, doing, ProblemCode.NOT_READ_BACK.word(),

@@ -520,15 +520,6 @@ public final class Ec2Queries implements ClusterSearch {
         return inBatches(ids, batch -> described("describing the snapshots of volumes", filter("volume-id", batch)));
     }
 
-    /**
-     * How many snapshots of the account are not completed yet, whoever took them. The count is not worth a long search, because a
-     * snapshot that EC2 refuses is tried again.
-     */
-    int pendingSnapshots() {
-        return described("counting pending snapshots in " + region, upTo(FEW_PAGES),
-                filter("status", List.of("pending"))).size();
-    }
-
     /** Every snapshot of ours that was taken, with our record, of a cluster's etcd volumes; as of the search, if there was one. */
     @Override
     public List<Snapshot> snapshotsOfCluster(String cluster) {

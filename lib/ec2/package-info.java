@@ -1,4 +1,3 @@
-//SOURCES Admission.java
 //SOURCES ClusterSearch.java
 //SOURCES Ec2Queries.java
 //SOURCES Ec2Writer.java

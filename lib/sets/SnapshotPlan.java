@@ -33,8 +33,6 @@ import cluster.Clusters;
  */
 public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Map<Source, Snapshot> standing, List<Source> leftOut,
                            Map<Source, Snapshot> former) {
-    /** EBS quotas, "Pending snapshots per account" (L-94D7AB7D): in a region, and not adjustable. */
-    public static final int MOST_PENDING = 100;
     public static final SnapshotPlan NOTHING = new SnapshotPlan(List.of(), List.of(), Map.of(), List.of(), Map.of());
     /** EC2 takes no more exclusions in one CreateSnapshots (API reference, InstanceSpecification). */
     private static final int MOST_EXCLUSIONS = 40;
@@ -124,11 +122,6 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
     /** Whether the cluster's volumes have changed since the set was taken, so that only its own tags describe it. */
     public boolean isOfOtherVolumes() {
         return !leftOut.isEmpty() || !former.isEmpty();
-    }
-
-    /** Whether EC2 takes all these snapshots now. A cluster with more volumes than that must not wait for ever. */
-    public boolean fits(int pending) {
-        return pending == 0 || pending + calls.stream().mapToInt(c -> c.sources().size()).sum() <= MOST_PENDING;
     }
 
     /**

@@ -14,7 +14,6 @@ import cluster.Verdict;
 
 import command.Context;
 
-import ec2.Admission;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
@@ -39,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -51,6 +51,7 @@ final class ClusterSnapshots {
     private final String cluster;
     private final Consumer<SnapshotStep> log;
     private final SnapshotTaker taker;
+    private final AtomicBoolean hasWaited = new AtomicBoolean();
     private List<EtcdCluster> statuses;
     private List<Source> sources;
     private SnapshotPlan plan;
@@ -68,10 +69,9 @@ final class ClusterSnapshots {
         this.log = log;
         report = ops.report();
         queries = ops.session().queries();
-        taker = new SnapshotTaker(queries, writer, this::isLate, request.set(), cluster, log);
+        taker = new SnapshotTaker(queries, writer, this::waitsForRoom, request.set(), cluster, log);
     }
 
-    /** Starts all snapshots or none, so that a run that is killed leaves whole sets. */
     void start(Clusters index, List<EtcdCluster> etcds) {
         statuses = etcds;
         sources = SnapshotPlan.sources(index, etcds);
@@ -91,13 +91,10 @@ final class ClusterSnapshots {
         sources = revealed;
     }
 
-    /** Waits while the region has too many pending snapshots. */
     private SnapshotPlan plan(
             Clusters index, List<EtcdCluster> etcds, Supplier<List<Snapshot>> existing) {
-        Supplier<SnapshotPlan> planner = () -> SnapshotPlan.of(index, etcds, existing.get());
-        Admission admission = new Admission(queries, this::isLate, ops::say);
         try {
-            return request.isDryRun() ? planner.get() : admission.await(cluster, planner);
+            return SnapshotPlan.of(index, etcds, existing.get());
         } catch (AwsFailure failure) {
             for (Source source : SnapshotPlan.sources(index, etcds)) {
                 log.accept(SnapshotStep.failed(source, failure));
@@ -126,8 +123,15 @@ final class ClusterSnapshots {
         return taken;
     }
 
-    private boolean isLate() {
-        return !ops.now().isBefore(report.startedAt().plus(request.timeout()));
+    /** Whether to try again after this refusal. Several calls may ask at once. */
+    private boolean waitsForRoom(AwsFailure refusal) {
+        boolean hasTime = ops.now().isBefore(report.startedAt().plus(request.timeout()));
+        if (hasTime && !hasWaited.getAndSet(true)) {
+            ops.say(
+                    "Still waiting to snapshot %s: EC2 has too many pending snapshots (%s)"
+                            .formatted(cluster, refusal.code()));
+        }
+        return hasTime;
     }
 
     /**

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import cluster.Plural;
@@ -31,7 +31,6 @@ import sets.SnapshotTags;
 import aws.AwsFailure;
 import aws.Connection;
 import aws.Retries;
-import ec2.Admission;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 import ec2.LabelFallback;
@@ -45,11 +44,12 @@ import ec2.LabelFallback;
 public final class SnapshotTaker {
     /** How often and how long to look for snapshots that a lost reply may have left: EC2 shows new ones with a delay. */
     private static final List<Duration> LOOKS = Retries.seconds(0, 1, 2, 3);
+    private static final Duration UNTIL_ROOM = Duration.ofSeconds(2);
 
     private final Ec2Queries queries;
     private final Ec2Writer writer;
     private final SnapshotWatch watch;
-    private final BooleanSupplier isLate;
+    private final Predicate<AwsFailure> waitsForRoom;
     private final String set;
     private final String cluster;
     private final Consumer<SnapshotStep> log;
@@ -58,15 +58,15 @@ public final class SnapshotTaker {
     private final List<Snapshot> strays = Collections.synchronizedList(new ArrayList<>());
 
     /**
-     * @param isLate whether to wait no longer while the region has too many pending snapshots
-     * @param log    is told of each step when its end is known, in the calling thread
+     * @param waitsForRoom whether to try again after EC2 has refused a snapshot because too many are pending
+     * @param log          is told of each step when its end is known, in the calling thread
      */
-    public SnapshotTaker(Ec2Queries queries, Ec2Writer writer, BooleanSupplier isLate, String set, String cluster,
+    public SnapshotTaker(Ec2Queries queries, Ec2Writer writer, Predicate<AwsFailure> waitsForRoom, String set, String cluster,
                          Consumer<SnapshotStep> log) {
         this.queries = queries;
         this.writer = writer;
         this.watch = new SnapshotWatch(queries);
-        this.isLate = isLate;
+        this.waitsForRoom = waitsForRoom;
         this.set = set;
         this.cluster = cluster;
         this.log = log;
@@ -196,7 +196,7 @@ public final class SnapshotTaker {
                 return Optional.empty(); // Only that volume must wait.
             }
             if (failure.isTooManyPending()) {
-                return isLate.getAsBoolean() ? Optional.empty() : Optional.of(Admission.PAUSE);
+                return waitsForRoom.test(failure) ? Optional.of(UNTIL_ROOM) : Optional.empty();
             }
             return Retries.Step.super.pause(failure, failures++);
         }

@@ -328,11 +328,10 @@ class TagsAndSetsTablesTest {
     }
 
     @Test
-    void a_region_takes_a_hundred_pending_snapshots() {
+    void a_set_without_snapshots_still_lists_each_etcd_cluster() {
         Facts facts = DecisionsTest.facts(Worlds.named("three-masters"));
         SnapshotPlan six = SnapshotPlan.of(new Clusters(facts), QuorumJudgement.judge(facts, Worlds.CLUSTER, Optional.empty(),
                 Set.of()), List.of());
-        assertTrue(six.fits(0) && six.fits(94) && !six.fits(95));
         assertEquals(List.of("main", "events"), SnapshotSet.of("s1", QuorumJudgement.judge(facts, Worlds.CLUSTER,
                 Optional.empty(), Set.of()), six.standing()).stream().map(SnapshotSet::etcd).toList());
         assertEquals("gone", snapshot(Map.of()).inState("gone").state());
