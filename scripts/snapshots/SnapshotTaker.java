@@ -116,6 +116,7 @@ public final class SnapshotTaker {
         private boolean mayBeOurs;
         private int failures;
         private boolean isRefused;
+        private boolean isAccepted;
 
         private Optional<AwsFailure> failure = Optional.empty();
 
@@ -127,7 +128,7 @@ public final class SnapshotTaker {
             if (!writer.stop().isAsked()) {
                 try {
                     Retries.make(writer.stop(), this);
-                    failure = Optional.of(AwsFailure.notMade("snapshotting " + String.join(" and ", call.volumes())));
+                    isAccepted = true;
                 } catch (AwsFailure why) {
                     failure = Optional.of(why);
                     isRefused = why.mayBeAboutOneVolume() && hasMadeNothing();
@@ -145,7 +146,8 @@ public final class SnapshotTaker {
         private SnapshotStep step(Source source, Snapshot snapshot) {
             String volume = source.volume().id();
             if (snapshot == null) {
-                return new SnapshotStep("create_snapshot", source, volume, Map.of(), failure);
+                return isAccepted ? SnapshotStep.failed(source, AwsFailure.notMade("snapshotting " + volume))
+                        : new SnapshotStep("create_snapshot", source, volume, Map.of(), failure);
             }
             if (ofOthers.contains(volume)) {
                 return SnapshotStep.already(source, snapshot);

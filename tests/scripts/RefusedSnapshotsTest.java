@@ -13,8 +13,10 @@ import practice.Worlds;
 
 import support.Harness;
 import support.RestoreFixture;
+import support.RestoreProxy;
 import support.TruthTable;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
@@ -62,6 +64,24 @@ class RefusedSnapshotsTest {
 
             assertOnlyMainIsSaved(cloud, ran);
             assertTrue(inSet(cloud).get(0).startAt().isBefore(begun.plusSeconds(90)));
+        }
+    }
+
+    @Test
+    void a_failure_names_only_the_volume_that_EC2_left_out() throws IOException {
+        try (Cloud cloud = Cloud.start(SINGLE, RestoreFixture.quick());
+                RestoreProxy proxy = new RestoreProxy(cloud.endpoint(), call -> {})) {
+            proxy.edit(
+                    reply ->
+                            reply.contains("<CreateSnapshotsResponse")
+                                    ? reply.replace(EVENTS, "vol-0123456789abcdef0")
+                                    : reply);
+
+            Harness.Ran ran = Harness.in(cloud).through(proxy.endpoint()).snapshotAll();
+
+            ran.mustEnd("partial", 21);
+            assertTrue(ran.err().contains("Snapshotted " + MAIN), ran.err());
+            assertTrue(ran.err().contains("Failed snapshotting " + EVENTS + ": "), ran.err());
         }
     }
 
