@@ -285,12 +285,16 @@ public abstract class ReportingCommand {
         Optional<String> unread = console.outFailure(forPeople && written);
         if (unread.isPresent()) {
             boolean kept = written && file.filter(OutputFile::keepsText).isPresent();
-            console.error("cannot write the report to stdout: " + unread.get() + (kept ? "; it was saved to " + file.get() : ""),
+            console.error("cannot write the report to stdout: " + unread.get() + (kept ? "; it was saved to " + file.get() : "")
+                    + (outcome == Outcome.DONE ? "; all changes were made" : ""),
                     kept ? "cat " + CommandWords.quoted(file.get().toString()) : lookAgain());
         }
         Optional<OutputFile> page = pageFile();
         written &= unread.isEmpty() & (page.isEmpty() || write(page.get(), "the HTML report", page(report)));
-        return written || outcome.exitCode() != 0 ? outcome : Outcome.UNKNOWN;
+        if (written || outcome.exitCode() != 0) {
+            return outcome;
+        }
+        return outcome == Outcome.DONE ? Outcome.PARTIAL : Outcome.UNKNOWN; // Exit 22 would say that nothing has changed.
     }
 
     private void show(boolean forPeople, String json) {
