@@ -168,7 +168,7 @@ public final class AwsSettings {
             }
         }
         for (String name : ENDPOINTS_OF_OTHERS) {
-            if (env.containsKey(name)) {
+            if (env.containsKey(name) && !Endpoints.isCleared(env, name)) {
                 Endpoints.url(Kind.BAD_VARIABLE, name, env.get(name));
             }
         }

@@ -263,7 +263,7 @@ public final class Connection {
                     .overrideConfiguration(c -> more.accept(c.defaultProfileFile(endpoints.files())
                             .defaultProfileName(endpoints.profile())
                             .addExecutionInterceptor(calls).addExecutionInterceptor(transport.log()))).build();
-            return process.isEmpty() ? made.get() : process.get().during(made);
+            return process.isEmpty() ? made.get() : process.get().during(List.of(variable), made);
         });
     }
 

@@ -19,6 +19,7 @@ import software.amazon.awssdk.regions.ServiceMetadata;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -53,11 +54,20 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
             return option;
         }
         for (String name : List.of(variable, OF_ALL)) {
-            if (env.containsKey(name)) {
+            if (env.containsKey(name) && !isCleared(env, name)) {
                 return Optional.of(url(Kind.BAD_ENDPOINT, name, env.get(name)));
             }
         }
         return ofProfile(variable);
+    }
+
+    /**
+     * Whether a service's variable is empty, which the AWS CLI reads as unset (botocore,
+     * ConfiguredEndpointProvider). An empty AWS_ENDPOINT_URL is refused instead, because it is what
+     * a rehearsal gets from a simulator that did not start.
+     */
+    static boolean isCleared(Map<String, String> env, String variable) {
+        return !variable.equals(OF_ALL) && "".equals(env.get(variable));
     }
 
     /** Whether neither environment nor profile may name an endpoint. */
@@ -147,6 +157,8 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
     static final class ProcessSettings {
         private static final Object PROCESS = new Object();
         private static final String NOWHERE = "/dev/null";
+        private static final String IGNORES =
+                SdkSystemSetting.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS.property();
 
         /** The services that the SDK itself asks for credentials. */
         private static final Map<String, String> ENDPOINTS =
@@ -166,17 +178,17 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
                 new HashMap<>(
                         Map.of("aws.configFile", NOWHERE, "aws.sharedCredentialsFile", NOWHERE));
 
+        private final Endpoints endpoints;
         private volatile boolean hasCredentials;
 
         ProcessSettings(Endpoints endpoints) {
+            this.endpoints = endpoints;
             ENDPOINTS.forEach(
                     (property, variable) ->
                             endpoints
                                     .of(variable)
                                     .ifPresent(url -> properties.put(property, url.toString())));
-            properties.put(
-                    SdkSystemSetting.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS.property(),
-                    String.valueOf(endpoints.areIgnored()));
+            properties.put(IGNORES, String.valueOf(endpoints.areIgnored()));
             Map<String, String> said = endpoints.said().map(Profile::properties).orElse(Map.of());
             KINDS.forEach(
                     (setting, name) -> {
@@ -194,15 +206,23 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
             if (hasCredentials) {
                 return sdk.resolveCredentials();
             }
-            AwsCredentials credentials = during(sdk::resolveCredentials);
+            AwsCredentials credentials = during(ENDPOINTS.values(), sdk::resolveCredentials);
             hasCredentials = true;
             return credentials;
         }
 
-        <T> T during(Supplier<T> made) {
+        /**
+         * @param variables name the endpoints of the clients that are made
+         */
+        <T> T during(Collection<String> variables, Supplier<T> made) {
+            Map<String, String> settings = new HashMap<>(properties);
+            boolean isAnyCleared = variables.stream().anyMatch(it -> isCleared(endpoints.env, it));
+            if (isAnyCleared && variables.stream().allMatch(it -> endpoints.of(it).isEmpty())) {
+                settings.put(IGNORES, "true"); // The SDK would take the empty value for a URL.
+            }
             synchronized (PROCESS) {
                 Map<String, String> before = new HashMap<>();
-                properties.forEach(
+                settings.forEach(
                         (name, value) -> before.put(name, System.setProperty(name, value)));
                 try {
                     return made.get();

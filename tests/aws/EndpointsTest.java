@@ -192,6 +192,8 @@ class EndpointsTest {
             mixed | AWS_ENDPOINT_URL=http://B                             | ''             | ec2 kms s3 ebs | ''
             mixed | AWS_ENDPOINT_URL_S3=http://A                          | ec2 kms s3     | ebs            | ''
             prod  | AWS_ENDPOINT_URL=http://A AWS_ENDPOINT_URL_KMS=http://B | ec2 s3 ebs   | kms            | ''
+            prod  | AWS_ENDPOINT_URL=http://A AWS_ENDPOINT_URL_EC2=       | ec2 kms s3 ebs | ''             | ''
+            local | AWS_ENDPOINT_URL_KMS= AWS_ENDPOINT_URL_STS=           | ''             | ec2 kms s3 ebs | ''
             local | AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true AWS_ENDPOINT_URL=http://A | '' | ''            | ec2 kms s3 ebs
             aws   | AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false             | ec2 kms s3 ebs | ''             | ''
             ''    | AWS_PROFILE=local                                     | ''             | ec2 kms s3 ebs | ''
@@ -204,7 +206,7 @@ class EndpointsTest {
             String profile, String env, String atA, String atB, String atAws) throws IOException {
         config(PROFILES + SERVICES);
         Map<String, String> more = new HashMap<>();
-        services(env).forEach(pair -> more.put(pair.split("=")[0], pair.split("=")[1]));
+        services(env).forEach(pair -> more.put(pair.split("=")[0], pair.split("=", 2)[1]));
         askAll(open(Optional.of(profile).filter(p -> !p.isEmpty()), more));
         assertEquals(
                 List.of(services(atA), services(atB), services(atAws)),
