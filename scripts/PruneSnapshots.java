@@ -70,6 +70,7 @@ import change.ProposedPlan;
 import scripts.retention.Retention;
 import inventory.Copies;
 import inventory.Protection;
+import sets.SnapshotSets;
 import store.BackupStores;
 import cluster.Clusters;
 
@@ -244,6 +245,7 @@ public final class PruneSnapshots extends ReportingCommand {
         ProposedPlan proposal = new ProposedPlan(facts, cluster, plan, first.refusals(), List.of());
         PlanResult result = new PlanRunner(ops, planOptions, this::expectsVolumes).showOrApply(proposal, lookout, guard, pruner);
         explain(first);
+        offerLongerMaxAge(first);
         return result.outcomeOrThrow();
     }
 
@@ -333,6 +335,20 @@ public final class PruneSnapshots extends ReportingCommand {
             ops.report().add(new Problem(ProblemCode.GONE_FOR_GOOD.word(), Problem.Severity.NOTE, "",
                     ProblemCode.GONE_FOR_GOOD.sentence(), ProblemCode.GONE_FOR_GOOD.remedy()));
         }
+    }
+
+    /** At the region's quota, no new set can end this refusal until something is deleted. */
+    private void offerLongerMaxAge(Retention retention) {
+        boolean isOnlyStale = !retention.refusals().isEmpty() && retention.refusals().stream().allMatch(p -> p.is(ProblemCode.STALE_SET));
+        if (!isOnlyStale || retention.deleted().isEmpty()) {
+            return;
+        }
+        List<Snapshot> snapshots = retention.sets().values().stream().flatMap(List::stream).toList();
+        List<String> maxAge = SnapshotSets.maxAgeAllowing(SnapshotSets.of(ops.namedCluster(), snapshots), ops.now());
+        String command = ops.commands().without("--yes", "--plan", "--max-age") + " " + CommandWords.quoted(maxAge);
+        ops.report().add(Problem.note(ProblemCode.STALE_SET, "",
+                "If new snapshots fail with " + AwsFailure.SNAPSHOT_QUOTA + ", pruning can make room. It deletes older backups although "
+                        + "there is no recent one.", "Only in that case, review this plan: " + command));
     }
 
     @Override

@@ -43,6 +43,8 @@ public final class AwsFailure extends RuntimeException {
     private static final String TOO_MANY = "PendingSnapshotLimitExceeded";
     /** EC2 allows five pending snapshots of a volume (EC2 API reference, "Error codes"; EBS quotas in the General Reference). */
     private static final String TOO_MANY_OF_VOLUME = "ConcurrentSnapshotLimitExceeded";
+    /** The region has all the snapshots that it may have (EC2 API reference, "Error codes"; EBS quota L-309BACF6). */
+    public static final String SNAPSHOT_QUOTA = "SnapshotLimitExceeded";
 
     /** An availability zone has no capacity for a volume of this type (EC2 API reference, "Error codes"). */
     public static final String NO_VOLUME_CAPACITY = "InsufficientVolumeCapacity";
@@ -190,6 +192,9 @@ public final class AwsFailure extends RuntimeException {
         if (EXPIRIES.contains(code) && clock.isEmpty() && permanent.isEmpty()) {
             return new AwsFailure(Kind.EXPIRED, doing, code, shown + " (your AWS credentials have expired; renew them first)", reply);
         }
+        if (code.equals(SNAPSHOT_QUOTA)) {
+            advice = " (first raise the EBS quota \"Snapshots per Region\", or delete snapshots that are not of etcd)";
+        }
         return new AwsFailure(kind, doing, code, shown + (clock.isEmpty() ? advice : clock), reply, permanent.filter(any -> clock.isEmpty()));
     }
 
@@ -305,6 +310,11 @@ public final class AwsFailure extends RuntimeException {
     /** Whether the region or the volume has as many pending snapshots as EC2 allows. This lasts as long as snapshots do. */
     public boolean isTooManyPending() {
         return code.equals(TOO_MANY) || isTooManyPendingOfVolume();
+    }
+
+    /** Whether the region is at its quota of snapshots. Unlike a limit on pending ones, this does not pass. */
+    public boolean isOfSnapshotQuota() {
+        return code.equals(SNAPSHOT_QUOTA);
     }
 
     public boolean isTooManyPendingOfVolume() {

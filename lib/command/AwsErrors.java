@@ -62,13 +62,22 @@ public record AwsErrors(
                     case EXPIRED, GARBLED, THROTTLED, SERVER, REJECTED -> again;
                 };
         String what = failure.getMessage() + withoutAws(failure);
-        String advice = failure.permanent().map(this::investigate).orElse(tryCommand);
+        String advice = beforeRetry(failure).orElse(tryCommand);
         return new Foreseen(Outcome.UNKNOWN, failure.code(), what, advice);
     }
 
     /** After a permanent refusal, the next step is to look into it, before anything is repeated. */
     public void adviseOn(Optional<AwsFailure> failure) {
-        failure.flatMap(AwsFailure::permanent).map(this::investigate).ifPresent(report::next);
+        failure.flatMap(this::beforeRetry).ifPresent(report::next);
+    }
+
+    private Optional<String> beforeRetry(AwsFailure failure) {
+        if (failure.isOfSnapshotQuota()) {
+            String page = "runbooks/scheduled-backups.md";
+            return Optional.of(
+                    Launcher.readLine(page, "The snapshot quota is reached", invocation.env()));
+        }
+        return failure.permanent().map(this::investigate);
     }
 
     /** A read-only command that shows the rule, or whom it concerns, or who owns it. */

@@ -1,5 +1,6 @@
 package sets;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +45,12 @@ public final class SnapshotSets {
         List<SnapshotSet> sets = new ArrayList<>();
         groups.forEach((key, of) -> sets.add(set(cluster, key.get(0), key.get(1), of)));
         return newestFirst(sets);
+    }
+
+    /** The option with which none of these sets is too old, with a day to spare for reading the plan. */
+    public static List<String> maxAgeAllowing(List<SnapshotSet> sets, Instant now) {
+        Instant oldest = sets.stream().flatMap(set -> set.oldestStartAt().stream()).min(Comparator.naturalOrder()).orElse(now);
+        return List.of("--max-age", (Duration.between(oldest, now).toDays() + 2) + "d");
     }
 
     /** By the newest moment in all etcd clusters of a set, so that these stay together in the list. */

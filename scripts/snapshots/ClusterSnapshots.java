@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -51,6 +52,7 @@ final class ClusterSnapshots {
     private final String cluster;
     private final Consumer<SnapshotStep> log;
     private final SnapshotTaker taker;
+    private final Map<String, AwsFailure> failures = new TreeMap<>();
     private final AtomicBoolean hasWaited = new AtomicBoolean();
     private List<EtcdCluster> statuses;
     private List<Source> sources;
@@ -66,10 +68,21 @@ final class ClusterSnapshots {
         this.ops = ops;
         this.request = request;
         this.cluster = cluster;
-        this.log = log;
+        this.log = log.andThen(this::remember);
         report = ops.report();
         queries = ops.session().queries();
-        taker = new SnapshotTaker(queries, writer, this::waitsForRoom, request.set(), cluster, log);
+        taker = new SnapshotTaker(queries, writer, this::waitsForRoom, request.set(), cluster, this.log);
+    }
+
+    private void remember(SnapshotStep step) {
+        if (step.action().equals("create_snapshot")) {
+            step.failure().ifPresent(failure -> failures.put(step.resource(), failure));
+        }
+    }
+
+    /** What the operator can do about the snapshots that EC2 did not start. */
+    MissingSnapshots missing() {
+        return new MissingSnapshots(ops, cluster, statuses, failures);
     }
 
     void start(Clusters index, List<EtcdCluster> etcds) {

@@ -230,6 +230,7 @@ public final class SnapshotRun {
      * @throws Foreseen if nothing was snapshotted, or the credentials have stopped working
      */
     public Outcome outcome() {
+        offerAlternatives();
         if (!hasChangedAws && firstFailure.isPresent()) {
             throw ops.awsErrors().explain(firstFailure.get());
         }
@@ -254,6 +255,13 @@ public final class SnapshotRun {
             return Outcome.DEGRADED;
         }
         return hasChangedAws ? Outcome.DONE : Outcome.UNCHANGED;
+    }
+
+    private void offerAlternatives() {
+        List<MissingSnapshots> missing =
+                started.values().stream().map(ClusterSnapshots::missing).toList();
+        // All clusters share the quota, so one offer is enough.
+        missing.stream().flatMap(each -> each.pruning().stream()).findFirst().ifPresent(report::add);
     }
 
     private Foreseen refuseOldSet() {

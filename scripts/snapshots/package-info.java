@@ -1,4 +1,5 @@
 //SOURCES ClusterSnapshots.java
+//SOURCES MissingSnapshots.java
 //SOURCES SnapshotRun.java
 //SOURCES SnapshotTaker.java
 

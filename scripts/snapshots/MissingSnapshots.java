@@ -1,0 +1,71 @@
+package scripts.snapshots;
+
+import aws.AwsFailure;
+
+import cluster.EtcdCluster;
+import cluster.Problem;
+import cluster.Verdict;
+
+import command.Context;
+
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Offers a way on if repeating snapshot-all may never help. Each way has a cost, so it is a hint
+ * that names the cost, and not a next command.
+ *
+ * @param failures why EC2 did not start a snapshot, by volume
+ */
+record MissingSnapshots(
+        Context ops, String cluster, List<EtcdCluster> etcds, Map<String, AwsFailure> failures) {
+    /** The team's own policy is unknown, so this one only thins out the sets. */
+    private static final List<String> THINNING =
+            List.of("--keep-hourly=24", "--keep-daily=30", "--keep-weekly=52", "--keep-monthly=120");
+
+    /** Empty unless the region is at its quota, and prune-snapshots would accept the cluster. */
+    Optional<Problem> pruning() {
+        boolean isAtQuota = failures.values().stream().anyMatch(AwsFailure::isOfSnapshotQuota);
+        if (!isAtQuota || etcds.stream().anyMatch(MissingSnapshots::mayNeedAnySet)) {
+            return Optional.empty();
+        }
+        List<SnapshotSet> sets = restorableSets();
+        if (sets.isEmpty()) {
+            return Optional.empty();
+        }
+        String command =
+                ops.commands()
+                        .of(
+                                List.of("prune-snapshots", "--cluster", cluster),
+                                THINNING,
+                                SnapshotSets.maxAgeAllowing(sets, ops.now()),
+                                ops.commands().stateStore());
+        return Optional.of(
+                new Problem(
+                        AwsFailure.SNAPSHOT_QUOTA,
+                        Problem.Severity.WARNING,
+                        cluster,
+                        "Pruning can make room, but it DELETES older backups of this cluster.",
+                        "Compare the --keep options with your retention policy, and review this plan: "
+                                + command));
+    }
+
+    private static boolean mayNeedAnySet(EtcdCluster etcd) {
+        return etcd.verdict().compareTo(Verdict.DEGRADED) > 0;
+    }
+
+    private List<SnapshotSet> restorableSets() {
+        try {
+            return SnapshotSets.of(cluster, ops.session().queries().snapshotsOfCluster(cluster))
+                    .stream()
+                    .filter(set -> set.verdict() == SnapshotSet.Verdict.RESTORABLE)
+                    .toList();
+        } catch (AwsFailure unread) {
+            return List.of(); // The quota remains the error to report.
+        }
+    }
+}
