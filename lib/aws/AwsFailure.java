@@ -297,6 +297,11 @@ public final class AwsFailure extends RuntimeException {
         return kind == Kind.UNREACHABLE || kind == Kind.GARBLED || kind == Kind.SERVER;
     }
 
+    /** Whether AWS itself has failed or did not answer, so that the caller can correct nothing. */
+    public boolean isOfOutage() {
+        return kind == Kind.SERVER || kind == Kind.UNREACHABLE;
+    }
+
     /** Whether no call can succeed until the operator has signed in again, or corrected the clock. */
     public boolean isOfCredentials() {
         return permanent.isEmpty() && Set.of(Kind.NO_CREDENTIALS, Kind.BAD_CREDENTIALS, Kind.EXPIRED).contains(kind);

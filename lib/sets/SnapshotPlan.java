@@ -158,6 +158,12 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
         return List.copyOf(sources.values());
     }
 
+    /** The members' volumes that are in another zone than their nodes. Only a new snapshot can take all their data there. */
+    public static List<String> stranded(List<EtcdCluster> judged) {
+        return judged.stream().flatMap(etcd -> etcd.members().stream()).flatMap(member -> member.claims().stream())
+                .filter(claim -> claim.has(Reason.Code.WRONG_ZONE)).map(claim -> claim.volume().id()).toList();
+    }
+
     /** Whether nodes may have gone on with what a removed member left. Only the data tells, which is read in snapshots. */
     private static boolean mayHaveServed(Volume left, EtcdCluster etcd, Facts facts) {
         boolean isAmongMembers = etcd.members().stream().anyMatch(member -> member.zone().equals(left.zone()));

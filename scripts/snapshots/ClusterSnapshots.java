@@ -71,7 +71,9 @@ final class ClusterSnapshots {
         this.log = log.andThen(this::remember);
         report = ops.report();
         queries = ops.session().queries();
-        taker = new SnapshotTaker(queries, writer, this::waitsForRoom, request.set(), cluster, this.log);
+        taker =
+                new SnapshotTaker(
+                        queries, writer, this::waitsForRoom, request.set(), cluster, this.log);
     }
 
     private void remember(SnapshotStep step) {

@@ -4,13 +4,16 @@ import aws.AwsFailure;
 
 import cluster.EtcdCluster;
 import cluster.Problem;
+import cluster.ProblemCode;
 import cluster.Verdict;
 
 import command.Context;
 
+import sets.SnapshotPlan;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +28,33 @@ record MissingSnapshots(
         Context ops, String cluster, List<EtcdCluster> etcds, Map<String, AwsFailure> failures) {
     /** The team's own policy is unknown, so this one only thins out the sets. */
     private static final List<String> THINNING =
-            List.of("--keep-hourly=24", "--keep-daily=30", "--keep-weekly=52", "--keep-monthly=120");
+            List.of(
+                    "--keep-hourly=24",
+                    "--keep-daily=30",
+                    "--keep-weekly=52",
+                    "--keep-monthly=120");
+
+    /** Empty unless an outage of AWS blocks the snapshot of a volume that the recovery needs. */
+    Optional<Problem> givingUp() {
+        List<String> volumes =
+                SnapshotPlan.stranded(etcds).stream()
+                        .filter(id -> failures.containsKey(id) && failures.get(id).isOfOutage())
+                        .toList();
+        if (volumes.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> words =
+                new ArrayList<>(List.of("verify-quorum-volumes", "--cluster", cluster));
+        volumes.forEach(id -> words.addAll(List.of("--failed", id)));
+        String summary =
+                "A volume can move to its node's availability zone only through a snapshot. Try again first, because the error may pass.";
+        String hint =
+                "If the old zone stays down and you cannot wait, continue without these volumes. That LOSES the writes that only these volumes have. Take the steps by hand, because recover does not give them up. This command changes nothing, and shows the data loss and the steps: "
+                        + ops.commands().withStore(words);
+        return Optional.of(
+                Problem.warning(
+                        ProblemCode.SNAPSHOT_FAILED, String.join(", ", volumes), summary, hint));
+    }
 
     /** Empty unless the region is at its quota, and prune-snapshots would accept the cluster. */
     Optional<Problem> pruning() {

@@ -260,8 +260,12 @@ public final class SnapshotRun {
     private void offerAlternatives() {
         List<MissingSnapshots> missing =
                 started.values().stream().map(ClusterSnapshots::missing).toList();
+        missing.forEach(each -> each.givingUp().ifPresent(report::add));
         // All clusters share the quota, so one offer is enough.
-        missing.stream().flatMap(each -> each.pruning().stream()).findFirst().ifPresent(report::add);
+        missing.stream()
+                .flatMap(each -> each.pruning().stream())
+                .findFirst()
+                .ifPresent(report::add);
     }
 
     private Foreseen refuseOldSet() {

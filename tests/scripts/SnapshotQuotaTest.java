@@ -40,7 +40,9 @@ class SnapshotQuotaTest {
         int quota = world.snapshots().size() + room;
         proxy.refuse(
                 "SnapshotLimitExceeded",
-                call -> call.matches("(Create|Copy)Snapshots?") && cloud.snapshots().size() >= quota);
+                call ->
+                        call.matches("(Create|Copy)Snapshots?")
+                                && cloud.snapshots().size() >= quota);
     }
 
     @AfterEach
@@ -89,6 +91,7 @@ class SnapshotQuotaTest {
 
         assertEquals(room == 0 ? 22 : 21, refused.code(), refused.shown());
         assertTrue(refused.out().contains(RUNBOOK), refused.shown());
+        assertTrue(run("snapshot-all").warnings().contains("SnapshotLimitExceeded"));
         planAndPrune(pruneCommand(refused));
         assertTrue(SetHistory.names(cloud.snapshots()).containsAll(Set.of("h90", "h9000")));
         run("snapshot-all").mustEnd("done", 0);

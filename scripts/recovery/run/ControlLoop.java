@@ -2,6 +2,7 @@ package scripts.recovery.run;
 
 import aws.AwsFailure;
 
+import cluster.Plural;
 import cluster.ProblemCode;
 import cluster.Volume;
 
@@ -17,6 +18,10 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord.Status;
+
+import sets.SnapshotPlan;
+
+import steps.CommandStep;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,9 +84,32 @@ record ControlLoop(
             afterFailure(previous);
             // The next run tries a stuck volume first, so its plan is not the one that is open now.
             boolean isMoot = failed.code() == ProblemCode.LOSS_NOT_CONFIRMED && !stuck.isEmpty();
-            throw isMoot ? stuck.values().iterator().next() : failed;
+            throw isMoot ? stuck.values().iterator().next() : ofUnsaved(failed).orElse(failed);
         }
         end();
+    }
+
+    /**
+     * Present if the plan cannot get past the snapshot of a volume that its node has left behind.
+     * Another run would stop there again, and only the operator may give up that volume.
+     */
+    private Optional<Halt> ofUnsaved(Halt failed) {
+        boolean isOfStep =
+                failed.code() == ProblemCode.STEP_FAILED
+                        || failed.code() == ProblemCode.STEP_REPEATS;
+        boolean savesNext =
+                seen.plan().strategy().volumeSteps().stream()
+                        .limit(1)
+                        .anyMatch(CommandStep.Save.class::isInstance);
+        List<String> unsaved = new ArrayList<>(SnapshotPlan.stranded(seen.now().etcds()));
+        unsaved.retainAll(isOfStep && savesNext ? actions.failedSnapshots() : List.of());
+        if (unsaved.isEmpty()) {
+            return Optional.empty();
+        }
+        String message =
+                "EC2 did not snapshot %s that the nodes cannot reach from their availability zone. Run snapshot-all, which tries again and otherwise shows your options. If it succeeds, run recover again."
+                        .formatted(Plural.of(unsaved.size(), "etcd volume"));
+        return Optional.of(new Halt(ProblemCode.DECISION_NEEDED, message));
     }
 
     /**

@@ -3,6 +3,8 @@ package scripts.recovery.run;
 import cluster.EtcdCluster;
 import cluster.ProblemCode;
 
+import report.ChangeSection.Change;
+
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.observe.Databases;
 import scripts.recovery.plan.Action;
@@ -290,6 +292,15 @@ final class StepActions {
                 .rebuild(etcd)
                 .filter(Rebuild::rejoins)
                 .ifPresent(seen.record()::finish);
+    }
+
+    /** The volumes whose snapshot EC2 has failed to start in this run. */
+    List<String> failedSnapshots() {
+        return volumes.changes().stream()
+                .filter(change -> change.action().equals("create_snapshot"))
+                .filter(change -> change.status() == Change.Status.FAILED)
+                .map(Change::resource)
+                .toList();
     }
 
     private void onVolumes(Step step) throws Halt {

@@ -191,6 +191,9 @@ final class Snapshots {
     private void refuseTooMany(List<World.Volume> volumes, Instant now) {
         refuseTooManyPending(volumes.size(), now);
         for (World.Volume volume : volumes) {
+            if (account.failures.snapshotOf(volume.id()) == VolumeFailure.Snapshot.UNAVAILABLE) {
+                throw Ec2Error.of(503, "Unavailable", "The server is overloaded and can't handle the request.");
+            }
             String state = volume.state();
             if (!Set.of("available", "in-use").contains(state) || account.failures.snapshotOf(volume.id()) == VolumeFailure.Snapshot.REFUSED) {
                 throw Ec2Error.of("IncorrectState", "Volume '%s' is in the '%s' state", volume.id(), state);

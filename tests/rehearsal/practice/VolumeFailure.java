@@ -48,6 +48,9 @@ public record VolumeFailure(
     public enum Snapshot {
         WORKS,
         REFUSED,
+
+        /** 503 Unavailable, as EC2 may answer for an availability zone that is down. */
+        UNAVAILABLE,
         FAILS,
         HANGS
     }
