@@ -201,7 +201,7 @@ public enum ProblemCode implements ReportCode {
     FOREIGN_STORE("the destination is not the backup store in the cluster spec, and backups contain every Secret",
             "export to a directory, or specify --state-store s3://BUCKET"),
     CHECK_FAILED("a recover check failed; if it was required, nothing is stopped or changed", "fix the cause, then re-run recover"),
-    DECISION_NEEDED("recover needs you to choose the next step", "read the runbook listed under next"),
+    DECISION_NEEDED("recover needs you to choose the next step", "follow the command or runbook listed under next"),
     QUORUM_ANSWERS("the volumes suggest a restore, but etcd has a leader; recover does not replace its data unless you name a recovery point",
             "if the data is correct, run snapshot-all; otherwise follow runbooks/manual-restore.md, Procedure"),
     LOSS_NOT_CONFIRMED("the next steps can lose more data or stop more than confirmed, or newer data may exist elsewhere",

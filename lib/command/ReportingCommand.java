@@ -294,7 +294,9 @@ public abstract class ReportingCommand {
         if (written || outcome.exitCode() != 0) {
             return outcome;
         }
-        return outcome == Outcome.DONE ? Outcome.PARTIAL : Outcome.UNKNOWN; // Exit 22 would say that nothing has changed.
+        // For a command that applies a plan, exit 22 would say that nothing has changed.
+        boolean hasAppliedPlan = outcome == Outcome.DONE && spec.findOption("--yes") != null;
+        return hasAppliedPlan ? Outcome.PARTIAL : Outcome.UNKNOWN;
     }
 
     private void show(boolean forPeople, String json) {

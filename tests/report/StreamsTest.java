@@ -86,7 +86,7 @@ class StreamsTest {
     void a_command_that_changes_something_is_not_proposed_again() throws Exception {
         try (Cloud cloud = Cloud.start(Worlds.named("three-masters"))) {
             Processes.Ended ended = shell(cloud, "snapshot --no-wait --report /dev/fd/7 7>seven >/dev/full");
-            assertEquals(21, ended.code(), ended.err());
+            assertEquals(22, ended.code(), ended.err());
             String shows = "./jbang snapshot-all --no-wait --dry-run --report report.json";
             assertTrue(ended.err().endsWith("\nTry: " + shows + "\n"), ended.err());
         }
