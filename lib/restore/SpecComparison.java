@@ -1,14 +1,18 @@
 package restore;
 
 import cluster.CommandWords;
+import cluster.Facts;
+import cluster.LiveTags;
 import cluster.MemberSpec;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.Volume;
 import cluster.VolumeName;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Compares a volume with the cluster spec in the settings that cannot be changed in place.
@@ -18,11 +22,36 @@ import java.util.Optional;
  * other arguments that force a replacement (terraform-provider-aws 03fe14b, ebs_volume.go). EC2
  * cannot shrink a volume. The zone is that of the member's node, which {@link NodeZones} finds.
  *
- * @param id empty if the volume does not exist yet
+ * @param id empty until the volume is the member's, so that nobody edits the spec for a plan
  * @param spec empty if the cluster spec was not read
  */
 public record SpecComparison(
         VolumeName name, String id, VolumeSpec volume, Optional<MemberSpec> spec) {
+    /** Empty unless kops finds the volume by its Name. */
+    public static Optional<SpecComparison> ofMemberVolume(
+            Volume volume, String cluster, Facts facts) {
+        return volume.tag(LiveTags.NAME)
+                .flatMap(VolumeName::parse)
+                .filter(name -> name.cluster().equals(cluster))
+                .map(
+                        name ->
+                                new SpecComparison(
+                                        name,
+                                        volume.id(),
+                                        VolumeSpec.of(volume),
+                                        facts.specOf(name.etcd(), name.member())));
+    }
+
+    /**
+     * The warning about its encryption, if any, and then its import.
+     *
+     * @param age "new" or "old"
+     */
+    public List<Problem> followUps(String age) {
+        return Stream.concat(encryptionWarning("").stream(), Stream.of(terraformImport(age)))
+                .toList();
+    }
+
     /**
      * The changes to encryptedVolume and kmsKeyId after which the spec describes this volume. kops
      * compares kmsKeyId with the ARN that EC2 reports, so an alias or a bare key id never matches.
@@ -54,6 +83,14 @@ public record SpecComparison(
     public Optional<Problem> encryptionWarning(String cause) {
         if (encryptionEdits().isEmpty()) {
             return Optional.empty();
+        }
+        if (id.isEmpty()) {
+            String planned =
+                    "The new volume's encryption would differ from the cluster spec. " + cause;
+            return Optional.of(
+                    warning(
+                            planned.strip(),
+                            "Do not edit the spec yet. The finished restore shows how"));
         }
         String summary =
                 "The volume's encryption differs from the cluster spec. kops update would fail, and"

@@ -19,20 +19,25 @@ import restore.VolumeSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reports the new volumes as EC2 has created them, or will. That can differ from the plan: EBS may
  * encrypt by default, a key may be unusable, and an earlier run may have had other options.
  */
 record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallback keys, Facts now) {
+    private static final Set<Change.Status> STANDING =
+            Set.of(Change.Status.DONE, Change.Status.ALREADY);
     private static final String OTHER_KEY =
             "To use another key, add --kms-key before the volume is created";
 
-    /** Corrects the report's changes, and warns of unwanted encryption settings. */
-    void addToReport() {
+    void correctChanges() {
         List<Change> changes = new ArrayList<>(report.changes().all());
         changes.replaceAll(change -> isCreation(change) ? asCreated(change) : change);
         report.changes().replace(changes);
+    }
+
+    void warnOfEncryption() {
         for (Change creation : creations()) {
             warning(creation).ifPresent(report::add);
         }
@@ -41,7 +46,7 @@ record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallbac
     /** Includes the volumes of an earlier run. */
     List<Problem> terraformImports() {
         return creations().stream()
-                .filter(creation -> !creation.resource().isEmpty())
+                .filter(this::isTagged)
                 .map(creation -> comparison(creation).terraformImport("new"))
                 .toList();
     }
@@ -54,6 +59,13 @@ record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallbac
 
     private static boolean isCreation(Change change) {
         return change.action().equals(Action.CREATE_VOLUME.word());
+    }
+
+    /** Whether the volume has its discovery tags, which it gets last. */
+    private boolean isTagged(Change creation) {
+        return report.changes().all().stream()
+                .filter(change -> change.resource().equals(creation.resource()))
+                .allMatch(change -> STANDING.contains(change.status()));
     }
 
     private NewVolume planned(Change creation) {
@@ -82,7 +94,8 @@ record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallbac
         VolumeName name = new VolumeName(creation.member(), creation.etcd(), cluster);
         Optional<MemberSpec> spec =
                 now.specOf(creation.etcd(), creation.member()).or(() -> presumedSpec(creation));
-        return new SpecComparison(name, creation.resource(), actual(creation), spec);
+        String id = isTagged(creation) ? creation.resource() : "";
+        return new SpecComparison(name, id, actual(creation), spec);
     }
 
     /**
@@ -113,11 +126,9 @@ record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallbac
         }
         // EC2 reports an alias or a key id as the key's ARN.
         boolean isComparable = key.contains(":key/");
-        boolean existedBefore = creation.status() == Change.Status.ALREADY;
-        Optional<String> why =
-                existedBefore && isComparable
-                        ? Optional.of("the volume was created earlier")
-                        : keys.whyNotPreferred(planned);
+        Optional<String> earlier =
+                Optional.of("the volume was created earlier").filter(any -> isComparable);
+        Optional<String> why = keys.whyNotPreferred(planned).or(() -> earlier);
         return why.map(reason -> "The KMS key " + key + " is not used, because " + reason + ".");
     }
 

@@ -6,19 +6,24 @@ import command.CommandLines;
 
 import restore.VolumeSpec;
 
+import java.util.Optional;
+
 /** The way out if an availability zone has no capacity for a volume's type. */
 final class OtherVolumeType {
     private OtherVolumeType() {}
 
-    /** The command shows its plan first, because the volume may be slower. */
-    static Workaround insteadOf(VolumeSpec refused, CommandLines commands) {
+    /** The command shows its plan first. Empty if the last type to offer has failed too. */
+    static Optional<Workaround> insteadOf(VolumeSpec refused, CommandLines commands) {
+        if (refused.type().equals("gp2") && commands.invocation().has("--volume-type")) {
+            return Optional.empty();
+        }
         String type = refused.type().equals("gp3") ? "gp2" : "gp3";
         String same =
                 commands.without(
                         "--yes", "--plan", "--report", "--volume-type", "--iops", "--throughput");
         String advice =
-                "%s has no capacity for %s. Try %s, which may be slower. The type can be changed later"
+                "%s has no capacity for %s. Try %s, whose performance may differ. The type can be changed later"
                         .formatted(refused.zone(), refused.type(), type);
-        return new Workaround(advice, same + " --volume-type " + type);
+        return Optional.of(new Workaround(advice, same + " --volume-type " + type));
     }
 }

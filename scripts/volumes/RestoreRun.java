@@ -18,6 +18,7 @@ import ec2.Ec2Writer;
 import image.Inspection;
 
 import report.Foreseen;
+import report.Outcome;
 import report.Report;
 
 import restore.InheritedTags;
@@ -251,7 +252,10 @@ public final class RestoreRun {
         Facts now = maker.lastSeen().orElse(known);
         CreatedVolumes created =
                 new CreatedVolumes(report, cluster, proposal.restore().orElse(restore), keys, now);
-        created.addToReport();
+        created.correctChanges();
+        if (result.outcome() != Outcome.REFUSED) {
+            created.warnOfEncryption();
+        }
         new RestoreFollowUp(ops, restore, stateStore, result).report(points, rate, created);
         return result;
     }

@@ -5,10 +5,8 @@ import change.PlanResult;
 
 import cluster.Clusters;
 import cluster.Facts;
-import cluster.LiveTags;
+import cluster.PlannedChange;
 import cluster.QuorumJudgement;
-import cluster.Volume;
-import cluster.VolumeName;
 
 import command.ClusterState;
 import command.Context;
@@ -18,12 +16,9 @@ import report.Outcome;
 import restore.Proposal;
 import restore.Proposals;
 import restore.SpecComparison;
-import restore.VolumeSpec;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -43,7 +38,9 @@ public record RollbackRun(Context ops, ClusterState state, String restore) {
         Function<Facts, Proposal> planner = now -> proposals(now).ofBegunRollback(restore, etcds);
         PlanResult result =
                 new VolumeChanges(ops, plan).showOrApplyTags(proposal, planner, Set.of());
-        compareWithSpec(proposal, result.outcome() == Outcome.DONE);
+        if (result.outcome() == Outcome.DONE) {
+            reportOldVolumes(proposal);
+        }
         if (!result.done().isEmpty()) {
             ops.report().next(ops.commands().verify(ops.namedCluster()));
         }
@@ -51,35 +48,17 @@ public record RollbackRun(Context ops, ClusterState state, String restore) {
     }
 
     /** Since the restore, the spec and Terraform's state may have been changed for its volumes. */
-    private void compareWithSpec(Proposal proposal, boolean isApplied) {
-        List<SpecComparison> returning = returningVolumes(proposal);
-        returning.forEach(old -> old.encryptionWarning("").ifPresent(ops.report()::add));
-        if (isApplied) {
-            returning.forEach(old -> ops.report().add(old.terraformImport("old")));
-        }
-    }
-
-    /** The old volumes that are a member's after the rollback, by their Name as kops finds them. */
-    private List<SpecComparison> returningVolumes(Proposal proposal) {
-        Facts after = proposal.after(ops.now());
-        Set<String> changed = new TreeSet<>();
-        proposal.plan().changes().forEach(change -> changed.add(change.resource()));
-        List<SpecComparison> returning = new ArrayList<>();
-        for (String id : changed) {
-            Volume volume = after.volume(id).orElseThrow();
-            volume.tag(LiveTags.NAME)
-                    .flatMap(VolumeName::parse)
-                    .filter(name -> name.cluster().equals(ops.namedCluster()))
-                    .map(
-                            name ->
-                                    new SpecComparison(
-                                            name,
-                                            id,
-                                            VolumeSpec.of(volume),
-                                            after.specOf(name.etcd(), name.member())))
-                    .ifPresent(returning::add);
-        }
-        return returning;
+    private void reportOldVolumes(Proposal applied) {
+        Facts after = applied.after(ops.now());
+        applied.plan().changes().stream()
+                .map(PlannedChange::resource)
+                .distinct()
+                .flatMap(id -> after.volume(id).stream())
+                .flatMap(
+                        volume ->
+                                SpecComparison.ofMemberVolume(volume, ops.namedCluster(), after)
+                                        .stream())
+                .forEach(old -> old.followUps("old").forEach(ops.report()::add));
     }
 
     private Proposals proposals(Facts facts) {

@@ -38,7 +38,10 @@ public final class VolumeMaker implements ChangeMaker {
     private static final List<Duration> LOOKS = List.of(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(2));
     /** A new volume may be unseen for a moment. A volume that stays unseen for so many looks is gone. */
     private static final int UNSEEN = 5;
-    private static final int TOKENS = 3;
+    /** How often a volume may fail with the preferred key, and how often without it. */
+    private static final int TRIES = 3;
+    private static final int TOKENS = 2 * TRIES;
+    private static final String TOKEN_USED = "IdempotentParameterMismatch";
 
     private final Lookout lookout;
     private final Ec2Writer writer;
@@ -50,6 +53,8 @@ public final class VolumeMaker implements ChangeMaker {
     private final Map<String, Integer> tokens = new HashMap<>();
     /** The volumes that were requested with a key that has an alternative. */
     private final Set<String> withPreferredKey = new HashSet<>();
+    private final Map<String, Integer> preferredFailures = new HashMap<>();
+    private final Map<String, Integer> otherFailures = new HashMap<>();
     private final Set<String> made = new HashSet<>();
     private final Set<String> alive = new HashSet<>();
     private final Map<String, Integer> unseen = new HashMap<>();
@@ -97,62 +102,70 @@ public final class VolumeMaker implements ChangeMaker {
         if (!failure.code().equals(AwsFailure.NO_VOLUME_CAPACITY)) {
             return Optional.empty();
         }
-        return Optional.of(OtherVolumeType.insteadOf(restore.newVolumes().get(change.target()).spec(), commands));
-    }
-
-    /** Requests the volume with its preferred key, and without it if EC2 refuses that. */
-    private String make(String target) {
-        Restore.NewVolume volume = restore.newVolumes().get(target);
-        if (!keys.canFallBack(volume)) {
-            return make(target, volume.spec());
-        }
-        try {
-            String id = make(target, volume.preferred());
-            withPreferredKey.add(id);
-            return id;
-        } catch (AwsFailure failure) {
-            if (failure.isPassing() || failure.isOfCredentials()) {
-                throw failure;
-            }
-            // Only the success of this request shows that the key was the cause.
-            String id = make(target, volume.spec());
-            keys.giveUp(volume, "EC2 refused it with " + failure.code());
-            return id;
-        }
-    }
-
-    /** Each encryption has its own tokens, so that a key that fails does not use up those of the fallback. */
-    private String subject(String target, VolumeSpec spec) {
-        Restore.NewVolume volume = restore.newVolumes().get(target);
-        String subject = volume.tags().get(OwnTags.CLUSTER) + "\n" + target;
-        return spec.equals(volume.spec()) ? subject : subject + "\nkey " + spec.kmsKey();
+        return OtherVolumeType.insteadOf(restore.newVolumes().get(change.target()).spec(), commands);
     }
 
     /**
      * Asks for a volume and returns its id. A token whose volume failed is of no use for half a day (measured by the EBS CSI
-     * driver's authors), so another token is tried. A token is never used again with other parameters.
+     * driver's authors), so another token is tried.
      */
-    private String make(String target, VolumeSpec spec) {
+    private String make(String target) {
         Restore.NewVolume volume = restore.newVolumes().get(target);
         while (true) {
-            int number = tokens.merge(subject(target, spec), 1, Integer::sum);
-            String token = token(subject(target, spec), number);
+            int number = tokens.merge(target, 1, Integer::sum);
+            String token = token(volume.tags().get(OwnTags.CLUSTER) + "\n" + target, number);
             before = before == null ? lookout.now() : before;
             try {
                 lookout.expectChange();
-                String id = Retries.asked(writer.stop(), () -> labels.send(List.of(target), volume.tags(), volume.doubtfulLabels(),
-                        tags -> writer.createVolume(spec, rate, tags, token)));
+                String id = keys.canFallBack(volume) ? requestPreferred(target, token) : request(target, volume.spec(), token);
                 if (number < TOKENS && isRetired(id)) {
                     continue;
                 }
                 made.add(id);
                 return id;
             } catch (AwsFailure failure) {
-                if (number >= TOKENS || !failure.code().equals("IdempotentParameterMismatch")) {
+                if (number >= TOKENS || !failure.code().equals(TOKEN_USED)) {
                     throw failure;
                 }
             }
         }
+    }
+
+    /**
+     * If EC2 refuses the preferred key, the same token is sent without it. That never creates a second volume, and it finds one
+     * that an earlier run created without the key.
+     */
+    private String requestPreferred(String target, String token) {
+        Restore.NewVolume volume = restore.newVolumes().get(target);
+        try {
+            String id = request(target, volume.preferred(), token);
+            withPreferredKey.add(id);
+            return id;
+        } catch (AwsFailure refusal) {
+            if (refusal.isPassing() || refusal.isOfCredentials()) {
+                throw refusal;
+            }
+            String id = requestAfter(refusal, target, token);
+            if (!refusal.code().equals(TOKEN_USED)) {
+                keys.giveUp(volume, "EC2 refused it with " + refusal.code());
+            }
+            return id;
+        }
+    }
+
+    private String requestAfter(AwsFailure refusal, String target, String token) {
+        try {
+            return request(target, restore.newVolumes().get(target).spec(), token);
+        } catch (AwsFailure failure) {
+            // An attempt before the refusal may have used the token, so the next token must not be tried.
+            throw failure.code().equals(TOKEN_USED) ? refusal : failure;
+        }
+    }
+
+    private String request(String target, VolumeSpec spec, String token) {
+        Restore.NewVolume volume = restore.newVolumes().get(target);
+        return Retries.asked(writer.stop(), () -> labels.send(List.of(target), volume.tags(), volume.doubtfulLabels(),
+                tags -> writer.createVolume(spec, rate, tags, token)));
     }
 
     /** kops deletes our tags from live volumes. So an earlier restore can have had the same name, and its token still counts. */
@@ -183,19 +196,15 @@ public final class VolumeMaker implements ChangeMaker {
         while (!isUsable(id)) {
             if (withPreferredKey.contains(id)) {
                 // A volume can fail for other reasons, and its key cannot be changed afterwards.
-                if (hasNoTokenLeft(target, volume.preferred())) {
+                if (preferredFailures.merge(target, 1, Integer::sum) >= TRIES) {
                     keys.giveUp(volume, "EC2 failed to create a volume with it");
                 }
-            } else if (alive.contains(id) || hasNoTokenLeft(target, volume.spec())) {
+            } else if (alive.contains(id) || otherFailures.merge(target, 1, Integer::sum) >= TRIES) {
                 throw AwsFailure.volumeFailed(id, state(lookout.now(), id));
             }
             id = make(target);
         }
         return id;
-    }
-
-    private boolean hasNoTokenLeft(String target, VolumeSpec spec) {
-        return tokens.getOrDefault(subject(target, spec), 0) >= TOKENS;
     }
 
     /** Waits for one volume. False when it is gone or in error. */

@@ -51,6 +51,15 @@ class RecoverSpecTest extends RebuildFixture {
     }
 
     @Test
+    void a_volume_that_was_never_created_leaves_no_edit() {
+        World outage = Specs.withKey(LOST.without(main("a")), Specs.otherKey("eu-west-1"));
+        start(outage);
+        account.cloud().exhaust(Worlds.REGION + "c", "gp3");
+        Harness.Ran failed = recover(confirming()).mustEnd("partial", 21);
+        assertFalse(failed.warnings().contains("ENCRYPTION_DIFFERS"), failed.shown());
+    }
+
+    @Test
     void without_any_volume_an_unusable_key_gives_way_to_the_default_key() {
         World world = withFullSpec(Specs.withKey(NO_VOLUME, KEY), "");
         start(world, RestoreFixture.quick().keyState(KEY, "PendingDeletion"));
@@ -70,7 +79,9 @@ class RecoverSpecTest extends RebuildFixture {
         Harness.Ran plan =
                 harness().paste(failed.next().get(0).replace("=", " ")).mustEnd("planned", 0);
         harness().paste(plan.next().get(0)).mustEnd("done", 0);
-        recover(confirming()).mustEnd("done", 0);
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertEquals(
+                account.made().size(), ran.out().split("terraform import").length - 1, ran.shown());
         assertTrue(account.made().stream().anyMatch(volume -> volume.type().equals("gp2")));
         assertEquals(account.membersMade().size(), account.made().size());
         Specs.mustMatch(Worlds.REGION, KEY, account.made());

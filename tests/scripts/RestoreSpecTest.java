@@ -23,6 +23,7 @@ import support.RestoreFixture;
 import support.Specs;
 import support.TruthTable;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -214,6 +215,7 @@ class RestoreSpecTest {
         try (RestoreFixture account = RestoreFixture.start(LOST, settings)) {
             Harness.Ran plan = restore(account, "--set s1" + STORE).mustEnd("planned", 0);
             assertTrue(plan.warnings().contains(WARNING), plan.shown());
+            assertFalse(plan.out().contains("set kmsKeyId"), plan.shown());
             Harness.Ran ran = restore(account, "--set s1 --yes -o table" + STORE);
             mustShowBeforeImport("set kmsKeyId: " + OLD_KEY, ran);
             mustShowBeforeImport("because it is " + state, ran);
@@ -262,6 +264,31 @@ class RestoreSpecTest {
             restore(account, "--set s1 --yes" + STORE).mustEnd("done", 0);
             assertEquals(1, account.made().size());
             Specs.mustMatch(HERE, KEY, account.made());
+        }
+    }
+
+    @Test
+    void a_refusal_after_a_lost_reply_creates_no_second_volume() {
+        try (RestoreFixture account = RestoreFixture.start(LOST)) {
+            account.cloud().fault(Fault.nth(1, "CreateVolume", Fault.Kind.REPLY_LOST));
+            account.cloud().fault(Fault.nth(2, "CreateVolume", Fault.Kind.DENIED));
+            restore(account, "--set s1 --yes" + STORE);
+            restore(account, "--set s1 --yes" + STORE);
+            assertEquals(List.of(account.only("main/c")), account.made());
+            Specs.mustMatch(HERE, KEY, account.made());
+        }
+    }
+
+    @Test
+    void a_rerun_with_the_spec_finds_a_volume_that_ec2_does_not_show_yet() {
+        try (RestoreFixture account = RestoreFixture.start(LOST)) {
+            String words = "--set s1 --etcd main --discard-survivors --yes --timeout 1s";
+            account.cloud().fault(Fault.stale("CreateVolume", Duration.ofSeconds(8)));
+            account.cloud().fault(Fault.nth(2, "CreateVolume", Fault.Kind.DENIED));
+            restore(account, words);
+            assertEquals(1, account.made().size());
+            restore(account, words + STORE);
+            assertEquals(2, account.made().size(), account.made()::toString);
         }
     }
 
@@ -323,7 +350,8 @@ class RestoreSpecTest {
     void a_rollback_imports_the_old_volumes_after_the_edit_that_they_need() {
         try (RestoreFixture account = RestoreFixture.start(LOST)) {
             restore(account, "--set s1 --etcd main --discard-survivors --yes" + STORE);
-            assertFalse(restore(account, "--rollback s1.1" + STORE).out().contains("state rm"));
+            String plan = restore(account, "--rollback s1.1" + STORE).out();
+            assertFalse(plan.contains("state rm") || plan.contains("set kmsKeyId"), plan);
             Harness.Ran ran = restore(account, "--rollback s1.1 --yes -o table" + STORE);
             mustShowBeforeImport("set kmsKeyId: " + OLD_KEY, ran);
             String command = "terraform import aws_ebs_volume.a-etcd-main-k8s-mycompany-tld ";

@@ -187,8 +187,10 @@ public final class VolumeActions {
     }
 
     private static boolean needsFollowUp(Problem problem) {
-        boolean isImport = problem.is(ProblemCode.TERRAFORM) && !problem.resource().isEmpty();
-        return isImport || problem.is(ProblemCode.ENCRYPTION_DIFFERS, ProblemCode.LABELS_LEFT_OUT);
+        // The others are general notes, or concern a volume that is only planned.
+        boolean isOfVolume = problem.resource().startsWith("vol-");
+        boolean isOfSpec = problem.is(ProblemCode.TERRAFORM, ProblemCode.ENCRYPTION_DIFFERS);
+        return isOfVolume && isOfSpec || problem.is(ProblemCode.LABELS_LEFT_OUT);
     }
 
     private static void haltOn(Report report, Set<Outcome> outcomes) throws Halt {
@@ -200,9 +202,13 @@ public final class VolumeActions {
                     ofAws.or(report::failure).map(Problem::summary).orElse(report.outcome().word());
             Optional<String> otherType =
                     ofAws.filter(problem -> problem.code().equals(AwsFailure.NO_VOLUME_CAPACITY))
-                            .map(problem -> report.next().get(0));
+                            .flatMap(problem -> otherVolumeType(report));
             throw Halt.stepFailed(why, otherType);
         }
+    }
+
+    private static Optional<String> otherVolumeType(Report report) {
+        return report.next().stream().filter(line -> line.contains(" --volume-type ")).findFirst();
     }
 
     private static boolean isAwsError(Problem problem) {

@@ -307,7 +307,8 @@ public record Advice(
     private void suggestWorkaround(String command) {
         Optional<String> url = run.now().stateStore();
         report.next(command + url.map(it -> CommandWords.option("--state-store", it)).orElse(""));
-        report.next("# Apply its plan. Skip the steps that it then prints, and continue here:");
+        report.next(
+                "# Apply its plan, and keep its output. Skip its recovery steps, and continue here:");
     }
 
     /** The same wait fails again for as long as its members cannot start. */

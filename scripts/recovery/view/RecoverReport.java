@@ -117,6 +117,9 @@ public record RecoverReport(RecoveryRun run) {
                 .forEach(restore -> restore.differingSettings().forEach(report::add));
         run.firstPlan().inheritedTags().forEach(report::add);
         now.record().followUps().forEach(report::add);
+        if (run.isApplying()) {
+            VolumesMadeByHand.followUps(now).forEach(report::add);
+        }
     }
 
     static String enablingIo(FailedVolume failed, CommandLines commands) {

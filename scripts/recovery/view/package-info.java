@@ -7,6 +7,7 @@
 //SOURCES RecoverReport.java
 //SOURCES RecoverView.java
 //SOURCES Unfinished.java
+//SOURCES VolumesMadeByHand.java
 //SOURCES WayBack.java
 
 /** Shows a run as a table, as JSON, and as the next commands. */
