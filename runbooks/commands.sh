@@ -469,7 +469,8 @@ as_planned() { # report
     jq -nr 'input | [(.sets[0].set // empty | "--set", .), "--yes", "--plan", .plan_id // "none"] | join(" ")' "$1" || echo "--plan none"
 }
 
-# Succeeds if this restore-volume or fix-tags command has changes to make, now or once etcd is stopped. Otherwise prints why not.
+# Succeeds if this restore-volume or fix-tags command has changes to make, now or once etcd is stopped, and prints what they cost.
+# Otherwise prints why not.
 check_plan() ( # command...
     folder=$(mktemp -d) || exit
     trap 'rm -r "$folder"' EXIT
@@ -482,19 +483,71 @@ check_plan() ( # command...
     if ! jq -ne 'input | .outcome == "planned" or .summary.ready_after_stop == 1' "$folder/report" >/dev/null 2>&1; then
         cat "$folder/table" && echo 'There is no plan to apply. Nothing was stopped' >&2 && exit 1
     fi
-    echo 'A plan exists'
+    case $* in *--failed*) check_named_failed "$folder/report" "$*" || exit ;; esac
+    echo 'A plan exists' && print_restore_cost "$folder/report" && print_rollback_cost "$folder/report"
+)
+
+# While etcd runs, restore-volume refuses its plan, and reports no recovery point. So this derives it from the refused changes.
+print_restore_cost() { # report
+    jq -r '. as $report | .changes | group_by(.etcd)[] | .[0].etcd as $etcd
+        | ([$report.sets[]? | select(.etcd == $etcd)][0]) as $set
+        | ([$set.snapshots[]?.snapshot] + map(select(.action == "create_volume").after.snapshot // empty) - [""]) as $snapshots
+        | select($snapshots != [] and all(.reason != "ROLLED_BACK"))
+        | map(select(.action == "untag")) as $retired
+        | (if $set then "\($set.snapshots | map(.start_at) | min | .[:16] | sub("T"; " ")) UTC (snapshot set \($set.set))"
+            else "The time of \($snapshots[0])" end) as $point
+        | ([$report.etcd_clusters[] | select(.etcd == $etcd).members[] | select(.counted)
+            | select(any(.claims[]; (.volume | IN($retired[].resource)) or (.snapshot | IN($snapshots[]))) | not).member]
+            | join(" or ")) as $survivors
+        | "", "Restore of \($etcd)",
+        if $survivors == "" then
+            "Recovery point  \($point)",
+            "Data loss       All writes since then.",
+            "etcd revision   Goes back. Controllers and kubelets then need a restart."
+        else
+            "Recovery point  Survivor \($survivors), or at worst \($point)",
+            "Data loss       None if member \($survivors) was up to date. At worst, all writes since then.",
+            "etcd revision   Goes back only if writes are lost."
+        end,
+        ($retired | select(. != []) | "Retires         The volumes of \(map(.member) | unique | join(", "))")' "$1"
+}
+
+print_rollback_cost() { # report
+    jq -r 'def members(condition): map(select(condition).member) | unique | join(", ") | select(. != "") // "no member";
+        .changes | map(select(.reason == "ROLLED_BACK" and .action == "tag")) | group_by(.etcd)[]
+        | "", "Rollback of \(.[0].etcd)",
+        "Data loss       All writes to the restored volumes of \(members(.after["etcd-ops/state"] == "rolled-back")).",
+        "Brings back     The old volumes of \(members(.after["etcd-ops/state"] != "rolled-back"))"' "$1"
+}
+
+# Fails if a volume after --failed works. Only a node can tell, and the reason for --failed may be that the node is unreachable.
+check_named_failed() ( # report, command line
+    named=$(jq -r --arg named "${2#*--failed}" '.etcd_clusters[] | .etcd as $etcd | .members[].claims[]
+        | select(.attached_to and (.volume | inside($named | ascii_downcase))) | "\(.volume):\(.attached_to):\($etcd)"' "$1") || exit
+    for claim in $named; do
+        volume=${claim%%:*} holder=${claim#*:}
+        node=${holder%%:*} ETCD=${holder#*:}
+        if connect "$node"; then
+            refuse_working "$node" "$volume" || exit
+        else
+            echo "WARNING: $volume was not probed. If it works, its writes would be lost" >&2
+        fi
+    done
+)
+
+refuse_working() ( # node, volume...
+    node=$1 && shift
+    probed=$(call_node "$node" probe_volumes) || exit
+    for volume; do
+        printf '%s\n' "$probed" | grep -q -x -F -e "$volume works" -e "$volume slow" || continue
+        echo "The ${ETCD:-main} volume of $node, $volume, has not failed. Nothing was stopped" >&2 && exit 1
+    done
 )
 
 # Fails for a node whose volume of this etcd cluster works, because stopping it by mistake can cost the quorum.
 check_failed() ( # node...
     are_named "$@" || exit
-    for node; do
-        volumes=$(attached_volumes "$node") && probed=$(call_node "$node" probe_volumes) || exit
-        for volume in $volumes; do
-            printf '%s\n' "$probed" | grep -q -x -F -e "$volume works" -e "$volume slow" || continue
-            echo "The ${ETCD:-main} volume of $node, $volume, has not failed. Nothing was stopped" >&2 && exit 1
-        done
-    done
+    for node; do volumes=$(attached_volumes "$node") && refuse_working "$node" $volumes || exit; done
 )
 
 # Sets LOST to the etcd clusters for which this plan makes volumes, LIVING to the nodes of their other members, and NODE to the node

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
 import practice.CommandRunner;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** A runbook checks its values, and that a plan exists, before it stops etcd. */
 class CheckBeforeStopTest {
@@ -53,14 +55,27 @@ class CheckBeforeStopTest {
         assertEquals(List.of("runbooks/restore-troubleshooting.md"), unchecked);
     }
 
-    /** Runs the page's own step against a healthy cluster, up to the stop. */
+    @ParameterizedTest
+    @ValueSource(strings = {"manual-restore", "roll-back-a-restore"})
+    void the_block_before_the_stop_only_shows_the_cost(String page) {
+        List<RunbookPage.Block> blocks =
+                RunbookPage.read("runbooks/" + page + ".md").section("Procedure").stream()
+                        .takeWhile(block -> !STOP.matcher(block.text()).find())
+                        .toList();
+        RunbookPage.Block review = blocks.get(blocks.size() - 1);
+
+        assertTrue(review.text().matches("check_plan [^&;|]*"), review.text());
+        assertTrue(review.shown().toString().contains("Data loss"), review.shown().toString());
+    }
+
+    /** Runs the page's own check against a healthy cluster, and then its step up to the stop. */
     @Tag("ci")
     @ParameterizedTest
     @CsvSource({
         "manual-restore, SET= DISCARD=--discard-survivors, false, Latest first: s1",
         "manual-restore, SET=s2 DISCARD=--discard-survivors, false, NO_SNAPSHOT",
         "manual-restore, SET=s1 DISCARD=, false, LIVE_QUORUM",
-        "manual-restore, SET=s1 DISCARD=--discard-survivors, true, A plan exists",
+        "manual-restore, SET=s1 DISCARD=--discard-survivors, true, Goes back.",
         "roll-back-a-restore, RESTORE=s1.1, false, UNKNOWN_RUN"
     })
     void nothing_is_stopped_without_a_plan(String page, String values, boolean stops, String said)
@@ -69,9 +84,8 @@ class CheckBeforeStopTest {
         String step =
                 RunbookPage.read("runbooks/" + page + ".md").section("Procedure").stream()
                         .map(RunbookPage.Block::text)
-                        .filter(STOP.asPredicate())
-                        .findFirst()
-                        .orElseThrow()
+                        .filter(text -> text.startsWith("check_plan"))
+                        .collect(Collectors.joining("\n"))
                         .replaceFirst("(?s)sh runbooks/commands.sh stop_etcd.*", "echo STOPPED");
         World world = RestoreFixture.withSet(Worlds.named("three-masters"));
         try (Cloud cloud = Cloud.start(world, RestoreFixture.quick().disks(NoDisks.unreadable()))) {
@@ -109,5 +123,38 @@ class CheckBeforeStopTest {
 
         assertEquals(code, ended.code(), ended.err());
         assertEquals(code == 1, ended.err().contains("i-2, vol-main, has not failed"), ended.err());
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({
+        "echo vol-b io_errors; echo vol-a works, 0, ''",
+        "echo vol-b works, 1, 'The events volume of i-2, vol-b, has not failed'",
+        "exit 255, 0, vol-b was not probed"
+    })
+    void a_plan_is_refused_if_a_volume_that_it_calls_failed_works(
+            String node, int code, String said) throws Exception {
+        assumeTrue(PracticeFixture.isInstalled("jq"), "jq is not installed");
+        StubShell shell = new StubShell(folder);
+        shell.program("aws", "echo 10.0.0.2");
+        shell.program(
+                "plan",
+                """
+                for report; do :; done
+                echo '{"outcome": "planned", "changes": [], "problems": [], "etcd_clusters": [{"etcd": "events", "members": [
+                    {"claims": [{"volume": "vol-a", "attached_to": "i-1"}]},
+                    {"claims": [{"volume": "vol-b", "attached_to": "i-2"}]},
+                    {"claims": [{"volume": "vol-c", "attached_to": null}]}]}]}' >"$report"
+                """);
+        if (node.startsWith("exit")) {
+            shell.program("ssh", node);
+        } else {
+            shell.ssh(node);
+        }
+
+        Processes.Ended ended = shell.run("sh -c", "check_plan plan --failed vol-b --failed vol-c");
+
+        assertEquals(code, ended.code(), ended.err());
+        assertTrue(ended.err().contains(said), ended.err());
     }
 }

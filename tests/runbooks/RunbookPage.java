@@ -47,6 +47,10 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
             return !runs.isEmpty();
         }
 
+        Part with(String otherIncident, List<Block> otherBlocks) {
+            return new Part(page, line, world, runs, version, otherIncident, otherBlocks);
+        }
+
         List<Command> commands() {
             return blocks.stream().flatMap(block -> block.commands().stream()).toList();
         }
@@ -65,6 +69,19 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
      *     them
      */
     record Block(List<Command> commands, int end, List<String> failures, List<String> shown) {
+        static Block of(String command) {
+            return new Block(List.of(new Command(0, command)), 0, List.of(), List.of());
+        }
+
+        /** The same commands in another scenario, where they succeed with these lines. */
+        Block showing(String... lines) {
+            return new Block(commands, end, List.of(), List.of(lines));
+        }
+
+        Block exiting(int code) {
+            return new Block(commands, end, List.of("[exit " + code + "]"), shown);
+        }
+
         /** Whether it runs nothing, so that the operator can edit it. */
         boolean onlySetsValues() {
             return commands.stream().map(Command::text).allMatch(RunbookPage::onlySetsValues);

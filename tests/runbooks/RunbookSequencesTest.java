@@ -19,6 +19,7 @@ import java.util.List;
 @Tag("nodes")
 class RunbookSequencesTest {
     private static final String SHOP = "/registry/namespaces/shop";
+    private static final String EVENT = "/registry/events/shop/started";
     private static final String TOO_LATE = "/registry/namespaces/too-late";
 
     @TempDir private Path folder;
@@ -29,12 +30,7 @@ class RunbookSequencesTest {
     }
 
     private void type(String command, String... expected) {
-        blocks.add(
-                new Block(
-                        List.of(new RunbookPage.Command(0, command)),
-                        0,
-                        List.of(),
-                        List.of(expected)));
+        blocks.add(Block.of(command).showing(expected));
     }
 
     /** Steps 2, 3 and 5 with other variables, whose output differs from the page's. */
@@ -51,13 +47,47 @@ class RunbookSequencesTest {
         }
     }
 
-    private void follow(String name, String incident) throws Exception {
-        follow(name, "three-masters", incident);
+    /** Every step on a serving cluster, after a first try that names its volumes as failed. */
+    private void discardMainAndEventsByHand() {
+        List<Block> steps = section("manual-restore", "Procedure");
+        Block save = steps.get(1);
+        Block review = steps.get(2);
+        Block stop = steps.get(3);
+        Block checkKeys = steps.get(5);
+        type("ETCDS='main events' DISCARD=");
+        blocks.add(save.showing("kept as ...", "kept as ..."));
+        type("ls \"$EVIDENCE\" | grep -c -e '-main.db$' -e '-events.db$'", "6");
+
+        type("FAILED='--failed vol-0a3a52964d67d35d3 --failed vol-08b858d7fb31c3f5f' ETCDS=main");
+        String refusal =
+                "The main volume of i-04dc94de0c82c30ea, vol-0a3a52964d67d35d3, has not failed. ...";
+        blocks.add(review.showing(refusal).exiting(1));
+        blocks.add(stop.showing(refusal).exiting(1));
+
+        type("ETCDS='main events' DISCARD=--discard-survivors FAILED=");
+        blocks.add(
+                review.showing(
+                        "Restore of events",
+                        "Restore of main",
+                        "Recovery point  2026-12-27 09:40 UTC (snapshot set maintenance-20261227-094000)",
+                        "Data loss  All writes since then.",
+                        "etcd revision  Goes back. ..."));
+        type("api_servers_ready $(nodes)", "3/3 API servers are ready");
+        type("on_any_node etcdctl get " + SHOP, "broken");
+
+        blocks.add(stop);
+        type(steps.get(4).text());
+        blocks.add(checkKeys.showing("main:", SHOP, "events:", EVENT));
+        type(steps.get(steps.size() - 1).text());
     }
 
-    private void follow(String name, String world, String incident) throws Exception {
+    private void follow(String name, String incident) throws Exception {
+        follow(name, "three-masters", "etcd", incident);
+    }
+
+    private void follow(String name, String world, String runs, String incident) throws Exception {
         RunbookTest.follow(
-                new RunbookPage.Part(name, 0, world, "etcd", "", incident, blocks),
+                new RunbookPage.Part(name, 0, world, runs, "", incident, blocks),
                 Site.SAMPLE,
                 folder);
     }
@@ -76,16 +106,16 @@ class RunbookSequencesTest {
                 "deleted ...",
                 "keep maintenance-20261227-094000 2026-12-27 09:40 until 2027-01-26");
         type("etcdctl put " + SHOP + " second");
+        type("(ETCD=events; on_any_node etcdctl put " + EVENT + " second)");
         blocks.addAll(section("before-maintenance", "Procedure"));
         type("./jbang list-snapshots -o table | grep -c maintenance-", "2");
         type("etcdctl put " + SHOP + " broken && etcdctl put " + TOO_LATE + " lost; unset SET");
         blocks.addAll(section("before-maintenance", "Rollback"));
-        type("./jbang snapshot-all --quiet --keep-for 30d --report \"$EVIDENCE/2-left.json\"");
-        restoreByHand("ETCDS='main events' DISCARD=--discard-survivors", false);
+        discardMainAndEventsByHand();
         type("unset SAVED; on_any_node etcdctl get " + SHOP, "second");
         blocks.addAll(section("after-a-restore", "Prerequisites"));
         blocks.addAll(section("after-a-restore", "Follow-up"));
-        follow("maintenance-twice", "");
+        follow("maintenance-twice", "three-masters", "etcd-manager", "");
     }
 
     @Test
@@ -146,6 +176,6 @@ class RunbookSequencesTest {
                 "export KOPS_CLUSTER_NAME=k8s.mycompany.tld ETCDS=main SET=night-1 DISCARD=--discard-survivors",
                 true);
         type("on_any_node etcdctl get " + SHOP, "before the snapshots");
-        follow("single", "single-master", "tests/rehearsal/incidents/bad-data.sh");
+        follow("single", "single-master", "etcd", "tests/rehearsal/incidents/bad-data.sh");
     }
 }

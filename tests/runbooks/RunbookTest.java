@@ -78,7 +78,7 @@ class RunbookTest {
 
     /** Simulated nodes have no shell. */
     private static final Pattern NEEDS_SHELL =
-            Pattern.compile("jbang recover|mount_points|probe_volumes|--failed|\\$NODES");
+            Pattern.compile("jbang recover|mount_points|log_here|probe_volumes|--failed|\\$NODES");
 
     @TempDir Path folder;
 
@@ -149,44 +149,55 @@ class RunbookTest {
     @MethodSource("failedVolumes")
     void the_manual_restore_replaces_volumes_in_the_state_error(RunbookPage.Part part)
             throws Exception {
-        followIntoManualRestore(part, part.incident(), part.blocks());
+        List<RunbookPage.Block> blocks = new ArrayList<>(part.blocks());
+        blocks.addAll(manualRestore("FAILED="));
+        a_page_shows_what_it_says(part.with(part.incident(), blocks));
     }
 
+    /** The newest snapshot of b is ruined too, so the last step is refused. */
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("failedVolumes")
-    void the_same_blocks_replace_ruined_volumes(RunbookPage.Part part) throws Exception {
-        List<RunbookPage.Block> blocks = new ArrayList<>(part.blocks());
-        blocks.set(
-                1,
-                expecting(blocks.get(1), List.of("[exit 1]"), "DONE  " + Worlds.CLUSTER + " ..."));
-        blocks.set(2, expecting(blocks.get(2), List.of("[exit 20]"), "VOLUME_UNUSABLE DATA_UNFIT"));
-        followIntoManualRestore(part, part.incident().replace("in-error", "ruined"), blocks);
-    }
-
-    private void followIntoManualRestore(
-            RunbookPage.Part part, String incident, List<RunbookPage.Block> first)
+    void the_same_blocks_replace_volumes_that_ec2_does_not_mark(RunbookPage.Part part)
             throws Exception {
-        List<RunbookPage.Block> restore =
-                RunbookPage.read("runbooks/manual-restore.md").section("Procedure");
-        List<RunbookPage.Block> blocks = new ArrayList<>(first);
-        blocks.add(restore.get(0));
-        // Step 1 is skipped, and step 2 may choose another snapshot set than the page shows.
-        blocks.add(expecting(restore.get(2), List.of(), "Recovery point  Survivor a, ..."));
-        blocks.addAll(restore.subList(3, restore.size()));
-        a_page_shows_what_it_says(
-                new RunbookPage.Part(
-                        part.page(),
-                        part.line(),
-                        part.world(),
-                        part.runs(),
-                        part.version(),
-                        incident,
-                        blocks));
+        List<RunbookPage.Block> blocks = new ArrayList<>(part.blocks());
+        blocks.set(1, blocks.get(1).showing("DONE  " + Worlds.CLUSTER + " ..."));
+        String probed = "main/c i-0ecd0ae1183bb3426 vol-08b858d7fb31c3f5f io_errors";
+        blocks.set(
+                2,
+                blocks.get(2)
+                        .showing("VOLUME_UNUSABLE DATA_UNFIT", probed, "main has NO quorum")
+                        .exiting(21));
+        blocks.addAll(manualRestore("FAILED='--failed vol-08b858d7fb31c3f5f'"));
+        RunbookPage.Block rest = blocks.remove(blocks.size() - 1);
+        blocks.add(rest.showing("error MEMBER_DAMAGED ...").exiting(20));
+        blocks.add(RunbookPage.Block.of("start_api_servers $(nodes)"));
+        blocks.addAll(emptyVolumeFor("b"));
+        a_page_shows_what_it_says(part.with(part.incident().replace("in-error", "ruined"), blocks));
     }
 
-    private static RunbookPage.Block expecting(
-            RunbookPage.Block block, List<String> failures, String line) {
-        return new RunbookPage.Block(block.commands(), block.end(), failures, List.of(line));
+    /** Step 1 is skipped, and step 2 may choose another snapshot set than the page shows. */
+    private static List<RunbookPage.Block> manualRestore(String failed) {
+        List<RunbookPage.Block> steps =
+                new ArrayList<>(
+                        RunbookPage.read("runbooks/manual-restore.md").section("Procedure"));
+        steps.set(1, RunbookPage.Block.of(failed));
+        steps.set(
+                2,
+                steps.get(2)
+                        .showing("Recovery point Survivor a, ...", "Retires The volumes of b, c"));
+        return steps;
+    }
+
+    private static List<RunbookPage.Block> emptyVolumeFor(String member) {
+        List<RunbookPage.Block> steps =
+                new ArrayList<>(
+                        RunbookPage.read("runbooks/one-member-volume-lost.md")
+                                .section("Manual procedure"));
+        steps.set(0, steps.get(0).showing("-- " + member + " no volume").exiting(21));
+        steps.set(1, RunbookPage.Block.of("MEMBER=" + member));
+        steps.set(2, steps.get(2).showing("planned main " + member + " a new volume"));
+        steps.set(3, steps.get(3).showing("main has a leader: ..."));
+        return steps;
     }
 
     /** Sets up the scenario, pastes the blocks and checks their output. */
