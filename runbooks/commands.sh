@@ -491,11 +491,11 @@ check_plan() ( # command...
 print_restore_cost() { # report
     jq -r '. as $report | .changes | group_by(.etcd)[] | .[0].etcd as $etcd
         | ([$report.sets[]? | select(.etcd == $etcd)][0]) as $set
-        | ([$set.snapshots[]?.snapshot] + map(select(.action == "create_volume").after.snapshot // empty) - [""]) as $snapshots
+        | ([$set.snapshots[]?.snapshot] + map(select(.action == "create_volume").after.snapshot // "" | scan("^snap-.*"))) as $snapshots
         | select($snapshots != [] and all(.reason != "ROLLED_BACK"))
         | map(select(.action == "untag")) as $retired
         | (if $set then "\($set.snapshots | map(.start_at) | min | .[:16] | sub("T"; " ")) UTC (snapshot set \($set.set))"
-            else "The time of \($snapshots[0])" end) as $point
+            else "snapshot \($snapshots[0])" end) as $point
         | ([$report.etcd_clusters[] | select(.etcd == $etcd).members[] | select(.counted)
             | select(any(.claims[]; (.volume | IN($retired[].resource)) or (.snapshot | IN($snapshots[]))) | not).member]
             | join(" or ")) as $survivors

@@ -101,6 +101,24 @@ class CheckBeforeStopTest {
     }
 
     @Tag("ci")
+    @Test
+    void an_empty_volume_costs_no_data() throws Exception {
+        assumeTrue(PracticeFixture.isInstalled("jq"), "jq is not installed");
+        World world = RestoreFixture.withSet(Worlds.named("one-volume-gone"));
+        try (Cloud cloud = Cloud.start(world)) {
+            Map<String, String> settings = new CommandRunner(cloud, world, Map.of()).settings();
+            String check =
+                    "check_plan ./jbang restore-volume --member c --empty --cluster "
+                            + Worlds.CLUSTER;
+
+            List<String> commands = List.of(". runbooks/commands.sh", check);
+            List<String> shown = RunbookShell.run(commands, settings, folder).answers().get(1);
+
+            assertEquals(List.of("A plan exists"), shown);
+        }
+    }
+
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"read_only, 0", "works, 1", "slow, 1"})
     void a_node_whose_volume_works_is_not_taken_for_a_failed_one(String probed, int code)
