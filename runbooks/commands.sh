@@ -484,32 +484,12 @@ check_plan() ( # command...
         cat "$folder/table" && echo 'There is no plan to apply. Nothing was stopped' >&2 && exit 1
     fi
     case $* in *--failed*) check_named_failed "$folder/report" "$*" || exit ;; esac
-    echo 'A plan exists' && print_restore_cost "$folder/report" && print_rollback_cost "$folder/report"
+    echo 'A plan exists' && print_restore_cost "$folder/table" && print_rollback_cost "$folder/report"
 )
 
-# While etcd runs, restore-volume refuses its plan, and reports no recovery point. So this derives it from the refused changes.
-print_restore_cost() { # report
-    jq -r '. as $report | .changes | group_by(.etcd)[] | .[0].etcd as $etcd
-        | ([$report.sets[]? | select(.etcd == $etcd)][0]) as $set
-        | ([$set.snapshots[]?.snapshot] + map(select(.action == "create_volume").after.snapshot // "" | scan("^snap-.*"))) as $snapshots
-        | select($snapshots != [] and all(.reason != "ROLLED_BACK"))
-        | map(select(.action == "untag")) as $retired
-        | (if $set then "\($set.snapshots | map(.start_at) | min | .[:16] | sub("T"; " ")) UTC (snapshot set \($set.set))"
-            else "snapshot \($snapshots[0])" end) as $point
-        | ([$report.etcd_clusters[] | select(.etcd == $etcd).members[] | select(.counted)
-            | select(any(.claims[]; (.volume | IN($retired[].resource)) or (.snapshot | IN($snapshots[]))) | not).member]
-            | join(" or ")) as $survivors
-        | "", "Restore of \($etcd)",
-        if $survivors == "" then
-            "Recovery point  \($point)",
-            "Data loss       All writes since then.",
-            "etcd revision   Goes back. Controllers and kubelets then need a restart."
-        else
-            "Recovery point  Survivor \($survivors), or at worst \($point)",
-            "Data loss       None if member \($survivors) was up to date. At worst, all writes since then.",
-            "etcd revision   Goes back only if writes are lost."
-        end,
-        ($retired | select(. != []) | "Retires         The volumes of \(map(.member) | unique | join(", "))")' "$1"
+# Leaves out the rest of the screen, whose refusal and next commands are not those of the runbook.
+print_restore_cost() { # screen
+    awk -v RS= '/Recovery point  / { print ""; print }' "$1"
 }
 
 print_rollback_cost() { # report

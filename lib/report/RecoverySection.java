@@ -19,6 +19,7 @@ import java.util.Optional;
 public final class RecoverySection {
     private final List<WayStep> steps = new ArrayList<>();
     private final List<RecoveryPoint> points = new ArrayList<>();
+    private final List<RecoveryPoint> pointsAfterStop = new ArrayList<>();
 
     /** By cluster and etcd cluster. A backup store that was not read has no entry. */
     private final Map<List<String>, Optional<Instant>> newestBackups = new HashMap<>();
@@ -56,6 +57,15 @@ public final class RecoverySection {
     }
 
     RecoverySection() {}
+
+    /** For a restore that is refused only until etcd is stopped. Only the screen shows them. */
+    public synchronized void addPointsAfterStop(List<RecoveryPoint> more) {
+        pointsAfterStop.addAll(more);
+    }
+
+    synchronized List<RecoveryPoint> pointsAfterStop() {
+        return List.copyOf(pointsAfterStop);
+    }
 
     /** Adds all steps to a healthy cluster, the next one first. */
     public synchronized void addSteps(List<WayStep> more) {

@@ -34,7 +34,8 @@ record RecoveryView(Report report, RecoveryPoint point) {
     /** The first rows of a restore. etcd clusters with the same result share their rows. */
     static List<Rows> ofPlan(Report report) {
         Map<List<Row>, List<String>> etcdsByRows = new LinkedHashMap<>();
-        for (RecoveryPoint point : report.recovery().points()) {
+        List<RecoveryPoint> afterStop = report.recovery().pointsAfterStop();
+        for (RecoveryPoint point : afterStop.isEmpty() ? report.recovery().points() : afterStop) {
             etcdsByRows
                     .computeIfAbsent(new RecoveryView(report, point).rows(), r -> new ArrayList<>())
                     .add(point.etcd());
@@ -43,7 +44,11 @@ record RecoveryView(Report report, RecoveryPoint point) {
         etcdsByRows.forEach(
                 (rows, etcds) -> {
                     String title = "Restore of " + String.join(" and ", etcds);
-                    blocks.add(new Rows(etcdsByRows.size() == 1 ? "" : title, rows));
+                    if (afterStop.isEmpty()) {
+                        blocks.add(new Rows(etcdsByRows.size() == 1 ? "" : title, rows));
+                    } else {
+                        blocks.add(new Rows(title + ", once etcd is stopped", rows));
+                    }
                 });
         return blocks;
     }
@@ -58,6 +63,12 @@ record RecoveryView(Report report, RecoveryPoint point) {
         }
         if (report.outcome() == Outcome.DONE) {
             rows.add(Row.labelled("etcd revision", revision()));
+        } else if (point.revisionGoesBack() && report.command().equals("restore-volume")) {
+            String goes = point.loss() == DataLoss.POSSIBLE ? "May go" : "Goes";
+            rows.add(
+                    Row.labelled(
+                            "etcd revision",
+                            goes + " back. Controllers and kubelets then need a restart."));
         }
         return rows;
     }

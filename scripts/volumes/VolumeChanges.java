@@ -23,6 +23,7 @@ import ec2.Ec2Writer;
 import report.Foreseen;
 
 import restore.Proposal;
+import restore.RecoveryPoints;
 import restore.Restore;
 
 import sets.SetProof;
@@ -79,6 +80,7 @@ public final class VolumeChanges {
         Optional<StopFirst> stop = StopFirst.of(proposal, planner);
         // The runbooks read this before they stop etcd.
         stop.ifPresent(first -> ops.report().count("ready_after_stop", first.helps() ? 1 : 0));
+        stop.filter(StopFirst::helps).ifPresent(this::showCost);
         ProposedPlan plan = planOf(stop.map(first -> withAdvice(proposal, first)).orElse(proposal));
         StepGuard guard = new StepGuard(ops, lookout, planner.andThen(VolumeChanges::planOf));
         PlanResult result = new PlanRunner(ops, options).showOrApply(plan, lookout, guard, maker);
@@ -113,6 +115,11 @@ public final class VolumeChanges {
                         ? "stop etcd, but leave the nodes running: " + command(stop)
                         : "do not stop etcd, because " + stop.obstacle();
         return refused.withHint(ProblemCode.STILL_ATTACHED, hint);
+    }
+
+    /** Nobody should stop a serving API before they have seen the data loss. */
+    private void showCost(StopFirst stop) {
+        ops.report().recovery().addPointsAfterStop(RecoveryPoints.of(stop.afterwards()));
     }
 
     private void suggest(StopFirst stop) {

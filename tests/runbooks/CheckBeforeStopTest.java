@@ -114,7 +114,8 @@ class CheckBeforeStopTest {
             List<String> commands = List.of(". runbooks/commands.sh", check);
             List<String> shown = RunbookShell.run(commands, settings, folder).answers().get(1);
 
-            assertEquals(List.of("A plan exists"), shown);
+            assertEquals("A plan exists", shown.get(0));
+            assertTrue(shown.toString().contains("None from this step"), shown.toString());
         }
     }
 

@@ -67,10 +67,9 @@ class RunbookSequencesTest {
         type("ETCDS='main events' DISCARD=--discard-survivors FAILED=");
         blocks.add(
                 review.showing(
-                        "Restore of events",
-                        "Restore of main",
-                        "Recovery point  2026-12-27 09:40 UTC (snapshot set maintenance-20261227-094000)",
-                        "Data loss  All writes since then.",
+                        "Restore of main ...",
+                        "Recovery point  ... (snapshot set maintenance-20261227-094000)",
+                        "Data loss  All writes since then. Discards the data of a, b, c.",
                         "etcd revision  Goes back. ..."));
         type("api_servers_ready $(nodes)", "3/3 API servers are ready");
         type("on_any_node etcdctl get " + SHOP, "broken");
