@@ -68,7 +68,7 @@ class RunbookSequencesTest {
         blocks.add(
                 review.showing(
                         "Restore of main ...",
-                        "Recovery point  ... (snapshot set maintenance-20261227-094000)",
+                        "Recovery point  2026-12-27 09:40 UTC, 1 min ago ...",
                         "Data loss  All writes since then. Discards the data of a, b, c.",
                         "etcd revision  Goes back. ..."));
         type("api_servers_ready $(nodes)", "3/3 API servers are ready");
