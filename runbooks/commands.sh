@@ -484,12 +484,13 @@ check_plan() ( # command...
         cat "$folder/table" && echo 'There is no plan to apply. Nothing was stopped' >&2 && exit 1
     fi
     case $* in *--failed*) check_named_failed "$folder/report" "$*" || exit ;; esac
-    echo 'A plan exists' && print_restore_cost "$folder/table" && print_rollback_cost "$folder/report"
+    echo 'A plan exists' && print_restore_cost "$folder/table" "$folder/report" && print_rollback_cost "$folder/report"
 )
 
 # Leaves out the rest of the screen, whose refusal and next commands are not those of the runbook.
-print_restore_cost() { # screen
-    awk -v RS= '/Recovery point  / { print ""; print }' "$1"
+print_restore_cost() { # screen, report
+    awk -v RS= '/Recovery point  / { print ""; print }' "$1" &&
+        jq -r '[.problems[] | select(.severity == "warning" and .code != "OVERRIDDEN") | "WARNING: \(.code): \(.summary)"] | unique[]' "$2"
 }
 
 print_rollback_cost() { # report

@@ -55,6 +55,8 @@ public final class VolumeMaker implements ChangeMaker {
     private final Set<String> withPreferredKey = new HashSet<>();
     private final Map<String, Integer> preferredFailures = new HashMap<>();
     private final Map<String, Integer> otherFailures = new HashMap<>();
+    /** The tokens of requests whose result is unknown. */
+    private final Set<String> unanswered = new HashSet<>();
     private final Set<String> made = new HashSet<>();
     private final Set<String> alive = new HashSet<>();
     private final Map<String, Integer> unseen = new HashMap<>();
@@ -157,15 +159,23 @@ public final class VolumeMaker implements ChangeMaker {
         try {
             return request(target, restore.newVolumes().get(target).spec(), token);
         } catch (AwsFailure failure) {
-            // An attempt before the refusal may have used the token, so the next token must not be tried.
-            throw failure.code().equals(TOKEN_USED) ? refusal : failure;
+            // If an attempt before the refusal may have used the token, the next token would create a second volume.
+            throw failure.code().equals(TOKEN_USED) && unanswered.contains(token) ? refusal : failure;
         }
     }
 
     private String request(String target, VolumeSpec spec, String token) {
         Restore.NewVolume volume = restore.newVolumes().get(target);
-        return Retries.asked(writer.stop(), () -> labels.send(List.of(target), volume.tags(), volume.doubtfulLabels(),
-                tags -> writer.createVolume(spec, rate, tags, token)));
+        return Retries.asked(writer.stop(), () -> {
+            try {
+                return labels.send(List.of(target), volume.tags(), volume.doubtfulLabels(), tags -> writer.createVolume(spec, rate, tags, token));
+            } catch (AwsFailure failure) {
+                if (failure.mayHaveHadEffect()) {
+                    unanswered.add(token);
+                }
+                throw failure;
+            }
+        });
     }
 
     /** kops deletes our tags from live volumes. So an earlier restore can have had the same name, and its token still counts. */

@@ -280,6 +280,18 @@ class RestoreSpecTest {
     }
 
     @Test
+    void a_refused_key_does_not_block_a_restore_whose_first_token_is_spent() {
+        try (RestoreFixture account = RestoreFixture.start(LOST)) {
+            restore(account, "--set s1 --yes" + STORE).mustEnd("done", 0);
+            account.deleteVolumes(List.of(account.only("main/c").id()));
+            account.cloud().fault(Fault.nth(1, "CreateVolume", Fault.Kind.DENIED));
+            account.cloud().fault(Fault.nth(3, "CreateVolume", Fault.Kind.DENIED));
+            restore(account, "--set s1 --yes" + STORE).mustEnd("done", 0);
+            assertEquals(OLD_KEY, account.only("main/c").kmsKeyId());
+        }
+    }
+
+    @Test
     void a_rerun_with_the_spec_finds_a_volume_that_ec2_does_not_show_yet() {
         try (RestoreFixture account = RestoreFixture.start(LOST)) {
             String words = "--set s1 --etcd main --discard-survivors --yes --timeout 1s";
