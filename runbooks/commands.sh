@@ -484,6 +484,10 @@ check_plan() ( # command...
         cat "$folder/table" && echo 'There is no plan to apply. Nothing was stopped' >&2 && exit 1
     fi
     case $* in *--failed*) check_named_failed "$folder/report" "$*" || exit ;; esac
+    # A long refusal has no room for the recovery point.
+    if grep -q '"create_volume"' "$folder/report" && ! grep -q 'Recovery point  ' "$folder/table"; then
+        "$@" -o table --verbose >"$folder/table" 2>&1
+    fi
     echo 'A plan exists' && print_restore_cost "$folder/table" "$folder/report" && print_rollback_cost "$folder/report"
 )
 

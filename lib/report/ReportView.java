@@ -95,7 +95,12 @@ public record ReportView(Report report, boolean isVerbose) {
 
     /** The recovery point of a restore, which comes before everything else. */
     public List<Rows> first() {
-        return RecoveryView.ofPlan(report);
+        List<Rows> points = RecoveryView.ofPlan(report);
+        if (isVerbose || report.recovery().pointsAfterStop().isEmpty()) {
+            return points;
+        }
+        // A refusal must fit one screen, on which its remedy matters more.
+        return fits(points, found(false, details().shortest())) ? points : List.of();
     }
 
     /** What to do now, and how to undo what was done. */
@@ -135,7 +140,11 @@ public record ReportView(Report report, boolean isVerbose) {
     }
 
     private boolean fits(List<Rows> found) {
-        List<Rows> screen = new ArrayList<>(first());
+        return fits(first(), found);
+    }
+
+    private boolean fits(List<Rows> first, List<Rows> found) {
+        List<Rows> screen = new ArrayList<>(first);
         screen.addAll(found);
         screen.addAll(next());
         int above = report.outcome() == Outcome.REFUSED ? HEAD_LINES + ERROR_LINES : HEAD_LINES;

@@ -1,6 +1,7 @@
 package runbooks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -97,6 +98,34 @@ class CheckBeforeStopTest {
 
             assertEquals(stops, shown.contains("STOPPED"), shown.toString());
             assertTrue(shown.toString().contains(said), shown.toString());
+        }
+    }
+
+    @Tag("ci")
+    @Test
+    void the_cost_is_shown_even_if_the_refusal_has_no_room_for_it() throws Exception {
+        assumeTrue(PracticeFixture.isInstalled("jq"), "jq is not installed");
+        World world =
+                RestoreFixture.withSet(Worlds.named("three-masters"))
+                        .without(Worlds.volumeId(Worlds.CLUSTER, "main", "b"))
+                        .without(Worlds.volumeId(Worlds.CLUSTER, "main", "c"));
+        try (Cloud cloud = Cloud.start(world)) {
+            Map<String, String> settings = new CommandRunner(cloud, world, Map.of()).settings();
+            String restore =
+                    "./jbang restore-volume --set s1 --etcd main,events --discard-survivors"
+                            + " --state-store s3://my-kops-state --cluster "
+                            + Worlds.CLUSTER;
+
+            List<String> commands =
+                    List.of(
+                            ". runbooks/commands.sh",
+                            restore + " -o table",
+                            "check_plan " + restore);
+            List<List<String>> shown = RunbookShell.run(commands, settings, folder).answers();
+
+            String cost = "Discards the data of a, b, c.";
+            assertFalse(shown.get(1).toString().contains(cost), shown.get(1).toString());
+            assertTrue(shown.get(2).toString().contains(cost), shown.get(2).toString());
         }
     }
 
