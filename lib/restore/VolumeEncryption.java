@@ -36,13 +36,15 @@ record VolumeEncryption(
 
     /** For the case that EC2 cannot use the preferred key. */
     VolumeSpec fallback(VolumeSpec recorded) {
-        boolean isOnlyKeyKnown = template.isEmpty() && !recorded.kmsKey().isEmpty();
+        if (source.snapshot().isPresent()) {
+            return recorded;
+        }
+        // An empty volume can have any key. Without a template, its recorded key is the spec's.
+        boolean isOfSpec = template.isEmpty() && !recorded.kmsKey().isEmpty();
         boolean isAbandoned =
                 ledger.facts().troubles().containsKey(recorded.kmsKey())
                         && !preferred(recorded).equals(recorded);
-        // Unlike a snapshot, an empty volume can have any key.
-        boolean takesDefaultKey = source.snapshot().isEmpty() && (isOnlyKeyKnown || isAbandoned);
-        return takesDefaultKey ? recorded.encryptedWith("") : recorded;
+        return isOfSpec || isAbandoned ? recorded.encryptedWith("") : recorded;
     }
 
     private Optional<MemberSpec> spec() {

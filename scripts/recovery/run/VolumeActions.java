@@ -187,10 +187,11 @@ public final class VolumeActions {
     }
 
     private static boolean needsFollowUp(Problem problem) {
-        // The others are general notes, or concern a volume that is only planned.
-        boolean isOfVolume = problem.resource().startsWith("vol-");
-        boolean isOfSpec = problem.is(ProblemCode.TERRAFORM, ProblemCode.ENCRYPTION_DIFFERS);
-        return isOfVolume && isOfSpec || problem.is(ProblemCode.LABELS_LEFT_OUT);
+        if (problem.is(ProblemCode.TERRAFORM, ProblemCode.ENCRYPTION_DIFFERS)) {
+            // The others are general notes, or concern a volume that is only planned.
+            return problem.resource().startsWith("vol-");
+        }
+        return problem.is(ProblemCode.LABELS_LEFT_OUT);
     }
 
     private static void haltOn(Report report, Set<Outcome> outcomes) throws Halt {
