@@ -494,6 +494,8 @@ check_plan() ( # command...
 # Leaves out the rest of the screen, whose refusal and next commands are not those of the runbook.
 print_restore_cost() { # screen, report
     awk -v RS= '/Recovery point  / { print ""; print }' "$1" &&
+        jq -r '.changes | map(select(.reason == "RETIRED" and .action == "untag")) | group_by(.etcd)[]
+            | "Retires the \(.[0].etcd) volumes of \(map(.member) | unique | join(", "))"' "$2" &&
         jq -r '[.problems[] | select(.severity == "warning" and .code != "OVERRIDDEN") | "WARNING: \(.code): \(.summary)"] | unique[]' "$2"
 }
 

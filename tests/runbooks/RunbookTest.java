@@ -184,7 +184,9 @@ class RunbookTest {
         steps.set(
                 2,
                 steps.get(2)
-                        .showing("Recovery point Survivor a, ...", "Retires The volumes of b, c"));
+                        .showing(
+                                "Recovery point Survivor a, ...",
+                                "Retires the main volumes of b, c"));
         return steps;
     }
 
