@@ -22,7 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A CloudFormation stack in one region. Its jobs run with their own variables and IAM policy. */
-final class Deployment {
+public final class Deployment {
     private static final Pattern CRON = Pattern.compile("cron\\((\\d+) (\\d+|\\*) .*");
     private static final Pattern DANGERS = Pattern.compile("\"RecoveryDangers\":(\\d+)");
 
@@ -30,19 +30,19 @@ final class Deployment {
      * @param name that of its schedule in the template, such as PruneCopies
      * @param hour empty if it runs every hour
      */
-    record Job(String name, OptionalInt hour, int minute, String function, String event) {}
+    public record Job(String name, OptionalInt hour, int minute, String function, String event) {}
 
     /**
      * What CloudWatch sees of one run.
      *
      * @param error what Lambda would count
      */
-    record Run(Optional<String> error, int dangers, String log) {}
+    public record Run(Optional<String> error, int dangers, String log) {}
 
     private final JsonNode resources;
     private final String region;
 
-    Deployment(String template, String region) {
+    public Deployment(String template, String region) {
         this.region = region;
         String filledIn =
                 template.replace("${Cluster}", Worlds.CLUSTER)
@@ -62,7 +62,7 @@ final class Deployment {
     }
 
     /** In the order of their minutes. */
-    List<Job> jobs() {
+    public List<Job> jobs() {
         List<Job> jobs = new ArrayList<>();
         for (Map.Entry<String, JsonNode> resource : resources.properties()) {
             JsonNode properties = resource.getValue().path("Properties");
@@ -90,7 +90,7 @@ final class Deployment {
         return value.find() ? Integer.parseInt(value.group(1)) : 0;
     }
 
-    Run run(Job job, Cloud cloud, Instant scheduled) {
+    public Run run(Job job, Cloud cloud, Instant scheduled) {
         JsonNode function = resources.get(job.function()).get("Properties");
         Map<String, String> variables = new HashMap<>(Map.of("AWS_REGION", region));
         function.at("/Environment/Variables")
