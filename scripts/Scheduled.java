@@ -44,12 +44,13 @@ import scripts.backups.BackupCheck;
 import scripts.retention.KeepOptions;
 import scripts.schedule.CronJobs;
 import scripts.schedule.Dockerfile;
-import scripts.schedule.Job;
 import scripts.schedule.Schedule;
 import scripts.schedule.SecondRegion;
 import scripts.schedule.Stack;
 import scripts.schedule.Target;
+import scripts.schedule.TemplateText;
 import scripts.schedule.UnitFolder;
+import scripts.schedule.Units;
 import scripts.schedule.Zip;
 import store.BackupStores;
 
@@ -60,7 +61,8 @@ import store.BackupStores;
             "The jobs take, verify, copy and prune snapshot sets. They never restore anything.",
             "Retention defaults to --keep-hourly 24 --keep-daily 7 --keep-weekly 5.",
             "Each --keep option overrides only its own default.",
-            "For setup and alerting, see runbooks/scheduled-backups.md."},
+            "For setup and alerting, see runbooks/scheduled-backups.md.",
+            "To replace a deployed schedule, see runbooks/upgrade-a-schedule.md."},
         exitCodeList = {
             "0:the files were written, or the output was printed",
             "1:internal error, or JBang could not build the script",
@@ -212,11 +214,12 @@ public final class Scheduled implements Callable<Integer> {
                     : "the cluster name is not valid for kops");
         }
         if (systemd != null) {
-            return writeUnits(named, Job.Units.of(prefix, target(named), schedule, this::launcher));
+            Units units = new Units(this::launcher, System.getProperty("user.name"), console.env());
+            return writeUnits(named, units.of(prefix, target(named), schedule));
         }
-        console.out().println(new ObjectMapper().writerWithDefaultPrettyPrinter()
-                .writeValueAsString(template ? Stack.template(named, stateStore(), schedule, Objects.requireNonNullElse(name, ""))
-                        : CronJobs.of(prefix, target(named), schedule, image, starts)));
+        console.out().println(template
+                ? TemplateText.of(Stack.template(named, stateStore(), schedule, Objects.requireNonNullElse(name, "")))
+                : new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(CronJobs.of(prefix, target(named), schedule, image, starts)));
         return 0;
     }
 
@@ -319,6 +322,7 @@ public final class Scheduled implements Callable<Integer> {
         if (words.get(0).contains("/")) {
             words.set(0, Path.of(words.get(0)).toAbsolutePath().normalize().toString());
         } else {
+            Launcher.workingFolder(console.env()).ifPresent(folder -> words.addAll(0, List.of("-C", folder)));
             words.add(0, "/usr/bin/env");
         }
         return words;

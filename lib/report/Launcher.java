@@ -51,6 +51,17 @@ public record Launcher(String before, String after, String jar) {
         return new Launcher("jbang ", CatalogName.of(env).behindCommand(), isFatJar ? jar : "");
     }
 
+    /** The folder in which a command must start, because JBang finds our catalog only there. */
+    public static Optional<String> workingFolder(Map<String, String> env) {
+        if (!env.getOrDefault(OURS, "").isEmpty()) {
+            return Optional.empty();
+        }
+        CatalogName catalog = CatalogName.of(env);
+        return catalog.behindCommand().isEmpty()
+                ? Optional.of(Path.of(catalog.place()).toString())
+                : Optional.empty();
+    }
+
     /** Where the collection that was started lies; empty where JBang fetched the command. */
     private static Optional<Path> folder(Map<String, String> env) {
         String jbang = env.get(JBANG);

@@ -37,12 +37,18 @@ public final class CronJobs {
                                     "--start",
                                     "--inspect"));
             words.addAll(schedule.backupOptions());
-            jobs.add(new Job("prove", "Verify", Recurrence.daily(5, 20), words));
+            Job test = new Job("prove", "Verify", Recurrence.daily(5, 20), words);
+            jobs.add(schedule.betweenSnapshots(test));
         }
+        String generatedBy =
+                schedule.commandLine(List.of("--cronjob", image), target, prefix)
+                        + (testsRestore ? " --start" : "");
         List<Map<String, Object>> items = new ArrayList<>();
         for (Job job : jobs) {
             Map<String, Object> container = container(job, target.of(job), image);
-            items.add(cronJob(prefix, job, pod(accountName(prefix, job.role()), container)));
+            Map<String, Object> metadata = map("name", prefix + "-" + job.name());
+            metadata.put("annotations", map(Schedule.COMMAND_KEY, generatedBy));
+            items.add(cronJob(metadata, job, pod(accountName(prefix, job.role()), container)));
         }
         for (Map.Entry<String, List<Job>> role : Job.byRole(jobs).entrySet()) {
             String account = accountName(prefix, role.getKey());
@@ -63,13 +69,16 @@ public final class CronJobs {
         return prefix + "-" + role.toLowerCase(Locale.ROOT);
     }
 
-    private static Map<String, Object> cronJob(String prefix, Job job, Map<String, Object> pod) {
+    private static Map<String, Object> cronJob(
+            Map<String, Object> metadata, Job job, Map<String, Object> pod) {
         Map<String, Object> spec = map("schedule", job.when().cron() + " * * *");
         spec.put("timeZone", "Etc/UTC");
         spec.put("concurrencyPolicy", "Forbid");
         spec.put("startingDeadlineSeconds", 1_800);
-        spec.put("jobTemplate", map("spec", map("backoffLimit", 0, "template", map("spec", pod))));
-        Map<String, Object> metadata = map("name", prefix + "-" + job.name());
+        Map<String, Object> run = map("backoffLimit", 0);
+        run.put("activeDeadlineSeconds", job.deadline().toSeconds());
+        run.put("template", map("spec", pod));
+        spec.put("jobTemplate", map("spec", run));
         return map("apiVersion", "batch/v1", "kind", "CronJob", "metadata", metadata, "spec", spec);
     }
 

@@ -2,14 +2,11 @@ package scripts.schedule;
 
 import static scripts.schedule.Stack.map;
 
-import cluster.Problem;
-
 import com.fasterxml.jackson.databind.JsonNode;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -34,30 +31,26 @@ final class LogMetrics {
                                 report.path("freshness"),
                                 now));
         lines.addAll(ages("NewestBackupAge", report.path("s3_backups"), now));
-        if (!areCopies
-                && !report.path("freshness").isEmpty()
-                && report.path("cluster").isTextual()) {
-            long dangers =
-                    report.path("problems")
-                            .valueStream()
-                            .map(LogMetrics::problem)
-                            .filter(Problem::isDanger)
-                            .count();
-            lines.add(
-                    line(
-                            DANGERS,
-                            "Count",
-                            dangers,
-                            map("Cluster", report.path("cluster").asText()),
-                            now));
+        if (!areCopies && report.path("cluster").isTextual()) {
+            lines.addAll(dangers(report, now));
         }
         return lines;
     }
 
-    private static Problem problem(JsonNode json) {
-        Problem.Severity severity =
-                Problem.Severity.valueOf(json.path("severity").asText().toUpperCase(Locale.ROOT));
-        return new Problem(json.path("code").asText(), severity, "", "", "");
+    /** A kind is logged only while it lasts, because a metric costs nothing in other hours. */
+    private static List<Map<String, Object>> dangers(JsonNode report, Instant now) {
+        Map<String, Object> cluster = map("Cluster", report.path("cluster").asText());
+        List<Map<String, Object>> lines = new ArrayList<>();
+        if (!report.path("freshness").isEmpty()) {
+            lines.add(line(DANGERS, "Count", DangerKind.dangers(report).count(), cluster, now));
+        }
+        String command = report.path("command").asText();
+        for (DangerKind kind : DangerKind.all()) {
+            if (kind.check().command().equals(command) && kind.isIn().test(report)) {
+                lines.add(line(kind.name(), "Count", 1, cluster, now));
+            }
+        }
+        return lines;
     }
 
     private static List<Map<String, Object>> ages(String name, JsonNode entries, Instant now) {

@@ -20,6 +20,17 @@ record Recurrence(Duration interval, Duration offset) {
         return new Recurrence(Duration.ofDays(1), Duration.ofHours(hour).plusMinutes(minute));
     }
 
+    Recurrence plus(Duration delay) {
+        return new Recurrence(interval, offset.plus(delay));
+    }
+
+    /** Two minutes earlier if the other also starts then. Its interval must divide a day. */
+    Recurrence avoiding(Recurrence other) {
+        long step = Math.min(interval.toMinutes(), other.interval.toMinutes());
+        boolean coincides = offset.minus(other.offset).toMinutes() % step == 0;
+        return coincides ? plus(Duration.ofMinutes(-2)) : this;
+    }
+
     /** The minute and hour fields of a cron expression. */
     String cron() {
         return minutes("%d") + " " + hours();

@@ -1,14 +1,18 @@
 package scripts.schedule;
 
+import cluster.CommandWords;
+
 import command.TextForm.DurationForm;
 
 import scripts.retention.KeepOptions;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.CRC32;
 
 /**
  * How often snapshot sets are taken and which are kept. All deployments get their jobs from here.
@@ -21,12 +25,18 @@ public record Schedule(
         List<String> retention,
         Optional<Duration> maxBackupAge,
         Optional<SecondRegion> copies) {
+    /** Templates and CronJobs record {@link #commandLine} under this key. */
+    static final String COMMAND_KEY = "etcd-ops/command";
+
     /** Each option overrides only its own default, so that adding one never deletes more. */
     private static final Map<String, Integer> DEFAULT_RETENTION =
             Map.of("--keep-hourly", 24, "--keep-daily", 7, "--keep-weekly", 5);
 
     /** The age check fails once this many snapshot sets in a row are missing. */
     private static final int MISSED_RUNS = 3;
+
+    /** Pruning starts at one of this many times, five minutes apart. */
+    private static final int PRUNE_SLOTS = 36;
 
     /** Cron fields restart every hour and day, so only their divisors give evenly spaced runs. */
     public static final String INTERVALS =
@@ -51,9 +61,29 @@ public record Schedule(
                 .orElse(List.of());
     }
 
+    /**
+     * The command line that generates this schedule again, whatever the shell's variables and the
+     * defaults of a later release are. runbooks/schedule.jq reads it from --cluster on.
+     *
+     * @param mode the option that selects the deployment, with its value
+     * @param name empty if none was given
+     */
+    String commandLine(List<String> mode, Target target, String name) {
+        List<String> words = new ArrayList<>(mode);
+        words.addAll(target.options());
+        if (!name.isEmpty()) {
+            words.addAll(List.of("--name", name));
+        }
+        words.addAll(List.of("--interval", DurationForm.shortest(interval)));
+        words.addAll(retention);
+        words.addAll(backupOptions());
+        copies.ifPresent(second -> words.addAll(second.options()));
+        return "scheduled " + CommandWords.quoted(words);
+    }
+
+    /** The job that takes the snapshots comes first. */
     List<Job> jobs(String cluster) {
         String maxAge = DurationForm.shortest(interval.multipliedBy(MISSED_RUNS));
-        List<String> take = List.of("snapshot-all", "--cluster", cluster);
         List<String> checkAge =
                 new ArrayList<>(
                         List.of("verify-snapshots", "--cluster", cluster, "--max-age", maxAge));
@@ -62,26 +92,34 @@ public record Schedule(
         List<String> prune = new ArrayList<>(List.of("prune-snapshots", "--cluster", cluster));
         prune.addAll(retention);
         prune.add("--yes");
+        Duration delay = pruneDelay(cluster);
+
+        List<Job> others = new ArrayList<>();
+        others.add(new Job("verify-snapshots", "Verify", Recurrence.hourly(35), checkAge));
+        others.add(new Job("verify-volumes", "Verify", Recurrence.hourly(45), checkVolumes));
+        others.add(new Job("prune", "Prune", Recurrence.daily(3, 0).plus(delay), prune));
+        copies.ifPresent(second -> others.addAll(second.jobs(cluster, retention, delay)));
+
+        List<String> take = List.of("snapshot-all", "--cluster", cluster);
         List<Job> jobs =
-                new ArrayList<>(
-                        List.of(
-                                new Job(
-                                        "snapshot",
-                                        "Snapshot",
-                                        new Recurrence(interval, Duration.ofMinutes(5)),
-                                        take),
-                                new Job(
-                                        "verify-snapshots",
-                                        "Verify",
-                                        Recurrence.hourly(35),
-                                        checkAge),
-                                new Job(
-                                        "verify-volumes",
-                                        "Verify",
-                                        Recurrence.hourly(45),
-                                        checkVolumes),
-                                new Job("prune", "Prune", Recurrence.daily(4, 50), prune)));
-        copies.ifPresent(second -> jobs.addAll(second.jobs(cluster, retention)));
+                new ArrayList<>(List.of(new Job("snapshot", "Snapshot", snapshots(), take)));
+        others.stream().map(this::betweenSnapshots).forEach(jobs::add);
         return jobs;
+    }
+
+    /** A job that starts together with a snapshot set would find only a part of it. */
+    Job betweenSnapshots(Job job) {
+        return job.at(job.when().avoiding(snapshots()));
+    }
+
+    private Recurrence snapshots() {
+        return new Recurrence(interval, Duration.ofMinutes(5));
+    }
+
+    /** Up to three hours, because all clusters of an account share EC2's rate limits. */
+    private static Duration pruneDelay(String cluster) {
+        CRC32 hash = new CRC32();
+        hash.update(cluster.getBytes(StandardCharsets.UTF_8));
+        return Duration.ofMinutes(5 * (hash.getValue() % PRUNE_SLOTS));
     }
 }

@@ -1,5 +1,6 @@
 package scripts.schedule;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,15 +16,20 @@ public record SecondRegion(String region, Optional<String> kmsKey) {
      */
     private static final Set<String> ONLY_AT_SOURCE = Set.of("--keep-hourly", "--keep-set");
 
+    /** As scheduled and copy-snapshots take them. */
+    List<String> options() {
+        List<String> words = new ArrayList<>(List.of("--to-region", region));
+        kmsKey.ifPresent(key -> words.addAll(List.of("--kms-key", key)));
+        return words;
+    }
+
     /**
      * @param retention the --keep options, each followed by its value
      */
-    List<Job> jobs(String cluster, List<String> retention) {
+    List<Job> jobs(String cluster, List<String> retention, Duration pruneDelay) {
         // EC2 finishes the copies by itself, which can take longer than a Lambda run.
-        List<String> copy =
-                new ArrayList<>(
-                        List.of("copy-snapshots", "--cluster", cluster, "--to-region", region));
-        kmsKey.ifPresent(key -> copy.addAll(List.of("--kms-key", key)));
+        List<String> copy = new ArrayList<>(List.of("copy-snapshots", "--cluster", cluster));
+        copy.addAll(options());
         copy.addAll(List.of("--no-wait", "--yes"));
         List<String> prune = there("prune-snapshots", cluster);
         for (int n = 0; n < retention.size(); n += 2) {
@@ -40,7 +46,11 @@ public record SecondRegion(String region, Optional<String> kmsKey) {
                         "VerifyCopies",
                         Recurrence.hourly(25),
                         there("verify-snapshots", cluster)),
-                new Job("prune-copies", "PruneCopies", Recurrence.daily(12, 50), prune));
+                new Job(
+                        "prune-copies",
+                        "PruneCopies",
+                        Recurrence.daily(12, 50).plus(pruneDelay),
+                        prune));
     }
 
     private List<String> there(String command, String cluster) {

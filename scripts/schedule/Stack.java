@@ -3,6 +3,7 @@ package scripts.schedule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -44,18 +45,12 @@ public final class Stack {
         resources.put("Failures", resource("SQS::Queue", "MessageRetentionPeriod", 1_209_600, "SqsManagedSseEnabled", true));
         resources.put("Alarms", resource("SNS::Topic",
                 "Subscription", List.of(map("Protocol", "email", "Endpoint", ref("Email")))));
-        List<Job> all = schedule.jobs(CLUSTER).stream().map(Stack::repeated).toList();
-        Map<String, List<Job>> byRole = Job.byRole(all);
-        byRole.forEach((role, jobs) -> addFunction(resources, role, jobs, target));
-        // A lasting warning must not keep the alarm for failures from changing its state, which is when it sends an email.
-        resources.put("DangerAlarm", resource("CloudWatch::Alarm",
-                "AlarmDescription", "Something endangers a recovery of " + CLUSTER + ". Run verify-snapshots --quiet",
-                "Namespace", LogMetrics.NAMESPACE, "MetricName", LogMetrics.DANGERS,
-                "Dimensions", List.of(map("Name", "Cluster", "Value", ref("Cluster"))),
-                "Statistic", "Maximum", "Period", 3_600, "EvaluationPeriods", 1, "Threshold", 0,
-                "ComparisonOperator", "GreaterThanThreshold", "TreatMissingData", "ignore", "AlarmActions", List.of(ref("Alarms"))));
+        List<Job> all = schedule.jobs(named).stream().map(job -> repeated(job.forCluster(CLUSTER))).toList();
+        Job.byRole(all).forEach((role, jobs) -> addRole(resources, role, jobs, target));
+        all.forEach(job -> addFunction(resources, job, target));
+        resources.putAll(new Alarms(target).ofDangers(all));
         resources.put("StartRole", role(service("scheduler"), map("start", policy(List.of(
-                allow("lambda:InvokeFunction", byRole.keySet().stream().map(role -> arn(role + "Function")).toList()),
+                allow("lambda:InvokeFunction", all.stream().map(job -> arn(function(job) + "Function")).toList()),
                 allow("sqs:SendMessage", FAILURES))))));
         // Nobody deletes snapshots of many accounts at once.
         Map<String, Object> ofFleet = role(map("AWS", "arn:${AWS::Partition}:iam::${Fleet}:root"), map("start", policy(List.of(
@@ -66,6 +61,7 @@ public final class Stack {
         all.forEach(job -> resources.put(words(job.name()) + "Schedule", schedule(job)));
         return map("AWSTemplateFormatVersion", "2010-09-09",
                 "Description", "Scheduled snapshots of a kops cluster's etcd volumes, with checks, pruning and alarms",
+                "Metadata", map(Schedule.COMMAND_KEY, schedule.commandLine(List.of("--template"), new Target(named, "", stateStore), name)),
                 "Parameters", map(
                         // It stands in the conditions of roles, where a blank would match nothing.
                         "Cluster", map("Type", "String", "Description", "Name of the kops cluster", "Default", named,
@@ -89,7 +85,7 @@ public final class Stack {
     /** A function cannot wait until EC2 accepts the day's copy, so it tries again every hour. */
     private static Job repeated(Job job) {
         Recurrence hourly = Recurrence.hourly(job.when().offset().toMinutesPart());
-        return isCopy(job.words()) ? new Job(job.name(), job.role(), hourly, job.words()) : job;
+        return isCopy(job.words()) ? job.at(hourly) : job;
     }
 
     private static boolean isCopy(List<String> words) {
@@ -107,17 +103,27 @@ public final class Stack {
         return map("Fn::Join", List.of("-", parts));
     }
 
-    private static void addFunction(Map<String, Object> resources, String role, List<Job> jobs, Target target) {
-        Map<String, Object> variables = map("KOPS_CLUSTER_NAME", CLUSTER);
-        variables.putAll(target.of(jobs.get(0)).environment());
-        variables.remove("AWS_REGION"); // Lambda sets it, and reserves the name (Lambda Developer Guide, environment variables).
+    /** Each job has its own function, because Lambda counts errors and runs by function, and an alarm must name the job. */
+    private static String function(Job job) {
+        return job.name().equals("verify-volumes") ? "Volumes" : job.role();
+    }
+
+    private static void addRole(Map<String, Object> resources, String role, List<Job> jobs, Target target) {
         resources.put(role + "Log", resource("Logs::LogGroup", "RetentionInDays", 90));
         resources.put(role + "Role", role(service("lambda"), map(
                 "commands", target.policy(jobs),
                 "reports", policy(List.of(allow(List.of("logs:CreateLogStream", "logs:PutLogEvents"), arn(role + "Log")),
                         allow("sqs:SendMessage", FAILURES))))));
-        resources.put(role + "Function", resource("Lambda::Function",
-                "FunctionName", name(role.toLowerCase()),
+    }
+
+    private static void addFunction(Map<String, Object> resources, Job job, Target target) {
+        String role = job.role();
+        String function = function(job);
+        Map<String, Object> variables = map("KOPS_CLUSTER_NAME", CLUSTER);
+        variables.putAll(target.of(job).environment());
+        variables.remove("AWS_REGION"); // Lambda sets it, and reserves the name (Lambda Developer Guide, environment variables).
+        resources.put(function + "Function", resource("Lambda::Function",
+                "FunctionName", name(function.toLowerCase(Locale.ROOT)),
                 "Handler", "Scheduled::handle", "Runtime", "java21",
                 "Architectures", List.of("arm64"), "MemorySize", 1024, "Timeout", LONGEST_S, "Role", arn(role + "Role"),
                 "Code", map("S3Bucket", map("Fn::If", List.of("HasRegionalBucket", "${Bucket}-${AWS::Region}", ref("Bucket"))),
@@ -125,21 +131,10 @@ public final class Stack {
                 "Environment", map("Variables", variables),
                 "LoggingConfig", map("LogGroup", ref(role + "Log"))));
         // A repeated snapshot adds what its set lacks. A repeated judgement would only say the same again.
-        resources.put(role + "Retries", resource("Lambda::EventInvokeConfig", "FunctionName", ref(role + "Function"),
+        resources.put(function + "Retries", resource("Lambda::EventInvokeConfig", "FunctionName", ref(function + "Function"),
                 "Qualifier", "$LATEST", "MaximumRetryAttempts", role.equals("Snapshot") ? 2 : 0,
                 "DestinationConfig", map("OnFailure", map("Destination", FAILURES))));
-        // Lambda reports 0 errors for a good run. So no data means that nothing ran. A new alarm begins without data, and says so
-        // to nobody. One run of three may come a little late.
-        resources.put(role + "Alarm", resource("CloudWatch::Alarm",
-                "AlarmDescription", jobs.get(0).words().get(0) + " for " + CLUSTER
-                        + jobs.get(0).options().getOrDefault("--region", List.of()).stream().map(" in "::concat).collect(Collectors.joining())
-                        + " failed or did not run",
-                "Namespace", "AWS/Lambda", "MetricName", "Errors",
-                "Dimensions", List.of(map("Name", "FunctionName", "Value", ref(role + "Function"))),
-                "Statistic", "Sum", "Period", jobs.get(0).when().interval().toSeconds(),
-                "EvaluationPeriods", 3, "DatapointsToAlarm", 1, "Threshold", 0,
-                "ComparisonOperator", "GreaterThanThreshold", "TreatMissingData", "missing",
-                "AlarmActions", List.of(ref("Alarms")), "InsufficientDataActions", List.of(ref("Alarms"))));
+        resources.put(function + "Alarm", new Alarms(target).ofJob(job, function + "Function"));
     }
 
     private static Map<String, Object> schedule(Job job) {
@@ -148,10 +143,13 @@ public final class Stack {
             words.addAll(ONE_SET);
             words.addAll(IN_TIME);
         }
+        // Stacks that share a template, as in a StackSet, have the same cron expression.
+        Map<String, Object> window = job.command().equals("prune-snapshots")
+                ? map("Mode", "FLEXIBLE", "MaximumWindowInMinutes", 30) : map("Mode", "OFF");
         return resource("Scheduler::Schedule",
                 "ScheduleExpression", "cron(" + job.when().cron() + " * * ? *)",
-                "FlexibleTimeWindow", map("Mode", "OFF"),
-                "Target", map("Arn", arn(job.role() + "Function"), "RoleArn", arn("StartRole"), "Input", event(words),
+                "FlexibleTimeWindow", window,
+                "Target", map("Arn", arn(function(job) + "Function"), "RoleArn", arn("StartRole"), "Input", event(words),
                         "RetryPolicy", map("MaximumRetryAttempts", 3, "MaximumEventAgeInSeconds", 3_000),
                         "DeadLetterConfig", map("Arn", FAILURES)));
     }
@@ -209,10 +207,14 @@ public final class Stack {
     }
 
     static Map<String, Object> resource(String type, Object... properties) {
-        return map("Type", "AWS::" + type, "Properties", map(properties));
+        return resource(type, map(properties));
     }
 
-    private static Map<String, Object> ref(String name) {
+    static Map<String, Object> resource(String type, Map<String, Object> properties) {
+        return map("Type", "AWS::" + type, "Properties", properties);
+    }
+
+    static Map<String, Object> ref(String name) {
         return map("Ref", name);
     }
 

@@ -30,6 +30,18 @@ public record Target(String cluster, String region, String stateStore) {
         return variables;
     }
 
+    /** The same settings as options. */
+    List<String> options() {
+        List<String> words = new ArrayList<>(List.of("--cluster", cluster));
+        if (!region.isEmpty()) {
+            words.addAll(List.of("--region", region));
+        }
+        if (!stateStore.isEmpty()) {
+            words.addAll(List.of("--state-store", stateStore));
+        }
+        return words;
+    }
+
     /** The union of the policies that {@code --iam-policy} prints for these jobs. */
     Map<String, Object> policy(List<Job> jobs) {
         List<Task> tasks = new ArrayList<>();
@@ -39,8 +51,8 @@ public record Target(String cluster, String region, String stateStore) {
             if (!own.stateStore.isEmpty()) {
                 options.put("--state-store", List.of(stateStore));
             }
-            String command = job.words().get(0);
-            tasks.add(new Task(command, own.region.isEmpty() ? "*" : own.region, cluster, options));
+            String where = own.region.isEmpty() ? "*" : own.region;
+            tasks.add(new Task(job.command(), where, cluster, options));
         }
         return Permissions.policy(tasks);
     }

@@ -1,4 +1,6 @@
+//SOURCES Alarms.java
 //SOURCES CronJobs.java
+//SOURCES DangerKind.java
 //SOURCES Dockerfile.java
 //SOURCES Job.java
 //SOURCES LambdaHandler.java
@@ -9,8 +11,10 @@
 //SOURCES SecondRegion.java
 //SOURCES Stack.java
 //SOURCES Target.java
+//SOURCES TemplateText.java
 //SOURCES UnitFolder.java
 //SOURCES UnitText.java
+//SOURCES Units.java
 //SOURCES Zip.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 

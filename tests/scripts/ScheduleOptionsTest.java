@@ -11,12 +11,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import scripts.schedule.Schedule;
+
 import support.Harness;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The interval and the retention reach all three deployments. */
 class ScheduleOptionsTest {
@@ -62,6 +69,70 @@ class ScheduleOptionsTest {
         assertEquals(period, stack.at("/SnapshotAlarm/Properties/Period").asInt());
         JsonNode cronJobs = scheduled("--cronjob image " + option).json();
         assertEquals(cron + " * * *", cronJobs.at("/items/0/spec/schedule").asText());
+    }
+
+    /** The minutes of the day at which a CronJob starts. */
+    private static Set<Integer> starts(JsonNode cronJob) {
+        String[] cron = cronJob.at("/spec/schedule").asText().split(" ");
+        return IntStream.range(0, 24 * 60)
+                .filter(minute -> isListed(minute % 60, cron[0]) && isListed(minute / 60, cron[1]))
+                .boxed()
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isListed(int value, String field) {
+        return field.equals("*") || List.of(field.split(",")).contains(Integer.toString(value));
+    }
+
+    private static List<JsonNode> cronJobs(String options) {
+        Harness.Ran ran =
+                Harness.scheduled(
+                        ScheduledSettingsTest.SHELL, ("--cronjob image " + options).split(" "));
+        return ScheduledSettingsTest.ofKind("CronJob", ran.json());
+    }
+
+    @Test
+    void no_job_starts_together_with_a_snapshot_set() {
+        for (String interval : Schedule.INTERVALS.split(", ")) {
+            List<JsonNode> jobs =
+                    cronJobs(
+                            "--cluster a.tld --start --to-region eu-west-1 --interval " + interval);
+            for (JsonNode job : jobs.subList(1, jobs.size())) {
+                assertTrue(Collections.disjoint(starts(jobs.get(0)), starts(job)), interval + job);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"c%d.example.org", "k8s.team-%02d.tld", "prod-%d"})
+    void of_30_clusters_few_prune_at_the_same_time(String pattern) {
+        Map<Set<Integer>, Long> clustersByTime =
+                IntStream.range(0, 30)
+                        .mapToObj(n -> cronJobs("--cluster " + pattern.formatted(n)).get(3))
+                        .collect(Collectors.groupingBy(job -> starts(job), Collectors.counting()));
+        assertTrue(Collections.max(clustersByTime.values()) <= 4, clustersByTime.toString());
+    }
+
+    @Test
+    void a_stuck_cronjob_ends_after_the_timeout_of_its_command_and_within_a_day() {
+        for (JsonNode job : cronJobs("--cluster a.tld --start --to-region eu-west-1")) {
+            long hours = job.at("/spec/jobTemplate/spec/activeDeadlineSeconds").asLong() / 3_600;
+            boolean isDaily = starts(job).size() == 1;
+            assertTrue(isDaily ? hours > 12 && hours < 24 : hours == 1, job.toString());
+        }
+    }
+
+    @Test
+    void cloudformation_accepts_the_template_with_the_longest_names() {
+        String name = "n".repeat(63);
+        String options =
+                ("--template --cluster %1$s --state-store s3://%1$s/%1$s --keep-monthly 12"
+                                + " --to-region ap-southeast-2 --kms-key"
+                                + " arn:aws:kms:ap-southeast-2:123456789012:alias/%1$s")
+                        .formatted(name);
+        Harness.Ran ran = Harness.scheduled(Map.of(), options.split(" "));
+        assertEquals(0, ran.code(), ran.err());
+        assertTrue(ran.out().length() <= 51_200, ran.out().length() + " bytes");
     }
 
     @Test

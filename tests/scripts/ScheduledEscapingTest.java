@@ -69,6 +69,9 @@ class ScheduledEscapingTest {
         scheduled(env, "--systemd", units.toString(), "--state-store", store);
         assertEquals(
                 """
+                # scheduled --systemd . --cluster k8s.mycompany.tld --region eu-central-1 \
+                --state-store s3://my-kops-state/a=b@c:d+e --name etcd-ops --interval 1h \
+                --keep-hourly 24 --keep-daily 7 --keep-weekly 5 --max-backup-age 2h
                 [Unit]
                 Description=snapshot-all for k8s.mycompany.tld
                 Wants=network-online.target
@@ -76,11 +79,13 @@ class ScheduledEscapingTest {
 
                 [Service]
                 Type=oneshot
-                Environment=HOME=%h
+                User=%s
+                TimeoutStartSec=4200
                 Environment=AWS_REGION=eu-central-1
                 Environment=KOPS_STATE_STORE=s3://my-kops-state/a=b@c:d+e
                 ExecStart=/opt/jbang snapshot-all --cluster k8s.mycompany.tld
-                """,
+                """
+                        .formatted(System.getProperty("user.name")),
                 Files.readString(units.resolve("etcd-ops-snapshot.service")));
     }
 

@@ -16,6 +16,7 @@ import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
+import support.Checkout;
 import support.Harness;
 import support.RestoreFixture;
 
@@ -123,6 +124,36 @@ class ScheduledSettingsTest {
         List<String> lines = Files.readAllLines(units.resolve("etcd-ops-snapshot.service"));
         assertTrue(lines.contains("Environment=AWS_REGION=" + Worlds.REGION), lines.toString());
         assertTrue(lines.contains("Environment=KOPS_STATE_STORE=" + StateStore.URL));
+    }
+
+    @Test
+    void a_service_finds_jbang_and_the_catalog_as_the_user_does(@TempDir Path units)
+            throws Exception {
+        Map<String, String> shell =
+                Map.of(
+                        "JBANG_LAUNCH_CMD", "/home/ann/.jbang/bin/jbang",
+                        "HOME", "/home/ann",
+                        "PATH", "/home/ann/.jbang/bin:/usr/bin",
+                        "AWS_SECRET_ACCESS_KEY", "secret");
+        scheduled(shell, "--systemd", units.toString());
+        List<String> lines = Files.readAllLines(units.resolve("etcd-ops-snapshot.service"));
+        assertEquals(
+                List.of(
+                        "User=" + System.getProperty("user.name"),
+                        "Environment=HOME=/home/ann",
+                        "Environment=PATH=/home/ann/.jbang/bin:/usr/bin",
+                        "ExecStart=/usr/bin/env jbang snapshot-all@ops --cluster "
+                                + Worlds.CLUSTER),
+                lines.stream().filter(line -> line.matches("(User|Environment|Exec).*")).toList());
+    }
+
+    @Test
+    void a_service_starts_in_the_folder_of_a_catalog_that_has_no_name(@TempDir Path units)
+            throws Exception {
+        String clone = Checkout.root().toString();
+        scheduled(Map.of("JBANG_LAUNCH_CMD", "jbang", "PWD", clone), "--systemd", units.toString());
+        String service = Files.readString(units.resolve("etcd-ops-snapshot.service"));
+        assertTrue(service.replace("'", "").contains("env -C " + clone + " jbang snap"), service);
     }
 
     @Test

@@ -41,6 +41,7 @@ public final class Deployment {
 
     private final JsonNode resources;
     private final String region;
+    private final Inbox inbox;
 
     public Deployment(String template, String region) {
         this.region = region;
@@ -55,6 +56,11 @@ public final class Deployment {
         } catch (IOException malformed) {
             throw new UncheckedIOException(malformed);
         }
+        inbox = new Inbox(resources, Worlds.CLUSTER);
+    }
+
+    public Inbox inbox() {
+        return inbox;
     }
 
     String region() {
@@ -106,9 +112,9 @@ public final class Deployment {
         cloud.policy("");
         cloud.clearJournal();
         Matcher dangers = DANGERS.matcher(invoked.log());
-        return new Run(
-                invoked.error(),
-                dangers.find() ? Integer.parseInt(dangers.group(1)) : 0,
-                invoked.log());
+        int count = dangers.find() ? Integer.parseInt(dangers.group(1)) : 0;
+        Run run = new Run(invoked.error(), count, invoked.log());
+        inbox.ran(job, run);
+        return run;
     }
 }

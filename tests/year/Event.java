@@ -8,6 +8,20 @@ import java.util.List;
 
 /** Something that happens in a cluster's life. It begins at 02:00, and ends three weeks later. */
 enum Event {
+    /** A lifecycle rule moves S3 backups to Glacier after a year, which is a lasting warning. */
+    GLACIER_RULE {
+        @Override
+        void begin(Year year) {
+            year.setLifecycleRule(
+                    "Enabled",
+                    "<Transition><Days>365</Days><StorageClass>GLACIER</StorageClass></Transition>");
+        }
+
+        @Override
+        void end(Year year) {
+            year.setLifecycleRule("Disabled", "<Expiration><Days>1</Days></Expiration>");
+        }
+    },
     ETCD_ADDED {
         @Override
         void begin(Year year) {
@@ -123,6 +137,18 @@ enum Event {
         }
     };
 
+    /** The codes of which a check must report one, if the event endangers a recovery. */
+    List<String> signs() {
+        return switch (this) {
+            case GLACIER_RULE -> List.of("BACKUPS_ARCHIVED");
+            case VOLUME_MISSING -> List.of("NO_VOLUME");
+            case SNAPSHOTS_FAIL -> List.of("SNAPSHOT_FAILED", "VOLUME_IMPAIRED", "STALE_SET");
+            case BLANK_VOLUMES -> List.of("CLUSTER_RESET");
+            case PAUSE -> List.of("STALE_SET");
+            default -> List.of();
+        };
+    }
+
     /** Gives the new cluster what the event takes away. */
     void prepare(KopsCluster cluster) {}
 
@@ -132,6 +158,6 @@ enum Event {
 
     /** Whether alarms are right until it ends. */
     boolean isTrouble() {
-        return List.of(VOLUME_MISSING, SNAPSHOTS_FAIL, PAUSE).contains(this);
+        return List.of(GLACIER_RULE, VOLUME_MISSING, SNAPSHOTS_FAIL, PAUSE).contains(this);
     }
 }

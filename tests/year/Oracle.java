@@ -4,6 +4,8 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
+import support.Harness;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +31,8 @@ final class Oracle {
         LAST_GOOD_SET,
         ALARM_FIRES,
         ALARM_CLEARS,
+        EMAIL_ARRIVES,
+        EMAIL_EXPLAINS,
         BOUNDED
     }
 
@@ -155,6 +159,29 @@ final class Oracle {
             expect(Rule.ALARM_CLEARS, run.error().isEmpty(), job + ": " + run.error().orElse(""));
             expect(Rule.ALARM_CLEARS, isReset || run.dangers() == 0, job + ": " + run.log());
         }
+    }
+
+    /**
+     * The operator sees only the emails of the day on which a danger began, and runs their checks.
+     */
+    void checkEmails(Event event, List<Inbox.Email> emails) {
+        expect(Rule.EMAIL_ARRIVES, !emails.isEmpty(), event + " changed no alarm");
+        List<String> commands = emails.stream().flatMap(email -> email.command().stream()).toList();
+        String shown =
+                commands.stream()
+                        .filter(command -> command.startsWith("./jbang verify-"))
+                        .distinct()
+                        .map(command -> Harness.withFewRetries(cloud).paste(command).out())
+                        .collect(Collectors.joining());
+        boolean isShown = event.signs().stream().anyMatch(shown::contains);
+        // No check has anything to add to "did not run".
+        boolean isNamed =
+                event == Event.PAUSE
+                        && emails.stream().anyMatch(email -> email.alarm().equals("SnapshotAlarm"));
+        expect(
+                Rule.EMAIL_EXPLAINS,
+                commands.isEmpty() || isShown || isNamed,
+                event + " is not shown by " + commands);
     }
 
     private void mustFailIfOld(

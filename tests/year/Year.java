@@ -1,9 +1,13 @@
 package year;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import practice.Cloud;
 import practice.PracticeClock;
 import practice.World;
 import practice.Worlds;
+
+import referee.RefereeEndpoint;
 
 import support.Harness;
 import support.RestoreFixture;
@@ -18,8 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Runs the jobs of a stack for a simulated year. All 44,000 runs would take an hour, so the clock
@@ -81,24 +87,55 @@ final class Year {
 
     /** Returns the first breach of each of the oracle's rules. */
     static Map<Oracle.Rule, String> run(Setup setup, List<Event> events) {
+        return run(setup, events, Year::live);
+    }
+
+    /** The same, but only for the days on which the events begin. */
+    static Map<Oracle.Rule, String> runFirstDays(Setup setup, List<Event> events) {
+        return run(
+                setup,
+                events,
+                year ->
+                        year.live(
+                                IntStream.rangeClosed(FIRST - 1, FIRST + APART).boxed().toList()));
+    }
+
+    private static Map<Oracle.Rule, String> run(
+            Setup setup, List<Event> events, Consumer<Year> life) {
         PracticeClock clock = PracticeClock.manual(START.minus(Duration.ofDays(20)));
         World empty = World.empty("year", "", Worlds.REGION);
         try (Cloud cloud = Cloud.start(empty, RestoreFixture.quick().clock(clock))) {
             Year year = new Year(cloud, setup, events);
-            year.live();
+            life.accept(year);
             return year.oracle.broken();
         }
     }
 
-    private void live() {
+    private void live(List<Integer> days) {
         events.forEach(event -> event.prepare(cluster));
         cluster.update();
-        for (int day : DAYS) {
+        for (int day : days) {
             for (int hour = 0; hour < 24; hour++) {
                 liveHour(day, hour);
             }
             oracle.checkBackups(stack);
+            List<Inbox.Email> emails = stack.inbox().read();
+            for (Event event : ongoing) {
+                // No snapshot fails while none is taken.
+                boolean hasEffect = !(event == Event.SNAPSHOTS_FAIL && isPaused);
+                if (day == firstDayOf(event) && hasEffect && !event.signs().isEmpty()) {
+                    oracle.checkEmails(event, emails);
+                }
+            }
         }
+    }
+
+    private int firstDayOf(Event event) {
+        return FIRST + APART * events.indexOf(event);
+    }
+
+    private void live() {
+        live(DAYS);
         oracle.checkEnd(stack, "Prune", cluster.region);
         if (cluster.region.equals(Worlds.REGION)) {
             oracle.checkEnd(stack, "PruneCopies", BACKUP_REGION);
@@ -118,6 +155,8 @@ final class Year {
         for (Deployment.Job job : stack.jobs()) {
             if (isDue(job, day, hour)) {
                 check(job, run(stack, job, start));
+            } else if (isPaused && job.name().equals("Snapshot")) {
+                stack.inbox().missed(job);
             }
             if (hasColleague && job.name().equals("Snapshot") && HOURS.contains(hour)) {
                 cloud.clock().advance(Duration.ofMinutes(1));
@@ -171,7 +210,7 @@ final class Year {
 
     private void beginAndEndEvents(int day) {
         for (Event event : events) {
-            int begins = FIRST + APART * events.indexOf(event);
+            int begins = firstDayOf(event);
             if (day == begins) {
                 event.begin(this);
                 ongoing.add(event);
@@ -211,6 +250,21 @@ final class Year {
         stack = new Deployment(setup.afterFailover(), BACKUP_REGION);
         cluster.region = BACKUP_REGION;
         restore();
+    }
+
+    void setLifecycleRule(String status, String action) {
+        String rules =
+                ("<LifecycleConfiguration><Rule><ID>old</ID><Filter><Prefix></Prefix></Filter>"
+                                + "<Status>%s</Status>%s</Rule></LifecycleConfiguration>")
+                        .formatted(status, action);
+        assertDoesNotThrow(
+                () ->
+                        RefereeEndpoint.local(cloud.endpoint())
+                                .s3(
+                                        "PUT /my-kops-state?lifecycle",
+                                        Worlds.REGION,
+                                        Map.of(),
+                                        rules));
     }
 
     void deleteOldStack() {

@@ -3,6 +3,7 @@ package year;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A schedule that is left alone for a year keeps its backups, and raises the right alarms. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -56,7 +58,8 @@ class YearTest {
         List<List<Event>> pairs = new ArrayList<>();
         for (Event first : Event.values()) {
             for (Event second : Event.values()) {
-                if (first.compareTo(second) < 0) {
+                // The rule changes no snapshot, so dangers() has its pairs.
+                if (first != Event.GLACIER_RULE && first.compareTo(second) < 0) {
                     pairs.add(List.of(first, second));
                 }
             }
@@ -80,6 +83,29 @@ class YearTest {
     @Tag("ci")
     void the_schedule_survives_a_sample_of_the_pairs(Event first, Event second) {
         the_schedule_survives(List.of(first, second));
+    }
+
+    static List<List<Event>> dangers() {
+        List<Event> all =
+                Stream.of(Event.values()).filter(each -> !each.signs().isEmpty()).toList();
+        return all.stream()
+                .flatMap(first -> all.stream().map(second -> List.of(first, second)))
+                .filter(pair -> pair.get(0) != pair.get(1))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("dangers")
+    @Tag("slow")
+    void a_danger_sends_an_email_while_another_lasts(List<Event> pair) {
+        assertEquals(Map.of(), Year.runFirstDays(setup(SMALL_POLICY), pair));
+    }
+
+    @Test
+    @Tag("ci")
+    void blank_volumes_send_an_email_while_a_warning_lasts() {
+        a_danger_sends_an_email_while_another_lasts(
+                List.of(Event.GLACIER_RULE, Event.BLANK_VOLUMES));
     }
 
     /** Only the zip was upgraded, so the jobs have their old options and IAM policies. */

@@ -1,0 +1,144 @@
+package scripts.schedule;
+
+import static cluster.ProblemCode.BACKUPS_ARCHIVED;
+import static cluster.ProblemCode.CLUSTER_RESET;
+import static cluster.ProblemCode.COMMAND_WAITING;
+import static cluster.ProblemCode.MARKER_EMPTY;
+import static cluster.ProblemCode.MARKER_EXPIRES;
+import static cluster.ProblemCode.MARKER_MISSING;
+import static cluster.ProblemCode.SNAPSHOT_FAILED;
+import static cluster.ProblemCode.STORE_UNREAD;
+
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Verdict;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A kind of danger with its own metric and alarm. CloudWatch sends an email only when an alarm
+ * changes its state, so a lasting danger would hide a new one that shares its alarm.
+ *
+ * @param name of the metric
+ * @param meaning the first sentence of the email
+ * @param isIn whether a report of the check shows it
+ */
+record DangerKind(String name, Check check, String meaning, Predicate<JsonNode> isIn) {
+    /** The hourly check that finds a danger. */
+    enum Check {
+        SETS("verify-snapshots"),
+        STORE("verify-snapshots"),
+        VOLUMES("verify-quorum-volumes");
+
+        private final String command;
+
+        Check(String command) {
+            this.command = command;
+        }
+
+        String command() {
+            return command;
+        }
+    }
+
+    /** A lasting danger to events must not hide one to main. */
+    private enum Etcds {
+        MAIN("Main", "main"),
+        OTHERS("Other", "an etcd cluster other than main");
+
+        private final String prefix;
+        private final String words;
+
+        Etcds(String prefix, String words) {
+            this.prefix = prefix;
+            this.words = words;
+        }
+
+        Predicate<JsonNode> anyIn(String list, Predicate<JsonNode> test) {
+            return report -> report.path(list).valueStream().filter(this::includes).anyMatch(test);
+        }
+
+        private boolean includes(JsonNode entry) {
+            return entry.path("etcd").asText().equals("main") == (this == MAIN);
+        }
+    }
+
+    static List<DangerKind> all() {
+        List<DangerKind> kinds = new ArrayList<>();
+        kinds.add(of("Reset", Check.SETS, "The cluster may have been emptied", CLUSTER_RESET));
+        kinds.add(of("SnapshotsFail", Check.SETS, "Snapshots have failed", SNAPSHOT_FAILED));
+        kinds.add(of("StoreUnread", Check.STORE, "The state store is unreadable", STORE_UNREAD));
+        kinds.add(of("CommandWaiting", Check.STORE, "A restore is pending", COMMAND_WAITING));
+        kinds.add(of("BackupsArchived", Check.STORE, "S3 archives backups", BACKUPS_ARCHIVED));
+        kinds.add(
+                of(
+                        "MarkerExpires",
+                        Check.STORE,
+                        "S3 will delete etcd-cluster-created",
+                        MARKER_EXPIRES));
+        kinds.add(
+                new DangerKind(
+                        "MarkerMissing",
+                        Check.STORE,
+                        "etcd-manager may soon empty the cluster",
+                        report -> dangers(report).anyMatch(DangerKind::isMarkerLost)));
+        for (Etcds etcds : Etcds.values()) {
+            kinds.add(stale(etcds, "SetsStale", Check.SETS, "snapshot set", "freshness"));
+            kinds.add(stale(etcds, "BackupsStale", Check.STORE, "S3 backup", "s3_backups"));
+            kinds.add(status(etcds, "Degraded", "degraded", Verdict.DEGRADED));
+            kinds.add(status(etcds, "AtRisk", "at risk", Verdict.AT_RISK, Verdict.AMBIGUOUS));
+            kinds.add(status(etcds, "Lost", "lost", Verdict.LOST));
+        }
+        return kinds;
+    }
+
+    /** The problems of a report that endanger a recovery. */
+    static Stream<Problem> dangers(JsonNode report) {
+        return report.path("problems")
+                .valueStream()
+                .map(DangerKind::problem)
+                .filter(Problem::isDanger);
+    }
+
+    private static Problem problem(JsonNode json) {
+        Problem.Severity severity =
+                Problem.Severity.valueOf(json.path("severity").asText().toUpperCase(Locale.ROOT));
+        return new Problem(json.path("code").asText(), severity, "", "", "");
+    }
+
+    /** MARKER_EXPIRES becomes an error 30 days before the expiry. */
+    private static boolean isMarkerLost(Problem problem) {
+        return problem.is(MARKER_MISSING, MARKER_EMPTY)
+                || problem.is(MARKER_EXPIRES) && problem.severity() == Problem.Severity.ERROR;
+    }
+
+    private static DangerKind of(String name, Check check, String meaning, ProblemCode code) {
+        return new DangerKind(
+                name, check, meaning, report -> dangers(report).anyMatch(each -> each.is(code)));
+    }
+
+    private static DangerKind stale(
+            Etcds etcds, String name, Check check, String backup, String list) {
+        return new DangerKind(
+                etcds.prefix + name,
+                check,
+                "There is no recent " + backup + " of " + etcds.words,
+                etcds.anyIn(list, entry -> !entry.path("fresh").asBoolean(true)));
+    }
+
+    private static DangerKind status(Etcds etcds, String name, String state, Verdict... verdicts) {
+        List<String> words = Stream.of(verdicts).map(Verdict::word).toList();
+        return new DangerKind(
+                etcds.prefix + name,
+                Check.VOLUMES,
+                "The quorum of " + etcds.words + " is " + state,
+                etcds.anyIn(
+                        "etcd_clusters", etcd -> words.contains(etcd.path("verdict").asText())));
+    }
+}

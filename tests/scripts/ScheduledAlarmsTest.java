@@ -1,0 +1,150 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import practice.Cloud;
+import practice.StateStore;
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+import support.RestoreFixture;
+
+import year.Deployment;
+import year.Inbox;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A new danger sends an email while another lasts, and the email's command shows it. */
+class ScheduledAlarmsTest {
+    private static final World HEALTHY = Worlds.named("three-masters");
+
+    private final Cloud cloud = Cloud.start(HEALTHY, RestoreFixture.quick());
+    private final Deployment stack = new Deployment(template().out(), Worlds.REGION);
+
+    private static Harness.Ran template(String... options) {
+        return ScheduledSettingsTest.scheduled(
+                ScheduledSettingsTest.SHELL, RestoreFixture.with(options, "--template"));
+    }
+
+    @AfterEach
+    void close() {
+        cloud.close();
+    }
+
+    private void backUp(String... etcds) {
+        Instant now = cloud.clock().now().truncatedTo(ChronoUnit.SECONDS);
+        for (String etcd : etcds) {
+            StateStore.backup(Worlds.CLUSTER, etcd, 3, now).forEach(cloud::put);
+        }
+    }
+
+    private List<Inbox.Email> runHourlyJobs() {
+        for (Deployment.Job job : stack.jobs()) {
+            if (job.hour().isEmpty()) {
+                stack.run(job, cloud, cloud.clock().now());
+            }
+        }
+        return stack.inbox().read();
+    }
+
+    private static Set<String> alarms(List<Inbox.Email> emails) {
+        return emails.stream().map(Inbox.Email::alarm).collect(Collectors.toSet());
+    }
+
+    private Harness.Ran follow(Inbox.Email email) {
+        return Harness.in(cloud).paste(email.command().orElseThrow());
+    }
+
+    /** The volumes are named as etcd/member. */
+    private static World without(String volumes) {
+        World world = HEALTHY;
+        for (String volume : volumes.split(" ")) {
+            String[] slot = volume.split("/");
+            world = world.without(Worlds.volumeId(Worlds.CLUSTER, slot[0], slot[1]));
+        }
+        return world;
+    }
+
+    @Test
+    void a_failed_check_of_the_volumes_is_not_blamed_on_the_snapshots() {
+        backUp("main", "events");
+        assertEquals(List.of(), runHourlyJobs());
+        cloud.replaceResources(without("main/c"));
+
+        stack.jobs().stream()
+                .filter(job -> job.name().startsWith("Verify"))
+                .forEach(job -> stack.run(job, cloud, cloud.clock().now()));
+
+        List<Inbox.Email> emails = stack.inbox().read();
+        assertEquals(Set.of("VolumesAlarm", "MainDegradedAlarm"), alarms(emails));
+        emails.forEach(email -> follow(email).mustEnd("degraded", 21));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "events/c, events/c main/c, MainDegradedAlarm",
+        "main/c, main/c events/c, OtherDegradedAlarm",
+        "main/c, main/c main/b, MainLostAlarm",
+        "events/b events/c, events/b events/c main/b main/c, MainLostAlarm"
+    })
+    void a_further_lost_volume_sends_an_email(String first, String then, String alarm) {
+        backUp("main", "events");
+        runHourlyJobs();
+        cloud.replaceResources(without(first));
+        runHourlyJobs();
+
+        cloud.replaceResources(without(then));
+
+        assertTrue(alarms(runHourlyJobs()).contains(alarm));
+    }
+
+    @Test
+    void stopped_backups_of_events_hide_neither_those_of_main_nor_a_missing_marker() {
+        backUp("main");
+        assertTrue(alarms(runHourlyJobs()).contains("OtherBackupsStaleAlarm"));
+
+        cloud.clock().advance(Duration.ofHours(3));
+        List<Inbox.Email> emails = runHourlyJobs();
+        assertEquals(Set.of("MainBackupsStaleAlarm"), alarms(emails));
+        assertEquals(List.of("STALE_BACKUP", "STALE_BACKUP"), follow(emails.get(0)).errors());
+
+        cloud.put(
+                new World.StoredObject(
+                        "my-kops-state",
+                        Worlds.CLUSTER + "/backups/etcd/main/control/etcd-cluster-created",
+                        "",
+                        cloud.clock().now()));
+        assertEquals(Set.of("MarkerMissingAlarm"), alarms(runHourlyJobs()));
+    }
+
+    @Test
+    void no_email_names_a_command_that_deletes_or_is_too_long_for_cloudwatch() {
+        String[] manySets =
+                IntStream.range(0, 40)
+                        .mapToObj(n -> "--keep-set=before-the-upgrade-" + n)
+                        .toArray(String[]::new);
+        for (String[] options : List.of(new String[] {"--to-region", "eu-west-1"}, manySets)) {
+            List<String> texts =
+                    template(options).json().findValues("AlarmDescription").stream()
+                            .map(text -> text.get("Fn::Sub").asText())
+                            .toList();
+            assertTrue(texts.size() > 4, texts.toString());
+            for (String text : texts) {
+                assertTrue(text.length() < 1_024 - 253 && !text.contains("--yes"), text);
+            }
+        }
+    }
+}

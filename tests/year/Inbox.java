@@ -1,0 +1,152 @@
+package year;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The emails that a stack's alarms send. CloudWatch sends one only when an alarm changes its state.
+ * Tests skip most hours, so a job's data points last until its next run.
+ */
+public final class Inbox {
+    /**
+     * @param alarm its logical id
+     * @param text the alarm's description
+     */
+    public record Email(String alarm, String text) {
+        /** Released stacks name none. */
+        public Optional<String> command() {
+            int start = text.indexOf("./jbang ");
+            return start < 0 ? Optional.empty() : Optional.of(text.substring(start));
+        }
+    }
+
+    private enum State {
+        OK("OKActions"),
+        ALARM("AlarmActions"),
+        INSUFFICIENT_DATA("InsufficientDataActions");
+
+        private final String actions;
+
+        State(String actions) {
+            this.actions = actions;
+        }
+    }
+
+    private record Metric(String namespace, String name, Map<String, String> dimensions) {}
+
+    private final Map<String, JsonNode> alarms = new TreeMap<>();
+    private final Map<String, State> states = new HashMap<>();
+    private final Map<String, Map<Metric, Double>> byJob = new HashMap<>();
+    private final List<Email> unread = new ArrayList<>();
+    private final String cluster;
+
+    Inbox(JsonNode resources, String cluster) {
+        this.cluster = cluster;
+        resources.forEachEntry(
+                (id, resource) -> {
+                    if (resource.get("Type").asText().equals("AWS::CloudWatch::Alarm")) {
+                        alarms.put(id, resource.get("Properties"));
+                        states.put(id, State.INSUFFICIENT_DATA);
+                    }
+                });
+    }
+
+    void ran(Deployment.Job job, Deployment.Run run) {
+        Map<Metric, Double> points = new HashMap<>();
+        Metric errors = new Metric("AWS/Lambda", "Errors", Map.of("FunctionName", job.function()));
+        points.put(errors, run.error().isPresent() ? 1.0 : 0.0);
+        run.log().lines().filter(line -> line.startsWith("{\"_aws\"")).forEach(l -> add(l, points));
+        byJob.put(job.name(), points);
+        evaluate();
+    }
+
+    void missed(Deployment.Job job) {
+        byJob.remove(job.name());
+        evaluate();
+    }
+
+    /** Returns the emails since the last call. */
+    public List<Email> read() {
+        List<Email> emails = List.copyOf(unread);
+        unread.clear();
+        return emails;
+    }
+
+    /** The alarms that are on. */
+    public Set<String> firing() {
+        return alarms.keySet().stream()
+                .filter(id -> states.get(id) == State.ALARM)
+                .collect(Collectors.toSet());
+    }
+
+    private static void add(String embeddedMetric, Map<Metric, Double> points) {
+        JsonNode line;
+        try {
+            line = new ObjectMapper().readTree(embeddedMetric);
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+        JsonNode metric = line.at("/_aws/CloudWatchMetrics/0");
+        Map<String, String> dimensions = new HashMap<>();
+        for (JsonNode key : metric.at("/Dimensions/0")) {
+            dimensions.put(key.asText(), line.get(key.asText()).asText());
+        }
+        String name = metric.at("/Metrics/0/Name").asText();
+        points.put(
+                new Metric(metric.get("Namespace").asText(), name, dimensions),
+                line.get(name).asDouble());
+    }
+
+    private void evaluate() {
+        alarms.forEach(
+                (id, alarm) -> {
+                    State state = stateOf(alarm, states.get(id));
+                    if (states.put(id, state) != state && alarm.has(state.actions)) {
+                        unread.add(new Email(id, alarm.get("AlarmDescription").asText()));
+                    }
+                });
+    }
+
+    private State stateOf(JsonNode alarm, State before) {
+        Metric metric = metricOf(alarm);
+        OptionalDouble highest =
+                byJob.values().stream()
+                        .filter(points -> points.containsKey(metric))
+                        .mapToDouble(points -> points.get(metric))
+                        .max();
+        if (highest.isPresent()) {
+            return highest.getAsDouble() > alarm.get("Threshold").asDouble()
+                    ? State.ALARM
+                    : State.OK;
+        }
+        return switch (alarm.get("TreatMissingData").asText()) {
+            case "ignore" -> before;
+            case "notBreaching" -> State.OK;
+            default -> State.INSUFFICIENT_DATA;
+        };
+    }
+
+    private Metric metricOf(JsonNode alarm) {
+        Map<String, String> dimensions = new HashMap<>();
+        for (JsonNode dimension : alarm.get("Dimensions")) {
+            String reference = dimension.at("/Value/Ref").asText();
+            dimensions.put(
+                    dimension.get("Name").asText(),
+                    reference.equals("Cluster") ? cluster : reference);
+        }
+        return new Metric(
+                alarm.get("Namespace").asText(), alarm.get("MetricName").asText(), dimensions);
+    }
+}
