@@ -100,7 +100,7 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
     }
 
     boolean isForIncidents() {
-        return name.matches("runbooks/(?!first-trial|before-maintenance|scheduled-backups).*");
+        return name.matches("runbooks/(?!first-trial|before-maintenance|.*schedule).*");
     }
 
     /** All blocks, also of a page that names no world because it has a test of its own. */

@@ -20,7 +20,8 @@ public enum TestPart {
     INSPECT(Pace.PER_CORE, "etcd image inspect RestoreObjectsTest"),
     SCHEDULE(
             Pace.PER_CORE,
-            "ScheduledTest ScheduledContainerTest ScheduledCopiesTest ScheduledSnapshotsTest ScheduledInCompanyTest"),
+            "ScheduledTest ScheduledContainerTest ScheduledCopiesTest ScheduledSnapshotsTest ScheduledInCompanyTest"
+                    + " ScheduleUpgradeTest"),
     YEAR(Pace.PER_CORE, "year"),
     LAUNCHER(Pace.PER_CORE, "launcher"),
     SIMULATOR(Pace.PER_CORE, "disk gameday practice referee"),
