@@ -27,7 +27,7 @@ def jobs_of_stack:
     | {
         name: (.key | rtrimstr("Schedule") | [scan("[A-Z][a-z0-9]*") | ascii_downcase] | join("-")),
         words: ($schedule.Target.Input | text_of_property | fromjson | [.command, .args[]]),
-        settings: ($variables + {State: $schedule.State} | map_values(text_of_property | values)),
+        settings: ($variables | map_values(text_of_property)),
         runs: ($schedule.ScheduleExpression | ltrimstr("cron(") | runs_of_cron),
         recorded: $template.Metadata["etcd-ops/command"],
         cluster: $template.Parameters.Cluster.Default,
@@ -45,11 +45,18 @@ def jobs_of_cronjobs:
         recorded: .metadata.annotations["etcd-ops/command"]
     };
 
-# The launcher's path belongs to the installation, so the words begin at the command.
-def words_of_service:
-    capture("(?<command>snapshot-all|verify-snapshots|verify-quorum-volumes|prune-snapshots|copy-snapshots)"
-        + "(@\\S+)?'? (?<options>--.*)")
-    | [.command, (.options | scan("'[^']*'|\"[^\"]*\"|\\S+"))];
+def command_pattern:
+    "(^|/)(?<name>snapshot-all|verify-snapshots|verify-quorum-volumes|prune-snapshots|copy-snapshots)(@\\S+)?['\"]?$";
+
+# The launcher belongs to the installation. Anything else before the command was added by hand.
+def command_of_service:
+    sub("^ExecStart=(/bin/sh |/usr/bin/env (-C ('[^']*'|\\S+) )?)?"; "")
+    | [scan("'(?:[^'\\\\]|\\\\.)*'|\"[^\"]*\"|\\S+")] as $words
+    | ($words | map(test(command_pattern)) | index(true) | values) as $at
+    | {
+        words: [($words[$at] | capture(command_pattern).name), $words[$at + 1:][]],
+        wrapper: ($words[:$at] | map(select(test("jbang['\"]?$") | not)) | join(" "))
+    };
 
 # The other lines of a unit, without those that an upgrade must replace.
 def settings_of_unit:
@@ -61,11 +68,14 @@ def settings_of_unit:
 def jobs_of_units:
     [splits("\n") | capture("^(?<unit>[^:]+)\\.(service|timer):\\s*(?<line>.*)")]
     | group_by(.unit)[]
-    | map(.line) as $lines
+    | (map(.line) | join("\n") | gsub("\\\\\n"; " ") | split("\n")) as $lines
+    | ($lines | map(select(startswith("ExecStart=")))) as $starts
+    | (($starts[0] | values | command_of_service) // {}) as $command
     | {
         name: .[0].unit,
-        words: (first($lines[] | select(startswith("ExecStart=")) | words_of_service) // null),
-        settings: ($lines | settings_of_unit),
+        words: $command.words,
+        settings: (($lines | settings_of_unit)
+            + ({wrapper: $command.wrapper, also: ($starts[1:] | join(" "))} | with_entries(select(.value | length > 0)))),
         runs: (first($lines[] | capture("^OnCalendar=\\*-\\*-\\* (?<h>[^:]+):(?<m>[^:]+):00") | runs_a_day(.m; .h)) // null),
         recorded: (first($lines[] | select(startswith("# scheduled "))) // null)
     };
@@ -76,8 +86,10 @@ def with_prefix($prefix):
     | [.[].name | select(endswith("-snapshot")) | rtrimstr("-snapshot")] as $found
     | if $own == [] and $found != [] then fail("no schedule has NAME=\($prefix). Found: \($found | join(", "))"; 2) else $own end;
 
+def json: try fromjson catch null;
+
 def jobs($what):
-    (try fromjson catch null) as $json
+    json as $json
     | if $json.Resources then [$json | jobs_of_stack]
       elif $json.items then [$json | jobs_of_cronjobs] | with_prefix($ENV.NAME)
       else [jobs_of_units] | with_prefix($ENV.NAME) end
@@ -134,12 +146,14 @@ def is_covered_by($others):
 
 def deletes: . != null and .words[0] == "prune-snapshots" and any(.options[]; . == "--yes");
 
-# Somebody may have removed the pruning, or its --yes. Copies that begin now have nothing to lose.
+def begins_to_delete($before; $after): ($after | deletes) and ($before | deletes | not);
+
+# Somebody may have turned the pruning off. It may begin only together with the job that makes its copies.
 def change_of($name; $old; $new):
     ($old[$name] | facts) as $before | ($new[$name] | facts) as $after
     | {name: $name, job: $new[$name], removed: ($before - $after), added: ($after - $before)}
-    | .loses = (any(.removed[]; is_covered_by($after) | not)
-        or (($new[$name] | deletes) and ($old[$name] | deletes | not) and ($name == "prune" or $old.copy != null)));
+    | .begins = begins_to_delete($old[$name]; $new[$name])
+    | .loses = (any(.removed[]; is_covered_by($after) | not) or (.begins and ($name == "prune" or $old.copy != null)));
 
 def lines_of_change:
     if .job == null then "\(.name): dropped"
@@ -150,15 +164,31 @@ def plan_of_pruning:
     + if any(.options[]; startswith("--region ")) then [] else [.settings.AWS_REGION | values | "--region", .] end
     + [.settings.KOPS_STATE_STORE | values | "--state-store", .]
     | map(if . == "${Cluster}" then $ENV.KOPS_CLUSTER_NAME else . end)
-    | "To see which snapshot sets the new job deletes, run:\n  ./jbang \(join(" "))";
+    | "To see which of the existing snapshot sets the new job deletes, run:\n  ./jbang \(join(" "))";
+
+# kubectl apply removes only what the last applied file had.
+def last_applied: .metadata.annotations["kubectl.kubernetes.io/last-applied-configuration"] | values | fromjson;
+
+def by_object: INDEX(.[]; "\(.kind)/\(.metadata.name)");
+
+# The resources and properties that were added by hand. Policies differ between releases.
+def lost_properties($new):
+    if .Resources then [.Resources, $new.Resources]
+    elif .items then
+        ($new.items | by_object) as $after
+        | [([.items[] | last_applied | del(.metadata.namespace)] | by_object | with_entries(select($after[.key]))), $after]
+    else empty end
+    | . as [$before, $after]
+    | def is_kept: . as $path | try ($after | getpath($path) != null) catch false;
+      $before | paths | select(any(.[]; IN("PolicyDocument", "args")) | not)
+    | select((is_kept | not) and (.[:-1] | is_kept)) | map(tostring) | join(".");
 
 # Exits 20 if the new schedule drops a job or a setting, or keeps fewer snapshot sets.
 def compare($new_text):
     jobs("deployed") as $old | ($new_text | jobs("new")) as $new
+    | [json | lost_properties($new_text | json) | "\(.): dropped"] as $lost
     | [($old + $new | keys_unsorted[]) as $name | change_of($name; $old; $new) | select(.removed + .added != [])]
-    | map(select(.loses)) as $losses
-    | [.[] | lines_of_change] as $lines
-    | if $losses == [] then $lines[], "The new schedule keeps every job, its settings and its retention."
-      else $lines + [$losses[].job | select(deletes) | plan_of_pruning]
-          + ["Error: the new schedule would lose something in: \($losses | map(.name) | join(", ")). Do not deploy it.\n"]
+    | [(.[] | lines_of_change), $lost[], (.[] | select(.loses or .begins).job | select(deletes) | plan_of_pruning)] as $lines
+    | if $lost == [] and all(.[]; .loses | not) then $lines[], "The new schedule keeps every job, its settings and its retention."
+      else $lines + ["Error: the new schedule loses a job, a setting or snapshot sets. Do not deploy it unless you intend that.\n"]
           | join("\n") | halt_error(20) end;

@@ -17,38 +17,46 @@ record Alarms(Target target) {
     /** A description may have 1,024 characters, and the cluster's name is filled in later. */
     private static final int LONGEST_COMMAND = 700;
 
-    /**
-     * Lambda reports 0 errors for a good run, so no data means that nothing ran. A new alarm begins
-     * without data, and sends no email for that. One run of three may come a little late.
-     */
+    /** Lambda reports 0 errors for a good run, so no data means that nothing ran. */
     Map<String, Object> ofJob(Job job, String function) {
-        String meaning = "The job " + job.name() + " failed or did not run";
-        Map<String, Object> alarm = alarm(meaning, job);
+        Map<String, Object> alarm = alarm("The job " + job.name() + " failed or did not run", job);
         alarm.putAll(map("Namespace", "AWS/Lambda", "MetricName", "Errors", "Statistic", "Sum"));
         alarm.put("Dimensions", List.of(map("Name", "FunctionName", "Value", ref(function))));
-        alarm.put("Period", job.when().interval().toSeconds());
-        alarm.putAll(map("EvaluationPeriods", 3, "DatapointsToAlarm", 1));
-        alarm.put("TreatMissingData", "missing");
-        alarm.put("InsufficientDataActions", List.of(ref("Alarms")));
+        alarm.putAll(expectingEveryRun(job));
         return resource("CloudWatch::Alarm", alarm);
     }
 
     /** By logical id: one for each {@link DangerKind}, and one for any danger. */
     Map<String, Object> ofDangers(List<Job> jobs) {
         Map<String, Object> alarms = new LinkedHashMap<>();
+        // A check that cannot finish logs no count. Its job's alarm may be on already.
+        Job check = jobOf(DangerKind.Check.SETS, jobs);
         Map<String, Object> any =
-                alarm("Something endangers a recovery", jobOf(DangerKind.Check.SETS, jobs));
-        any.putAll(map("Period", 3_600, "TreatMissingData", "ignore"));
+                alarm("Something endangers a recovery, or its check fails", check);
+        any.putAll(expectingEveryRun(check));
         alarms.put("DangerAlarm", onMetric(LogMetrics.DANGERS, any));
         for (DangerKind kind : DangerKind.all()) {
             if (kind.check() != DangerKind.Check.STORE || !target.stateStore().isEmpty()) {
                 Map<String, Object> alarm = alarm(kind.meaning(), jobOf(kind.check(), jobs));
                 // Two hours, so that a late check does not end the alarm.
-                alarm.putAll(map("Period", 7_200, "TreatMissingData", "notBreaching"));
+                alarm.putAll(map("Period", 7_200, "EvaluationPeriods", 1));
+                alarm.put("TreatMissingData", "notBreaching");
                 alarms.put(kind.name() + "Alarm", onMetric(kind.name(), alarm));
             }
         }
         return alarms;
+    }
+
+    /**
+     * Missing data sends an email too, except for a new alarm, which begins without data. One run
+     * of three may come a little late.
+     */
+    private static Map<String, Object> expectingEveryRun(Job job) {
+        Map<String, Object> settings = map("Period", job.when().interval().toSeconds());
+        settings.putAll(map("EvaluationPeriods", 3, "DatapointsToAlarm", 1));
+        settings.put("TreatMissingData", "missing");
+        settings.put("InsufficientDataActions", List.of(ref("Alarms")));
+        return settings;
     }
 
     /** The cluster's own jobs come before those for its copies. */
@@ -62,7 +70,7 @@ record Alarms(Target target) {
     private static Map<String, Object> onMetric(String name, Map<String, Object> alarm) {
         alarm.putAll(map("Namespace", LogMetrics.NAMESPACE, "MetricName", name));
         alarm.put("Dimensions", List.of(map("Name", "Cluster", "Value", ref("Cluster"))));
-        alarm.putAll(map("Statistic", "Maximum", "EvaluationPeriods", 1));
+        alarm.put("Statistic", "Maximum");
         return resource("CloudWatch::Alarm", alarm);
     }
 

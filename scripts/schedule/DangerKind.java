@@ -60,12 +60,16 @@ record DangerKind(String name, Check check, String meaning, Predicate<JsonNode> 
             this.words = words;
         }
 
-        Predicate<JsonNode> anyIn(String list, Predicate<JsonNode> test) {
-            return report -> report.path(list).valueStream().filter(this::includes).anyMatch(test);
+        boolean includes(String etcd) {
+            return etcd.equals("main") == (this == MAIN);
         }
 
-        private boolean includes(JsonNode entry) {
-            return entry.path("etcd").asText().equals("main") == (this == MAIN);
+        Predicate<JsonNode> anyIn(String list, Predicate<JsonNode> test) {
+            return report ->
+                    report.path(list)
+                            .valueStream()
+                            .filter(entry -> includes(entry.path("etcd").asText()))
+                            .anyMatch(test);
         }
     }
 
@@ -74,21 +78,13 @@ record DangerKind(String name, Check check, String meaning, Predicate<JsonNode> 
         kinds.add(of("Reset", Check.SETS, "The cluster may have been emptied", CLUSTER_RESET));
         kinds.add(of("SnapshotsFail", Check.SETS, "Snapshots have failed", SNAPSHOT_FAILED));
         kinds.add(of("StoreUnread", Check.STORE, "The state store is unreadable", STORE_UNREAD));
-        kinds.add(of("CommandWaiting", Check.STORE, "A restore is pending", COMMAND_WAITING));
         kinds.add(of("BackupsArchived", Check.STORE, "S3 archives backups", BACKUPS_ARCHIVED));
-        kinds.add(
-                of(
-                        "MarkerExpires",
-                        Check.STORE,
-                        "S3 will delete etcd-cluster-created",
-                        MARKER_EXPIRES));
-        kinds.add(
-                new DangerKind(
-                        "MarkerMissing",
-                        Check.STORE,
-                        "etcd-manager may soon empty the cluster",
-                        report -> dangers(report).anyMatch(DangerKind::isMarkerLost)));
+        String expiry = "S3 will delete etcd-cluster-created";
+        kinds.add(of("MarkerExpires", Check.STORE, expiry, MARKER_EXPIRES));
+        kinds.add(of("MarkerExpiresSoon", Check.STORE, expiry + " soon", DangerKind::expiresSoon));
         for (Etcds etcds : Etcds.values()) {
+            kinds.add(control(etcds, "Marker", "may be emptied", MARKER_MISSING, MARKER_EMPTY));
+            kinds.add(control(etcds, "Restore", "may be overwritten", COMMAND_WAITING));
             kinds.add(stale(etcds, "SetsStale", Check.SETS, "snapshot set", "freshness"));
             kinds.add(stale(etcds, "BackupsStale", Check.STORE, "S3 backup", "s3_backups"));
             kinds.add(status(etcds, "Degraded", "degraded", Verdict.DEGRADED));
@@ -109,18 +105,30 @@ record DangerKind(String name, Check check, String meaning, Predicate<JsonNode> 
     private static Problem problem(JsonNode json) {
         Problem.Severity severity =
                 Problem.Severity.valueOf(json.path("severity").asText().toUpperCase(Locale.ROOT));
-        return new Problem(json.path("code").asText(), severity, "", "", "");
+        String resource = json.path("resource").asText();
+        return new Problem(json.path("code").asText(), severity, resource, "", "");
     }
 
     /** MARKER_EXPIRES becomes an error 30 days before the expiry. */
-    private static boolean isMarkerLost(Problem problem) {
-        return problem.is(MARKER_MISSING, MARKER_EMPTY)
-                || problem.is(MARKER_EXPIRES) && problem.severity() == Problem.Severity.ERROR;
+    private static boolean expiresSoon(Problem problem) {
+        return problem.is(MARKER_EXPIRES) && problem.severity() == Problem.Severity.ERROR;
     }
 
     private static DangerKind of(String name, Check check, String meaning, ProblemCode code) {
-        return new DangerKind(
-                name, check, meaning, report -> dangers(report).anyMatch(each -> each.is(code)));
+        return of(name, check, meaning, problem -> problem.is(code));
+    }
+
+    private static DangerKind of(String name, Check check, String meaning, Predicate<Problem> is) {
+        return new DangerKind(name, check, meaning, report -> dangers(report).anyMatch(is));
+    }
+
+    /** A problem with the control files has the etcd cluster as its resource. */
+    private static DangerKind control(Etcds etcds, String name, String fate, ProblemCode... codes) {
+        return of(
+                etcds.prefix + name,
+                Check.STORE,
+                "The data of " + etcds.words + " " + fate,
+                problem -> problem.is(codes) && etcds.includes(problem.resource()));
     }
 
     private static DangerKind stale(

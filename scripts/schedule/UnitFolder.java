@@ -53,8 +53,8 @@ public record UnitFolder(Path path) {
         if (!Files.isRegularFile(replaced)) {
             return unit;
         }
-        Matcher added =
-                METRICS.matcher(new String(Files.readAllBytes(replaced), StandardCharsets.UTF_8));
+        String text = new String(Files.readAllBytes(replaced), StandardCharsets.UTF_8);
+        Matcher added = METRICS.matcher(text.replace("\\\n", " "));
         return added.find()
                 ? START.matcher(unit).replaceFirst("$0" + Matcher.quoteReplacement(added.group(1)))
                 : unit;

@@ -122,7 +122,7 @@ class ScheduleUpgradeTest {
         String script =
                 (STUBS + String.join("\n", blocks(heading)))
                         .replace("NAME=etcd-ops", "NAME=" + name)
-                        .replace("\ngenerate --", "\n" + edit + "\ngenerate --")
+                        .replace("&& read_options", "&& read_options\n" + edit)
                         .replace("$HOME", home.toString());
         return Processes.run(Checkout.root(), shell, program, "-c", script);
     }
@@ -199,6 +199,40 @@ class ScheduleUpgradeTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+            stack.json;    .Resources.Pager = {Type: "AWS::SNS::Topic"};                 Pager
+            stack.json;    .Resources.PruneAlarm.Properties.AlarmActions += ["arn"];     PruneAlarm.Properties.AlarmActions.1
+            stack.json;    .Resources.PruneSchedule.Properties.State = "DISABLED";       PruneSchedule.Properties.State
+            cronjobs.json; .items[3].spec.suspend = true;                                CronJob/prod-prune.spec.suspend
+            cronjobs.json; .items[-1].metadata.annotations.role = "arn";                 ServiceAccount/prod-prunecopies.metadata.annotations.role
+            """)
+    void a_property_that_was_added_by_hand_is_not_dropped(String file, String edit, String lost)
+            throws Exception {
+        Files.writeString(home.resolve("old"), Release.V0_7.recorded(file));
+        String mode = file.startsWith("stack") ? "--template" : "--cronjob image --start";
+        Files.writeString(home.resolve("new"), Release.V0_7.today(mode).out());
+        // As kubectl records the file that it has applied.
+        String applied =
+                " | .items[]? |= (tojson as $file | .metadata.annotations"
+                        + "[\"kubectl.kubernetes.io/last-applied-configuration\"] = $file)";
+        String script =
+                String.join("\n", blocks("")).replace("$HOME", home.toString())
+                        + "\nNAME=prod EVIDENCE=$1 && jq \"$2\" \"$1/old\" > \"$1/deployed\" && compare";
+
+        Processes.Ended ended =
+                Processes.run(
+                        Checkout.root(), "sh", "-c", script, "sh", home.toString(), edit + applied);
+
+        assertEquals(20, ended.code(), ended.err());
+        assertEquals(
+                List.of(lost + ": dropped"),
+                ended.err().lines().filter(line -> line.endsWith("dropped")).toList());
+    }
+
     private static String edit(String expression) {
         return "sed -i '" + expression + "' \"$EVIDENCE/options\"";
     }
@@ -251,7 +285,7 @@ class ScheduleUpgradeTest {
         String check = release.prefix + "-verify-snapshots.service";
         String metrics = " --metrics '/var/lib/node exporter/etcd.prom'";
         Path file = installed().resolve(check);
-        Files.writeString(file, Files.readString(file).stripTrailing() + metrics + "\n");
+        Files.writeString(file, Files.readString(file).stripTrailing() + " \\\n" + metrics + "\n");
 
         upgrade(UNITS, release.prefix);
 
@@ -280,6 +314,7 @@ class ScheduleUpgradeTest {
     @CsvSource({
         "OnFailure=page.service, OnFailure page.service",
         "User=backup, User backup",
+        "ExecStart=/usr/bin/curl https://ping.example, also ExecStart=/usr/bin/curl",
         "Environment=AWS_PROFILE=prod, AWS_PROFILE prod",
         "Environment=\"HTTPS_PROXY=http://proxy:3128\", HTTPS_PROXY"
     })
@@ -294,6 +329,47 @@ class ScheduleUpgradeTest {
         assertEquals(20, ended.code(), ended.err());
         assertTrue(ended.err().contains("  - " + shown), ended.err());
         assertEquals(before, units(installed()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "s/--name prod/--name other/, 2, the new schedule is missing",
+        "s/ --to-region eu-west-1//, 20, prune-copies: dropped"
+    })
+    void the_old_units_do_not_count_as_new_ones(String edit, int exit, String shown)
+            throws Exception {
+        install(Release.V0_7);
+        Map<String, String> before = units(installed());
+
+        Processes.Ended ended = paste("sh", UNITS, "prod", edit(edit));
+
+        assertEquals(exit, ended.code(), ended.err());
+        assertTrue(ended.err().contains(shown), ended.err());
+        assertEquals(before, units(installed()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            /usr/bin/env jbang %s@ops                 | 0
+            '/a clone/%s'                             | 0
+            /bin/sh '/it\\'s a/jbang' %s              | 0
+            /usr/bin/flock /run/etcd /opt/jbang %s    | 20
+            """)
+    void any_launcher_is_replaced_but_no_wrapper(String launcher, int exit) throws Exception {
+        install(Release.V0_7);
+        Path unit = installed().resolve("prod-prune.service");
+        String start = launcher.formatted("prune-snapshots");
+        Files.writeString(
+                unit, Files.readString(unit).replace("/opt/etcd-ops/jbang prune-snapshots", start));
+
+        Processes.Ended ended = paste("sh", UNITS, "prod", "");
+
+        assertEquals(exit, ended.code(), ended.err());
+        assertEquals(exit != 0, Files.readString(unit).contains(start));
     }
 
     // ---- CronJobs

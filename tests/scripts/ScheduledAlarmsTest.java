@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import practice.Cloud;
+import practice.Fault;
 import practice.StateStore;
 import practice.World;
 import practice.Worlds;
@@ -121,13 +122,25 @@ class ScheduledAlarmsTest {
         assertEquals(Set.of("MainBackupsStaleAlarm"), alarms(emails));
         assertEquals(List.of("STALE_BACKUP", "STALE_BACKUP"), follow(emails.get(0)).errors());
 
-        cloud.put(
-                new World.StoredObject(
-                        "my-kops-state",
-                        Worlds.CLUSTER + "/backups/etcd/main/control/etcd-cluster-created",
-                        "",
-                        cloud.clock().now()));
-        assertEquals(Set.of("MarkerMissingAlarm"), alarms(runHourlyJobs()));
+        emptyMarkerOf("events");
+        assertEquals(Set.of("OtherMarkerAlarm"), alarms(runHourlyJobs()));
+        emptyMarkerOf("main");
+        assertEquals(Set.of("MainMarkerAlarm"), alarms(runHourlyJobs()));
+    }
+
+    private void emptyMarkerOf(String etcd) {
+        String key = Worlds.CLUSTER + "/backups/etcd/" + etcd + "/control/etcd-cluster-created";
+        cloud.put(new World.StoredObject("my-kops-state", key, "", cloud.clock().now()));
+    }
+
+    @Test
+    void a_check_that_fails_already_sends_an_email_when_it_can_no_longer_read_the_snapshots() {
+        runHourlyJobs();
+        assertTrue(stack.inbox().firing().contains("VerifyAlarm"));
+        cloud.fault(
+                new Fault("DescribeSnapshots", 1, 1_000, 0, 0, Fault.Kind.DENIED, Duration.ZERO));
+
+        assertTrue(alarms(runHourlyJobs()).contains("DangerAlarm"));
     }
 
     @Test
