@@ -27,7 +27,7 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     [ $code = 0 ] || exit $code
     [ "$tarball" != - ] || return 0
     [ -z "$tarball" ] || printf 'Packaged the commands in %s.\nTo run one: tar xzf %s && etcd-ops/verify-quorum-volumes\n' "$tarball" "$(quote "$tarball")"
-    [ -z "$catalog" ] || printf 'Wrote a catalog for a web server or S3 bucket: %s/\nTo use it: jbang catalog add --name ops %s\n' \
+    [ -z "$catalog" ] || printf 'Wrote a catalog for a web server or S3 bucket: %s/\nPublish each release under its own URL.\nTo use it: jbang catalog add --global --force --name ops %s\n' \
         "$catalog" "$(quote "$catalog/jbang-catalog.json")"
 }
 

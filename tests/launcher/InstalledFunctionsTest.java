@@ -97,9 +97,10 @@ class InstalledFunctionsTest {
     private Path preparedFrom(Path catalog) throws Exception {
         String page = Files.readString(catalog.resolve("runbooks/README.md"));
         Matcher block = Pattern.compile("(?s)```shell\n(mkdir etcd-ops.*?)```").matcher(page);
-        String example = "https://example.com/etcd-ops/";
-        assertTrue(block.find() && block.group(1).contains(example), "the block has changed");
-        String pasted = block.group(1).replace(example, catalog.toUri().toString());
+        assertTrue(block.find(), "the block has changed");
+        String pasted =
+                block.group(1).replaceFirst("https://\\S*?/(?=runbooks/)", catalog.toUri() + "");
+        assertFalse(pasted.contains("https://"), pasted);
         Processes.Ended ended = Processes.run(folder, "sh", "-c", pasted);
         assertEquals(0, ended.code(), ended.err());
         return folder.resolve("etcd-ops");

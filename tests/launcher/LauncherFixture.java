@@ -153,22 +153,24 @@ public final class LauncherFixture {
         return file.toString().matches(".*/\\d+\\.(AOTCache|SharedArchiveFile)");
     }
 
+    void install(String version) throws IOException {
+        writeProgram("jbang", jbangProgram(version, ""));
+    }
+
     /**
      * A launcher as JBang's own is: it answers to --version, and ends with 255 to have a line run.
      */
-    void install(String version) throws IOException {
-        String program =
-                """
-                #!/bin/sh
-                [ "$1" != --version ] || { echo %s >&2; exit; }
-                output=$(JBANG_RUNTIME_SHELL=bash java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' dev.jbang.Main "$@")
-                code=$?
-                [ $code != 255 ] || eval "exec $output"
-                [ -z "$output" ] || echo "$output"
-                exit $code
-                """
-                        .formatted(version, REPOSITORY.resolve(JBANG_IN_REPOSITORY));
-        writeProgram("jbang", program);
+    static String jbangProgram(String version, String javaOptions) {
+        return """
+        #!/bin/sh
+        [ "$1" != --version ] || { echo %s >&2; exit; }
+        output=$(JBANG_RUNTIME_SHELL=bash java %s -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' dev.jbang.Main "$@")
+        code=$?
+        [ $code != 255 ] || eval "exec $output"
+        [ -z "$output" ] || printf '%%s\\n' "$output"
+        exit $code
+        """
+                .formatted(version, javaOptions, REPOSITORY.resolve(JBANG_IN_REPOSITORY));
     }
 
     void writeProgram(String name, String text) throws IOException {
