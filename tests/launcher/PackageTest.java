@@ -117,6 +117,20 @@ class PackageTest {
         assertEquals("first[a]\n", ended.out(), ended.err());
     }
 
+    /** Java accepts a class-data archive for any jar of the same size and time. */
+    @Test
+    void a_replaced_package_runs_the_new_code() throws Exception {
+        for (String word : List.of("first", "later")) {
+            at.writeWord(word);
+            at.writeTrainingRun("Class.forName(\"word.Word\");");
+            assertEquals(0, at.jbang("package", "ops.tar.gz").code());
+            assertEquals(0, at.run("sh", "-c", "rm -rf etcd-ops && tar xzf ops.tar.gz").code());
+            for (String run : List.of("first run", "with the archive")) {
+                assertEquals(word + "\n", at.run(folder + "/etcd-ops/stub").out(), run);
+            }
+        }
+    }
+
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
             Path file = folder.resolve("site" + exchange.getRequestURI().getPath());
