@@ -7,8 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -28,14 +33,13 @@ public final class Zip {
             throw new IllegalStateException(e);
         }
         Map<String, byte[]> entries = new TreeMap<>();
-        String[] jars = System.getProperty("java.class.path").split(File.pathSeparator);
-        for (String jar : jars) {
-            // A fat jar stays whole: unpacked, it would exceed Lambda's upload limit.
-            if (jars.length > 1 && Path.of(jar).equals(own)) {
-                entries.putAll(classesIn(own));
-            } else {
-                entries.put("lib/" + Path.of(jar).getFileName(), Files.readAllBytes(Path.of(jar)));
-            }
+        List<Path> libraries = librariesOf(own);
+        // A fat jar stays whole: unpacked, it would exceed Lambda's upload limit.
+        if (!libraries.isEmpty()) {
+            entries.putAll(classesIn(own));
+        }
+        for (Path jar : libraries.isEmpty() ? List.of(own) : libraries) {
+            entries.put("lib/" + jar.getFileName(), Files.readAllBytes(jar));
         }
         // Only recover needs these, and with them the zip exceeds Lambda's upload limit.
         entries.keySet().removeIf(name -> name.startsWith("scripts/recovery/") || name.startsWith("lib/autoscaling-"));
@@ -47,6 +51,29 @@ public final class Zip {
             }
         }
         Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** The other jars that Java loads. From a package's catalog, only the manifest names them. */
+    private static List<Path> librariesOf(Path own) throws IOException {
+        List<Path> jars = new ArrayList<>();
+        for (String jar : System.getProperty("java.class.path").split(File.pathSeparator)) {
+            jars.add(Path.of(jar));
+        }
+        try (JarFile jar = new JarFile(own.toFile())) {
+            Manifest manifest = Objects.requireNonNullElse(jar.getManifest(), new Manifest());
+            String named = Objects.requireNonNullElse(manifest.getMainAttributes().getValue("Class-Path"), "");
+            for (String url : named.split(" +")) {
+                jars.add(Path.of(own.toUri().resolve(url)));
+            }
+        }
+        List<Path> libraries = new ArrayList<>();
+        for (Path jar : jars) {
+            // The launcher reaches a package's jars through a link.
+            if (Files.isRegularFile(jar) && !Files.isSameFile(jar, own)) {
+                libraries.add(jar);
+            }
+        }
+        return libraries;
     }
 
     private static Map<String, byte[]> classesIn(Path jar) throws IOException {
