@@ -103,8 +103,12 @@ class TrialRunbookTest {
             String again = start + "TRIAL=trial-1 EVIDENCE='" + folder + "'\n";
 
             paste(cloud, again + block("create-volume") + block("list-snapshots"));
-            String inspected = paste(cloud, again + block("start-snapshot"));
-            assertTrue(inspected.contains("the volume has an XFS file system"), inspected);
+            String inspected = paste(cloud, again + block("start-snapshot") + "echo exit code $?");
+            for (String expected :
+                    List.of("UNKNOWN", "exit code 22", "the volume has an XFS file system")) {
+                assertTrue(inspected.contains(expected), inspected);
+                assertTrue(TEXT.contains(expected), "the page must announce " + expected);
+            }
             paste(cloud, again + block("--iam-policy"));
             cloud.policy(Files.readString(folder.resolve("copy-policy.json")));
             String copied = paste(cloud, again + block("--profile trial-copy"));
