@@ -160,7 +160,10 @@ public record Launcher(String before, String after, String jar) {
             for (Path file : lists(env)) {
                 JsonNode list = read(file);
                 for (Map.Entry<String, JsonNode> catalog : list.path("catalogs").properties()) {
-                    if (isOurs(catalog.getValue())) {
+                    // JBang 0.132.1 stores no description for a catalog that was added by its URL.
+                    boolean hasUsualName = USUAL.behindCommand.equals("@" + catalog.getKey());
+                    if (isOurs(catalog.getValue())
+                            || hasUsualName && !catalog.getValue().has("description")) {
                         String address = catalog.getValue().path("catalog-ref").asText();
                         boolean isUrl = address.contains("://");
                         String whole = isUrl ? address : file.resolveSibling(address).toString();

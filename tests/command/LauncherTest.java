@@ -121,7 +121,7 @@ class LauncherTest {
         try {
             String catalog = "http://127.0.0.1:" + server.getAddress().getPort() + "/jbang-catalog.json";
             Files.writeString(Files.createDirectories(folder.resolve(".jbang")).resolve("jbang-catalog.json"),
-                    "{\"catalogs\": {\"ops\": {\"catalog-ref\": \"" + catalog + "\", \"description\": \"etcd-ops: x\"}}}");
+                    "{\"catalogs\": {\"ops\": {\"catalog-ref\": \"" + catalog + "\"}}}");
             Map<String, String> env = Map.of("JBANG_LAUNCH_CMD", "/usr/bin/jbang", "HOME", folder.toString());
             String line = Launcher.functionCall("KOPS_CLUSTER_NAME=c", "printenv KOPS_CLUSTER_NAME", env);
             Processes.Ended ended = Processes.run(folder, Map.of("EVIDENCE", folder.toString()), "sh", "-c", line);
