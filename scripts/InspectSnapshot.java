@@ -54,6 +54,7 @@ import scripts.export.CopyList;
 import scripts.export.ExportOptions;
 import scripts.export.Exporter;
 import scripts.export.Unserved;
+import aws.AwsFailure;
 import cluster.CommandWords;
 import cluster.Plural;
 import cluster.Snapshot;
@@ -276,9 +277,14 @@ public final class InspectSnapshot extends ReportingCommand {
             }
             before = each;
         }
-        return Optional.ofNullable(before).map(s -> new StartOptions.Asked(of, s.set(), Judged.of(s.etcd(), SnapshotReader.read(
-                ops.session().connection(), s.parts().stream().map(SnapshotSet.Part::snapshot).toList(), false, Integer.MAX_VALUE,
-                ops.console()))));
+        try {
+            return Optional.ofNullable(before).map(s -> new StartOptions.Asked(of, s.set(), Judged.of(s.etcd(), SnapshotReader.read(
+                    ops.session().connection(), s.parts().stream().map(SnapshotSet.Part::snapshot).toList(), false, Integer.MAX_VALUE,
+                    ops.console()))));
+        } catch (AwsFailure unread) { // a role may be limited to the set that was named
+            ops.say("Did not compare with the previous snapshot set: " + unread.getMessage());
+            return Optional.empty();
+        }
     }
 
     private void compare(List<Inspected> named, List<Inspected> stored) {

@@ -123,6 +123,8 @@ public final class Permissions {
             row("ListStateStore", t -> t.is(VERIFY, VERIFY_SETS) && readsStore(t), t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
                     "s3:GetLifecycleConfiguration"),
             row("ReadStateStore", Permissions::readsStore, Permissions::files, List.of(), "s3:GetObject"),
+            // A lifecycle rule can go by the tags of etcd-cluster-created.
+            row("ReadStateStore", t -> t.is(VERIFY, VERIFY_SETS) && readsStore(t), Permissions::files, List.of(), "s3:GetObjectTagging"),
             row("UseStateStoreKey", Permissions::readsStore, Permissions::keysOfAnyRegion, BY_STATE_STORE, "kms:Decrypt"),
             row("UseStateStoreKey", t -> t.is(RECOVER) || exports(t) && t.has("--yes"), Permissions::keysOfAnyRegion, BY_STATE_STORE,
                     "kms:GenerateDataKey"),
@@ -215,7 +217,9 @@ public final class Permissions {
                     "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
             // The EBS direct APIs reach KMS as EC2 (AWS Managed Policy Reference, AmazonInspector2AgentlessServiceRolePolicy).
             row("DecryptSnapshots", Permissions::decrypts, Permissions::keys, List.of(BY_EC2),
-                    "kms:Decrypt"));
+                    "kms:Decrypt"),
+            // That policy has DescribeKey too. The other commands have it above.
+            row("DecryptSnapshots", t -> t.is(INSPECT) && decrypts(t), Permissions::keys, List.of(BY_EC2), "kms:DescribeKey"));
 
     private Permissions() {
     }
@@ -301,8 +305,11 @@ public final class Permissions {
         return List.of("arn:" + t.partition() + ":kms:*:*:key/*");
     }
 
-    /** Where single snapshots are named too, they may be of any set. */
+    /** Where single snapshots are named too, they may be of any set. A restore test also reads the set before, whatever its name. */
     private static List<String> sets(Task t) {
+        if (t.has("--set") && t.has("--start")) {
+            return List.of(ANY);
+        }
         return t.has("--set") ? Stream.of("--set", "--not-in").flatMap(o -> t.values(o).stream()).toList() : List.of();
     }
 
@@ -356,7 +363,8 @@ public final class Permissions {
         if (!readsStore(recover)) {
             given.put(STORE, List.of("s3://" + ANY)); // The nodes' manifests will name the bucket.
         }
-        return Stream.of(VERIFY, SNAPSHOT, FIX, RESTORE, RECOVER)
+        // A restore may do all that fix-tags does.
+        return Stream.of(VERIFY, SNAPSHOT, RESTORE, RECOVER)
                 .map(command -> new Task(command, recover.region(), recover.cluster(), given)).toList();
     }
 
@@ -374,9 +382,29 @@ public final class Permissions {
         }
         Map<String, Object> policy = new LinkedHashMap<>();
         policy.put("Version", "2012-10-17");
-        policy.put("Statement", byName.values().stream().map(rows -> statement(rows,
-                tasks.stream().filter(task -> rows.stream().anyMatch(row -> row.when.test(task))).toList())).toList());
+        policy.put("Statement", merged(byName.values().stream().map(rows -> statement(rows,
+                tasks.stream().filter(task -> rows.stream().anyMatch(row -> row.when.test(task))).toList())).toList()));
         return policy;
+    }
+
+    /**
+     * A managed policy holds 6,144 characters (IAM User Guide, "IAM and AWS STS quotas"). Statements that differ only in their
+     * actions become one, which allows exactly the same.
+     */
+    private static List<Map<String, Object>> merged(List<Map<String, Object>> statements) {
+        Map<List<Object>, Map<String, Object>> byScope = new LinkedHashMap<>();
+        for (Map<String, Object> statement : statements) {
+            byScope.merge(List.of(statement.get("Resource"), statement.getOrDefault("Condition", "")), statement, (first, other) -> {
+                first.put("Action", one(Stream.of(first, other).flatMap(each -> all(each.get("Action"))).distinct().toList()));
+                return first;
+            });
+        }
+        return List.copyOf(byScope.values());
+    }
+
+    /** The reverse of {@link #one}. */
+    private static Stream<String> all(Object values) {
+        return values instanceof List<?> list ? list.stream().map(String::valueOf) : Stream.of(values.toString());
     }
 
     /** @param tasks those that need the statement */

@@ -1,5 +1,6 @@
 package aws;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -41,6 +42,7 @@ import practice.Refusal;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
+import referee.RefereeEndpoint;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -67,6 +69,8 @@ class IamPolicyTest {
     private static final String DOOMED = "arn:aws:kms:eu-central-1:123456789012:key/00000000-0000-0000-0000-000000000000";
     private static final Settings QUICK = RestoreFixture.quick().keyState(DOOMED, "PendingDeletion");
     private static final String STORE = "s3://my-kops-state";
+    private static final String BY_TAG = "<LifecycleConfiguration><Rule><ID>temporary</ID><Status>Enabled</Status><Filter><Tag><Key>temporary</Key>"
+            + "<Value>yes</Value></Tag></Filter><Expiration><Days>1</Days></Expiration></Rule></LifecycleConfiguration>";
 
     @TempDir
     private Path folder;
@@ -168,6 +172,7 @@ class IamPolicyTest {
     private String end(Row row, World world, String policy) {
         try (Cloud cloud = Cloud.start(world, QUICK.disks(oneBlock()))) {
             row.before.accept(Harness.in(cloud));
+            assertDoesNotThrow(() -> RefereeEndpoint.local(cloud.endpoint()).s3("PUT /my-kops-state?lifecycle", Worlds.REGION, Map.of(), BY_TAG));
             cloud.refuse(new Refusal.EncryptedBuckets());
             cloud.policy(policy);
             Harness.Ran ran = row.run(cloud);

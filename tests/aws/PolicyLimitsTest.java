@@ -3,6 +3,7 @@ package aws;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -15,10 +16,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Worlds;
 
+import scripts.recovery.nodes.NodeCommands;
+
 import support.Harness;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** What a printed policy does not allow, whatever names it is given. */
 class PolicyLimitsTest {
@@ -118,6 +123,49 @@ class PolicyLimitsTest {
         Policy policy =
                 Policy.of(new ObjectMapper().valueToTree(Permissions.policy(recover)).toString());
         assertTrue(policy.allows(new Question("ebs:GetSnapshotBlock", SNAPSHOT, Map.of())));
+    }
+
+    /** Every option that adds a permission is given, and a role to assume. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "recover", "restore-volume", "fix-tags", "snapshot-all", "verify-quorum-volumes",
+                "verify-snapshots", "list-snapshots", "inspect-snapshot", "prune-snapshots",
+                        "copy-snapshots"
+            })
+    void a_policy_fits_a_managed_policy_with_names_of_63_characters(String command) {
+        String name = "n".repeat(63);
+        Map<String, List<String>> given = new HashMap<>();
+        Stream.of("--yes", "--inspect", "--start", "--stop-node", "--retire")
+                .forEach(option -> given.put(option, List.of()));
+        given.put("--state-store", List.of("s3://" + name));
+        given.put("--export", List.of("s3://" + name));
+        if (command.matches("snapshot-all|copy-snapshots")) {
+            given.put("--lock", List.of("365"));
+        }
+        given.put(
+                "--to-region",
+                command.equals("copy-snapshots") ? List.of("ap-southeast-2") : List.of());
+        given.put(Permissions.ROLE, List.of("arn:aws-us-gov:iam::123456789012:role/" + name));
+        for (String region : List.of("ap-southeast-1", "us-gov-west-1", "us-isof-south-1")) {
+            Permissions.Task task = new Permissions.Task(command, region, name, given);
+            int size = new ObjectMapper().valueToTree(Permissions.policy(task)).toString().length();
+            assertTrue(size <= 6_144, size + " characters in " + region);
+        }
+    }
+
+    @Test
+    void only_the_option_allows_a_recovery_to_stop_a_node() {
+        Question stop =
+                new Question(
+                        "ec2:StopInstances",
+                        "arn:aws:ec2:eu-central-1:123456789012:instance/i-1",
+                        Map.of("aws:ResourceTag/KubernetesCluster", List.of(C)));
+        String[] line = {"--cluster", C, "--iam-policy"};
+        String[] prepared = {"--cluster", C, "--iam-policy", "--stop-node", "i-00000000"};
+        NodeCommands unused = (variables, words, output, messages) -> fail("called " + words);
+        assertFalse(policy(tool.recover(unused, line)).allows(stop));
+        assertTrue(policy(tool.recover(unused, prepared)).allows(stop));
     }
 
     @Test

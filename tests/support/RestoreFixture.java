@@ -21,6 +21,7 @@ import practice.Cloud;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
@@ -207,6 +208,7 @@ public final class RestoreFixture implements AutoCloseable {
     public Ec2Client ec2() {
         if (ec2 == null) {
             ec2 = Ec2Client.builder().httpClientBuilder(UrlConnectionHttpClient.builder()).region(Region.EU_CENTRAL_1)
+                    .credentialsProvider(() -> AwsBasicCredentials.create(Cloud.ADMINISTRATOR, "secret"))
                     .endpointOverride(cloud.endpoint()).build();
         }
         return ec2;

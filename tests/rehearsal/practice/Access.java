@@ -72,7 +72,8 @@ final class Access {
     }
 
     private boolean isFree(String caller) {
-        return rules.policy.isEmpty() && rules.refusals.isEmpty() || account.instances.find(caller).isPresent();
+        return rules.policy.isEmpty() && rules.refusals.isEmpty() || caller.equals(Cloud.ADMINISTRATOR)
+                || account.instances.find(caller).isPresent();
     }
 
     void check(String caller, String action, Call call) {
@@ -186,6 +187,7 @@ final class Access {
         ask("ebs:" + action, arn(snapshot.id()), tags(snapshot.id()));
         if (action.equals("GetSnapshotBlock") && isOfCustomer(snapshot.kmsKeyId())) {
             ask("kms:Decrypt", snapshot.kmsKeyId(), viaEc2());
+            ask("kms:DescribeKey", snapshot.kmsKeyId(), viaEc2()); // AWS's policy for Inspector has both, so assume that both are needed
         }
     }
 

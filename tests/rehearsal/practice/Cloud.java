@@ -37,6 +37,9 @@ public final class Cloud implements AutoCloseable {
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }
 
+    /** The access key of a caller whom no policy and no rule of the account restricts. */
+    public static final String ADMINISTRATOR = "administrator";
+
     /** The actions of the EBS direct APIs. */
     private static final Set<String> READS = Set.of("ListSnapshotBlocks", "ListChangedBlocks", "GetSnapshotBlock");
     private static final String LOST = "lost";
@@ -127,6 +130,20 @@ public final class Cloud implements AutoCloseable {
     public synchronized void put(World.Snapshot snapshot) {
         account.disks(disks -> disks.cut(Map.of(snapshot.volumeId(), snapshot.id())));
         account.snapshots.put(snapshot.id(), Snapshots.Taken.from(snapshot, clock().now(), settings), clock().now());
+    }
+
+    /** Adds a snapshot that the region has had for some time. */
+    public synchronized void put(String region, World.Snapshot snapshot) {
+        account.in(region).snapshots.put(snapshot.id(), Snapshots.Taken.from(snapshot, clock().now(), settings), clock().now());
+    }
+
+    /** Adds a snapshot that was deleted at this time to the region's Recycle Bin, if there is one. */
+    public synchronized void recycle(String region, World.Snapshot snapshot, Instant deletedAt) {
+        account.in(region).recycleBin.keeps(Snapshots.Taken.from(snapshot, deletedAt, settings), deletedAt);
+    }
+
+    public synchronized void recycle(World.Volume volume, Instant deletedAt) {
+        account.recycleBin.keeps(volume, deletedAt);
     }
 
     /** Gives the world's region exactly the world's instances and volumes, as kops would. Its snapshots stay. */

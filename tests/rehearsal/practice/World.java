@@ -314,6 +314,11 @@ public record World(String name, String description, String region, List<Instanc
                     description, tags);
         }
 
+        public Snapshot description(String text) {
+            return new Snapshot(id, volumeId, state, progress, startAt, sizeGib, encrypted, kmsKeyId, storageTier,
+                    text, tags);
+        }
+
         public Snapshot storageTier(String tier) {
             return new Snapshot(id, volumeId, state, progress, startAt, sizeGib, encrypted, kmsKeyId, tier,
                     description, tags);
