@@ -19,18 +19,24 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Finds the rules of buckets that will delete what etcd-manager goes by.
  *
  * @param rules those that were read, by bucket
+ * @param unread the first read that has failed, by bucket
  */
 public record Lifecycles(
-        Connection connection, StoreReader reader, Map<String, List<LifecycleRule>> rules) {
+        Connection connection,
+        StoreReader reader,
+        Map<String, List<LifecycleRule>> rules,
+        Map<String, Problem> unread) {
     private static final DateTimeFormatter DAY =
             DateTimeFormatter.ofPattern("d MMMM yyyy", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
@@ -48,34 +54,45 @@ public record Lifecycles(
      */
     public static List<Problem> dangers(
             Connection connection, List<BackupStore> stores, Instant now, Severity ifImminent) {
-        List<Problem> dangers = new ArrayList<>();
         if (stores.isEmpty()) {
-            return dangers;
+            return List.of();
         }
+        List<Problem> dangers = new ArrayList<>();
+        Map<String, Problem> unread = new LinkedHashMap<>();
         try (StoreReader reader = new StoreReader(connection, StoreReader.QUICK)) {
-            Lifecycles lifecycles = new Lifecycles(connection, reader, new HashMap<>());
+            Lifecycles lifecycles = new Lifecycles(connection, reader, new HashMap<>(), unread);
             for (BackupStore store : stores) {
                 if (store.marker() != BackupStore.Marker.MISSING) {
-                    lifecycles.danger(store, now, ifImminent).ifPresent(dangers::add);
+                    lifecycles
+                            .orNote(store, () -> lifecycles.danger(store, now, ifImminent))
+                            .ifPresent(dangers::add);
                 }
             }
-            // Fewer policies allow this, and a denial ends the check.
             for (BackupStore store : stores) {
-                lifecycles.archived(store).ifPresent(dangers::add);
+                lifecycles.orNote(store, () -> lifecycles.archived(store)).ifPresent(dangers::add);
             }
-        } catch (AwsFailure failure) {
-            dangers.add(
-                    new Problem(
-                            ProblemCode.RULES_UNREAD.word(),
-                            Severity.NOTE,
-                            stores.get(0).url(),
-                            failure.getMessage(),
-                            ProblemCode.RULES_UNREAD.remedy()));
         }
+        dangers.addAll(unread.values());
         return dangers;
     }
 
+    /** A failed read must not hide what the other reads show. Each bucket gets one note. */
+    private <T> Optional<T> orNote(BackupStore store, Supplier<Optional<T>> read) {
+        try {
+            return read.get();
+        } catch (AwsFailure failure) {
+            ProblemCode code = ProblemCode.RULES_UNREAD;
+            unread.putIfAbsent(
+                    StoreReader.Place.of(store.url()).bucket(),
+                    Problem.note(code, store.url(), failure.getMessage(), code.remedy()));
+            return Optional.empty();
+        }
+    }
+
     private List<LifecycleRule> rules(StoreReader.Place place, boolean archives) {
+        if (unread.containsKey(place.bucket()) && !rules.containsKey(place.bucket())) {
+            return List.of();
+        }
         List<LifecycleRule> all =
                 rules.computeIfAbsent(
                         place.bucket(),
@@ -144,7 +161,15 @@ public record Lifecycles(
         Map<String, String> tags = Map.of();
         if (goByTags) {
             String doing = "reading the tags of " + url + " (s3:GetObjectTagging)";
-            tags = connection.ask(doing, () -> reader.tags(place));
+            // If they cannot be read, the note says so, and the rules without tags still apply.
+            tags =
+                    orNote(
+                                    store,
+                                    () ->
+                                            Optional.of(
+                                                    connection.ask(
+                                                            doing, () -> reader.tags(place))))
+                            .orElse(Map.of());
         }
         StoredObject tagged =
                 new StoredObject(marker.key(), marker.size(), marker.writtenAt(), tags);

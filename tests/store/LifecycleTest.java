@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import practice.Cloud;
 import practice.Fault;
+import practice.Refusal;
 import practice.StateStore;
 import practice.World;
 import practice.Worlds;
@@ -104,6 +105,28 @@ class LifecycleTest {
                     "<Filter><Tag><Key>temporary</Key><Value>yes</Value></Tag></Filter>"
                             + "<Status>Enabled</Status><Expiration><Days>13</Days></Expiration>";
             assertEquals(1, warnings(verify(cloud, rule)).size());
+        }
+    }
+
+    /** Roles from 0.7.0 lack this permission. */
+    @Test
+    void tags_that_cannot_be_read_hide_no_other_rule() throws Exception {
+        try (Cloud cloud = Cloud.start(WORLD)) {
+            cloud.refuse(new Refusal.DeniedAction("s3:GetObjectTagging"));
+            String rules =
+                    """
+                    <Filter><Prefix></Prefix></Filter><Status>Enabled</Status>
+                    <Transition><Days>3</Days><StorageClass>GLACIER</StorageClass></Transition>
+                    <Expiration><Days>13</Days></Expiration></Rule>
+                    <Rule><ID>tagged</ID><Status>Enabled</Status>
+                    <Filter><Tag><Key>temporary</Key><Value>yes</Value></Tag></Filter>
+                    <Expiration><Days>1</Days></Expiration>
+                    """;
+
+            List<String> codes = verify(cloud, rules).texts("problems", "code");
+
+            List<String> expected = List.of("MARKER_EXPIRES", "BACKUPS_ARCHIVED", "RULES_UNREAD");
+            assertTrue(codes.containsAll(expected), codes.toString());
         }
     }
 
