@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -616,13 +617,15 @@ public final class Ec2Queries implements ClusterSearch {
         List<Deleted> all = new ArrayList<>(paged("listing volumes in the Recycle Bin of " + region, upTo(pages), token -> {
             var reply = ec2.listVolumesInRecycleBin(r -> r.maxResults(PAGE).nextToken(token));
             return new Page<>(reply.volumes().stream().map(v -> new Deleted(present(v.volumeId(), "volumeId"),
-                    text(v.availabilityZone()), "", present(v.recycleBinExitTime(), "recycleBinExitTime"))).toList(),
+                    text(v.availabilityZone()), "", "", Objects.requireNonNullElse(v.recycleBinEnterTime(), Instant.MAX),
+                    present(v.recycleBinExitTime(), "recycleBinExitTime"))).toList(),
                     reply.nextToken());
         }));
         all.addAll(paged("listing snapshots in the Recycle Bin of " + region, upTo(pages), token -> {
             var reply = ec2.listSnapshotsInRecycleBin(r -> r.maxResults(PAGE).nextToken(token));
             return new Page<>(reply.snapshots().stream().map(s -> new Deleted(present(s.snapshotId(), "snapshotId"), "",
-                    text(s.description()), present(s.recycleBinExitTime(), "recycleBinExitTime"))).toList(),
+                    text(s.description()), text(s.volumeId()), Objects.requireNonNullElse(s.recycleBinEnterTime(), Instant.MAX),
+                    present(s.recycleBinExitTime(), "recycleBinExitTime"))).toList(),
                     reply.nextToken());
         }));
         return all;

@@ -44,9 +44,9 @@ import restore.RestoreDecisionsTest;
 /** All that the decisions say about an account, in lines that people can read and compare. */
 public final class DecisionsAsText {
     private static final List<Deleted> BIN = List.of(
-            new Deleted(Worlds.volumeId(Worlds.CLUSTER, "main", "c"), Worlds.REGION + "c", "", Instant.EPOCH),
-            new Deleted("vol-0123456789abcdef0", Worlds.REGION + "b", "", Instant.EPOCH),
-            new Deleted("snap-0123456789abcdef0", "", SnapshotTags.description(Worlds.CLUSTER, "s0"), Instant.EPOCH));
+            new Deleted(Worlds.volumeId(Worlds.CLUSTER, "main", "c"), Worlds.REGION + "c", "", "", Instant.MAX, Instant.EPOCH),
+            new Deleted("vol-0123456789abcdef0", Worlds.REGION + "b", "", "", Instant.MAX, Instant.EPOCH),
+            new Deleted("snap-0123456789abcdef0", "", SnapshotTags.description(Worlds.CLUSTER, "s0"), "", Instant.MAX, Instant.EPOCH));
 
     private final List<String> lines = new ArrayList<>();
 
@@ -68,7 +68,7 @@ public final class DecisionsAsText {
         text.snapshots(SnapshotPlan.of(new Clusters(facts), judged, asOneNewSet(snapshots)));
         DeletedData.of(Worlds.CLUSTER, judged, snapshots, BIN).forEach(d -> text.add("  in the Recycle Bin until " + d.until()
                 + ": " + (d.isVolume() ? "volume " : "snapshot ") + d.id() + " of "
-                + d.etcd() + "/" + d.member() + (d.isRecorded() ? ", as a snapshot recorded" : ", by its zone")));
+                + d.etcd() + "/" + d.member() + ", as a snapshot recorded"));
         if (QuorumJudgement.clusters(facts).contains(Worlds.CLUSTER)) {
             TagFixes fixes = TagFixes.of(facts, Worlds.CLUSTER, asked, Set.of(), Optional.empty());
             text.changes(fixes.plan().changes());
