@@ -242,7 +242,9 @@ public final class RestoreVolume extends ReportingCommand {
     @Override
     protected Outcome run(Context ops) {
         // Reads the cluster's volumes, nodes, snapshots and KMS keys, and the state store.
-        ClusterState state = RestoreRun.read(ops, stores, inspection, snapshot != null);
+        ClusterState state =
+                RestoreRun.read(
+                        ops, stores, inspection, Optional.ofNullable(set), snapshot != null);
         if (rollback != null) {
             // With --yes: untags the restored volumes, then gives the old ones their tags back.
             return new RollbackRun(ops, state, rollback).showOrApply(plan).outcomeOrThrow();

@@ -5,7 +5,6 @@ import aws.Connection;
 import aws.KeyStates;
 
 import cluster.Clusters;
-import cluster.CommandWords;
 import cluster.Deleted;
 import cluster.EtcdCluster;
 import cluster.Facts;
@@ -242,23 +241,26 @@ public record ClusterStateLoader(
     }
 
     /** If a member has no volume, reports what the Recycle Bin can still recover. */
-    public void checkRecycleBin(Facts facts, String cluster) {
-        checkRecycleBin(
+    public DeletedData.Bin checkRecycleBin(Facts facts, String cluster) {
+        return checkRecycleBin(
                 QuorumJudgement.judge(facts, cluster, scope.generation(), scope.etcds()), cluster);
     }
 
-    public void checkRecycleBin(List<EtcdCluster> statuses, String cluster) {
+    /** Also returns the pruned snapshots, which it does not report. */
+    public DeletedData.Bin checkRecycleBin(List<EtcdCluster> statuses, String cluster) {
         if (statuses.stream().noneMatch(ClusterStateLoader::lacksVolume)) {
-            return;
+            return DeletedData.Bin.NONE;
         }
         try {
             List<Deleted> bin = session.search().recycled();
-            if (!bin.isEmpty()) {
-                DeletedData.of(cluster, statuses, session.search().snapshotsOfCluster(cluster), bin)
-                        .forEach(this::reportDeleted);
-            }
+            List<Snapshot> recorded =
+                    bin.isEmpty() ? List.of() : session.search().snapshotsOfCluster(cluster);
+            List<DeletedData> found = DeletedData.of(cluster, statuses, recorded, bin);
+            reportDeleted(found, statuses);
+            return new DeletedData.Bin(found, commands.awsOptions());
         } catch (AwsFailure failure) {
             note(ProblemCode.BIN_UNREAD, "", failure.getMessage());
+            return DeletedData.Bin.NONE;
         }
     }
 
@@ -267,27 +269,19 @@ public record ClusterStateLoader(
                 || etcd.members().stream().anyMatch(member -> member.claims().isEmpty());
     }
 
-    private void reportDeleted(DeletedData data) {
-        String kind = data.isVolume() ? "volume" : "snapshot";
-        String restore = "aws ec2 restore-" + kind + "-from-recycle-bin --" + kind + "-id ";
-        String command = restore + CommandWords.quoted(data.id()) + commands.awsOptions();
-        String what = describe(data) + ". The Recycle Bin keeps it until " + data.until();
-        Severity severity = data.isRecorded() ? Severity.WARNING : Severity.NOTE;
-        String code = ProblemCode.IN_RECYCLE_BIN.word();
-        report.add(new Problem(code, severity, data.id(), what, command));
-        if (data.isVolume() && data.isRecorded()) {
-            report.next(command);
+    private void reportDeleted(List<DeletedData> found, List<EtcdCluster> statuses) {
+        List<DeletedData> missing =
+                found.stream()
+                        .filter(data -> data.kind() != DeletedData.Kind.EARLIER_SNAPSHOT)
+                        .filter(data -> statuses.stream().anyMatch(of -> data.mayBeOf(of.etcd())))
+                        .toList();
+        for (List<DeletedData> group : DeletedData.grouped(missing)) {
+            Problem problem = DeletedData.problem(group, commands.awsOptions());
+            report.add(problem);
+            if (group.get(0).kind() == DeletedData.Kind.VOLUME) {
+                report.next(problem.hint());
+            }
         }
-    }
-
-    private static String describe(DeletedData data) {
-        if (!data.isVolume()) {
-            return "a snapshot of the cluster was deleted";
-        }
-        String of = data.etcd() + " " + data.member();
-        return data.isRecorded()
-                ? "the volume of " + of + " was deleted. It has all of this member's data"
-                : "a volume in the zone of " + of + " was deleted. It may belong to this member";
     }
 
     /** The AMIs by snapshot id. Optional, because EC2 itself refuses to delete such a snapshot. */

@@ -29,6 +29,7 @@ import restore.Restore;
 import restore.RestoreRequest.GuardOverride;
 import restore.VolumeSpec.Wish;
 
+import sets.DeletedData;
 import sets.RecoveryPoint;
 import sets.SnapshotSet;
 
@@ -78,7 +79,11 @@ public final class RestoreRun {
      * @param isSnapshotNamed an untagged snapshot may be all that is left of a cluster
      */
     public static ClusterState read(
-            Context ops, BackupStores stores, Inspection inspection, boolean isSnapshotNamed) {
+            Context ops,
+            BackupStores stores,
+            Inspection inspection,
+            Optional<String> set,
+            boolean isSnapshotNamed) {
         String cluster = ops.namedCluster();
         Facts seen = ops.session().search().facts();
         inspection.begin(ops.session().connection(), ops.console(), ops.report(), true);
@@ -88,7 +93,8 @@ public final class RestoreRun {
         if (!isSnapshotNamed) {
             ops.names().mustHaveTrace(state.facts(), cluster);
         }
-        ops.loader().checkRecycleBin(state.facts(), cluster);
+        DeletedData.Bin bin = ops.loader().checkRecycleBin(state.facts(), cluster);
+        set.ifPresent(name -> bin.pruned(name).forEach(ops.report()::add));
         return state;
     }
 

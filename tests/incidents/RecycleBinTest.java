@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
@@ -16,6 +17,7 @@ import practice.Settings;
 import practice.World;
 import practice.Worlds;
 import practice.PracticeFixture;
+import sets.SnapshotTags;
 import support.Harness;
 
 /** Deleted is not gone: what the commands say of volumes and snapshots in the Recycle Bin. */
@@ -83,6 +85,55 @@ class RecycleBinTest {
         delete("Snapshot", taken.id());
         assertTrue(ofTheBin(harness.verify()).get(0).startsWith("warning " + taken.id()
                 + " aws ec2 restore-snapshot-from-recycle-bin --snapshot-id " + taken.id()));
+    }
+
+    private void recycleSet(String set, Instant at) {
+        for (World.Snapshot snapshot : Worlds.set(set, Worlds.named("three-masters"), at)) {
+            cloud.recycle(Worlds.REGION, snapshot.description(SnapshotTags.description(Worlds.CLUSTER, set)), at);
+        }
+    }
+
+    private void keepSet(String set, Instant at) {
+        List.of(Worlds.set(set, Worlds.named("three-masters"), at)).forEach(snapshot -> cloud.put(Worlds.REGION, snapshot));
+    }
+
+    @Test
+    void a_pruned_set_is_named_only_to_somebody_who_asks_for_it() {
+        keepSet("20260302T000500Z", Instant.parse("2026-03-02T00:05:00Z"));
+        recycleSet("20260301T000500Z", Instant.now());
+        Harness harness = new Harness(cloud.endpoint());
+        assertEquals(List.of(), ofTheBin(harness.verify()));
+        Harness.Ran asked = harness.restoreVolume("--cluster", Worlds.CLUSTER, "--set", "20260301T000500Z");
+        assertEquals(6, String.join(" ", ofTheBin(asked)).split("restore-snapshot-from-recycle-bin").length - 1, asked.shown());
+    }
+
+    @Test
+    void a_set_that_was_deleted_in_part_is_not_dated_by_its_name() throws Exception {
+        keepSet("20260302T000500Z", Instant.parse("2026-03-02T00:05:00Z"));
+        Harness harness = new Harness(cloud.endpoint());
+        harness.snapshotAll("--set", "20260301T000500Z", "--no-wait");
+        delete("Snapshot", cloud.snapshots().stream()
+                .filter(s -> s.description().endsWith("20260301T000500Z") && !s.volumeId().equals(MAIN_A)).findFirst().orElseThrow().id());
+        assertEquals(1, ofTheBin(harness.verify()).size());
+    }
+
+    @Test
+    void many_deleted_sets_take_one_line_for_each_etcd_cluster() {
+        List.of("one", "two", "three").forEach(set -> recycleSet(set, Instant.now()));
+        Harness harness = new Harness(cloud.endpoint());
+        assertEquals(2, ofTheBin(harness.verify()).size());
+        assertEquals(1, ofTheBin(harness.verify("--etcd", "main")).size());
+    }
+
+    @Test
+    void a_volume_that_the_member_had_earlier_is_not_offered_as_its_data() {
+        World three = Worlds.named("three-masters");
+        World.Volume earlier = three.volume(Worlds.volumeId(Worlds.CLUSTER, "main", "b")).id(Worlds.id("vol", "earlier"));
+        cloud.put(Worlds.REGION, Worlds.set("early", World.empty("", "", Worlds.REGION).plus(earlier), earlier.createdAt())[0]);
+        cloud.recycle(earlier, Instant.now());
+        Harness.Ran ran = new Harness(cloud.endpoint()).verify();
+        assertTrue(ofTheBin(ran).get(0).startsWith("note " + earlier.id()), ran.out());
+        assertTrue(ran.next().stream().noneMatch(next -> next.contains(earlier.id())), ran.out());
     }
 
     @Test
