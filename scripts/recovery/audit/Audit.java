@@ -5,8 +5,10 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Compares the inventory of one etcd cluster with the data that a plan keeps. Every copy starts as
@@ -38,10 +40,14 @@ public final class Audit {
         List<ListedCopy> list = new ArrayList<>();
         List<Item> listed = new ArrayList<>();
         List<Item> discarded = new ArrayList<>();
+        Set<String> deleted = new HashSet<>();
         for (Item item : items) {
             List<ListedCopy> found = ofReadings(item);
             if (isUnproved(item) && listed.stream().noneMatch(newer -> standsFor(newer, item))) {
-                if (isDiscardedByPlan(item)) {
+                if (item.isDeleted()) {
+                    // It can be had back, so it needs a warning even if the plan discards it.
+                    deleted.add(item.name());
+                } else if (kept.discards(item)) {
                     discarded.add(item);
                     listed.add(item);
                 } else {
@@ -53,6 +59,7 @@ public final class Audit {
                 list.addAll(found);
             }
         }
+        list.addAll(0, warnings.inRecycleBin(deleted));
         list.addAll(warnings.afterRecoveryPoint(discarded));
         if (isExpendable()) {
             list.removeIf(copy -> !copy.is(ListedCopy.Standing.AHEAD));
@@ -68,7 +75,7 @@ public final class Audit {
         }
         return items.stream()
                 .filter(item -> item.is(Item.Type.SNAPSHOT) || item.is(Item.Type.S3_BACKUP))
-                .filter(item -> isUnproved(item) && !isDiscardedByPlan(item))
+                .filter(item -> isUnproved(item) && !kept.discards(item))
                 .filter(item -> readsInSeriesOf(item) < MOST_READS)
                 .findFirst();
     }
@@ -90,11 +97,6 @@ public final class Audit {
             return proofs.isFailedAndUnread(item);
         }
         return known.of(item.name()).isEmpty() && !proofs.includes(item);
-    }
-
-    /** What is in the Recycle Bin can be had back, so it needs a warning of its own. */
-    private boolean isDiscardedByPlan(Item item) {
-        return kept.discards(item) && !item.is(Item.Type.DELETED);
     }
 
     /** Naming a copy names its earlier states too. */

@@ -3,8 +3,6 @@ package scripts.recovery.audit;
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.MemberSnapshot;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 
@@ -13,6 +11,8 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Trashed;
 import scripts.recovery.state.VolumeRepair;
+
+import sets.DeletedData;
 
 import store.BackupStore;
 
@@ -43,9 +43,7 @@ public record Inventory(String etcd, Observation now) {
             items.add(new Item(Item.Type.S3_BACKUP, backup.name(), "", "", time));
         }
         items.addAll(trashcans());
-        for (Problem deleted : recycleBin()) {
-            items.add(new Item(Item.Type.DELETED, deleted.resource(), "", "", Instant.MAX));
-        }
+        recycleBin().forEach(deleted -> items.add(itemOf(deleted)));
         items.sort(Comparator.comparing(Item::time).reversed());
         return items;
     }
@@ -105,6 +103,17 @@ public record Inventory(String etcd, Observation now) {
         return new Item(Item.Type.SNAPSHOT, snapshot.id(), member, volume, snapshot.startAt());
     }
 
+    private static Item itemOf(DeletedData data) {
+        return data.isVolume()
+                ? new Item(Item.Type.DELETED_VOLUME, data.id(), "", "", data.time())
+                : new Item(
+                        Item.Type.DELETED_SNAPSHOT,
+                        data.id(),
+                        data.member(),
+                        data.deleted().source(),
+                        data.time());
+    }
+
     public Snapshot snapshot(Item item) {
         return now.facts().snapshots().get(item.name());
     }
@@ -155,17 +164,7 @@ public record Inventory(String etcd, Observation now) {
                 .anyMatch(time -> time.isAfter(older.time()) && !time.isAfter(newer.time()));
     }
 
-    /** The bin shows no tags, so only a snapshot can assign an entry to another etcd cluster. */
-    List<Problem> recycleBin() {
-        return now.problems().stream()
-                .filter(entry -> entry.is(ProblemCode.IN_RECYCLE_BIN))
-                .filter(entry -> !isOfOtherEtcd(entry.resource()))
-                .toList();
-    }
-
-    private boolean isOfOtherEtcd(String volume) {
-        return now.facts().snapshotsOf(volume).stream()
-                .flatMap(snapshot -> SnapshotRecord.of(snapshot).etcd().stream())
-                .anyMatch(other -> !other.equals(etcd));
+    List<DeletedData> recycleBin() {
+        return now.recycleBin().all().stream().filter(data -> data.mayBeOf(etcd)).toList();
     }
 }

@@ -19,17 +19,24 @@ public record Item(Type type, String name, String member, String volume, Instant
         SNAPSHOT,
         S3_BACKUP,
         TRASHCAN,
-        /** A volume or snapshot in the Recycle Bin. */
-        DELETED
+        /** In the Recycle Bin, like the next. */
+        DELETED_VOLUME,
+        DELETED_SNAPSHOT
     }
 
     public boolean is(Type wanted) {
         return type == wanted;
     }
 
+    boolean isDeleted() {
+        return is(Type.DELETED_VOLUME) || is(Type.DELETED_SNAPSHOT);
+    }
+
     /** Whether both are S3 backups, or snapshots of one volume. */
     boolean isInSeriesWith(Item other) {
         boolean isPeriodic = is(Type.SNAPSHOT) || is(Type.S3_BACKUP);
-        return isPeriodic && other.is(type) && volume.equals(other.volume);
+        boolean isOfSameType =
+                other.is(type) || is(Type.SNAPSHOT) && other.is(Type.DELETED_SNAPSHOT);
+        return isPeriodic && isOfSameType && volume.equals(other.volume);
     }
 }

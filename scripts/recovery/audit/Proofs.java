@@ -184,7 +184,7 @@ final class Proofs {
                     .anyMatch(copy -> copy.member().equals(item.member()));
         }
         if (!item.is(Item.Type.SNAPSHOT)) {
-            return false;
+            return item.is(Item.Type.DELETED_SNAPSHOT) && wasRead(item.volume());
         }
         Snapshot snapshot = now.facts().snapshots().get(item.name());
         boolean isLatestOfFailed = snapshotOfFailed(item.volume()).equals(Optional.of(snapshot));
@@ -299,8 +299,10 @@ final class Proofs {
      * given up too, unless it is found to be from a reset.
      */
     private boolean isGivenUp(Item item) {
-        if (item.is(Item.Type.DELETED)) {
-            return kept.is(Kept.Basis.NOTHING);
+        if (item.isDeleted()) {
+            boolean isSnapshot = item.is(Item.Type.DELETED_SNAPSHOT);
+            return kept.is(Kept.Basis.NOTHING)
+                    || isSnapshot && (kept.is(Kept.Basis.BEGUN) || isBeforeRecoveryPoint(item));
         }
         if (kept.is(Kept.Basis.BEGUN) || isBeforeRecoveryPoint(item)) {
             return true;
@@ -321,7 +323,7 @@ final class Proofs {
             case VOLUME -> volume.map(Trace::of).filter(Trace::isRetired).isPresent();
             case SNAPSHOT -> volume.filter(RolledBackData::isOn).isPresent();
             case TRASHCAN -> !kept.discards(item);
-            case S3_BACKUP, DELETED -> false;
+            case S3_BACKUP, DELETED_VOLUME, DELETED_SNAPSHOT -> false;
         };
     }
 }

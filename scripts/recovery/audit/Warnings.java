@@ -8,8 +8,11 @@ import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 
+import sets.DeletedData;
+
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** What the plan says about a copy that stays on the list. The keys are those of all releases. */
@@ -61,9 +64,6 @@ record Warnings(Inventory inventory, Kept kept) {
     }
 
     ListedCopy untried(Item item) {
-        if (item.is(Item.Type.DELETED)) {
-            return deleted(item);
-        }
         String question =
                 "It is unknown whether " + item.name() + " has later writes of " + etcd() + ". ";
         Observation now = inventory.now();
@@ -80,16 +80,21 @@ record Warnings(Inventory inventory, Kept kept) {
         return unread(item, item.name(), question + "It was not read.");
     }
 
-    /** Without a record of the volume, only its zone suggests that it was a member's. */
-    private ListedCopy deleted(Item item) {
-        Problem found =
-                inventory.recycleBin().stream()
-                        .filter(each -> each.resource().equals(item.name()))
-                        .findFirst()
-                        .orElseThrow();
-        return found.severity() == Problem.Severity.NOTE
-                ? ListedCopy.unread(etcd(), item.name(), found).withoutKeys()
-                : ListedCopy.of(etcd(), item.name(), ListedCopy.Standing.AHEAD, found);
+    /** The latest of a group stands for the others. */
+    List<ListedCopy> inRecycleBin(Set<String> ids) {
+        List<DeletedData> found =
+                inventory.recycleBin().stream().filter(data -> ids.contains(data.id())).toList();
+        return DeletedData.grouped(found).stream().map(this::deleted).toList();
+    }
+
+    private ListedCopy deleted(List<DeletedData> group) {
+        DeletedData latest = group.get(0);
+        boolean isAhead = latest.kind() == DeletedData.Kind.VOLUME;
+        return ListedCopy.of(
+                etcd(),
+                latest.id(),
+                isAhead ? ListedCopy.Standing.AHEAD : ListedCopy.Standing.UNREAD,
+                DeletedData.problem(group, inventory.now().recycleBin().awsOptions()));
     }
 
     /** The recovery point says that their writes are lost, so they need no other confirmation. */
@@ -115,7 +120,7 @@ record Warnings(Inventory inventory, Kept kept) {
         return switch (item.type()) {
             case S3_BACKUP -> ProblemCode.BACKUP_NOT_COMPARED;
             case SNAPSHOT -> ProblemCode.SNAPSHOT_NOT_COMPARED;
-            case VOLUME, TRASHCAN, DELETED -> ProblemCode.WRITES_NOT_SAVED;
+            case VOLUME, TRASHCAN, DELETED_VOLUME, DELETED_SNAPSHOT -> ProblemCode.WRITES_NOT_SAVED;
         };
     }
 }

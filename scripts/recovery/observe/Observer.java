@@ -30,6 +30,8 @@ import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.Silence;
 import scripts.recovery.state.VolumeRepair;
 
+import sets.DeletedData;
+
 import store.BackupFindings;
 import store.BackupStore;
 import store.BackupStores;
@@ -192,7 +194,7 @@ public final class Observer {
                         .addTo(facts);
         List<EtcdCluster> judged = loader.judge(facts, cluster);
         snapshotOnly.notes(judged).forEach(findings::add);
-        loader.checkRecycleBin(judged, cluster);
+        DeletedData.Bin recycleBin = loader.checkRecycleBin(judged, cluster);
         for (EtcdCluster etcd : judged) {
             nodes.replaceAll(node -> VolumeSigns.explained(node, etcd));
         }
@@ -220,6 +222,7 @@ public final class Observer {
                         Map.of(),
                         stateStore,
                         backups,
+                        recycleBin,
                         findings.problems(),
                         stopping,
                         leaving,

@@ -14,6 +14,7 @@ import restore.Proposals;
 import restore.RestoreRequest.GuardOverride;
 import restore.VolumeSpec;
 
+import sets.DeletedData;
 import sets.SetProof;
 
 import store.BackupStore;
@@ -56,6 +57,7 @@ public record Observation(
         Map<String, Lead> leads,
         Optional<String> stateStore,
         List<BackupStore> stores,
+        DeletedData.Bin recycleBin,
         List<Problem> problems,
         List<Node> toStop,
         List<Instance> leaving,
@@ -127,6 +129,7 @@ public record Observation(
                 newLeads,
                 stateStore,
                 stores,
+                recycleBin,
                 problems,
                 toStop,
                 leaving,
